@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 
-/** Checks a directory of histories, long after the run that left it. */
+/** Checks a directory of histories offline, after the run that recorded them. */
 public final class CheckMain {
     static final int PASS = 0;
     static final int VIOLATION = 1;

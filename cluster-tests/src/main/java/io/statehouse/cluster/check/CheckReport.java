@@ -6,23 +6,23 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What all checkers made of one history. */
+/** The verdicts of all checkers on one history. */
 public record CheckReport(Map<String, Verdict> verdicts) {
     public CheckReport {
         verdicts = Collections.unmodifiableMap(new LinkedHashMap<>(verdicts));
     }
 
-    /** Whether every promise held. Nothing undecided is a pass. */
+    /** Returns whether every guarantee held. An undecided verdict is not a pass. */
     public boolean isPass() {
         return verdicts.values().stream().allMatch(Verdict::isLegal);
     }
 
-    /** Whether any promise was broken. */
+    /** Returns whether any guarantee was violated. */
     public boolean isViolation() {
         return verdicts.values().stream().anyMatch(verdict -> verdict instanceof Verdict.Illegal);
     }
 
-    /** One line a checker, and the witnesses below the lines they belong to. */
+    /** Formats one line per checker, each followed by its witnesses. */
     public String text() {
         StringBuilder text = new StringBuilder();
         verdicts.forEach((name, verdict) -> {

@@ -25,11 +25,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Every checker over one history.
+ * Runs every checker on one history.
  *
- * <p>The history says what it must have proved: setting {@value #REQUIRE} names checkers, separated by commas, and
- * {@value #MINIMUM} how many facts each of them must have examined. A checker that was not required and found nothing to
- * examine is left out; one that could not decide never is, and that is no pass.
+ * <p>The history states what it must prove: the setting {@value #REQUIRE} lists checkers, separated by commas, and
+ * {@value #MINIMUM} is the number of facts that each must examine. An optional checker with nothing to examine is
+ * omitted. An undecided checker is always reported, and does not pass.
  */
 public final class Checks {
     public static final String REQUIRE = "require";
@@ -56,7 +56,7 @@ public final class Checks {
         checkers.put("witness", new WitnessChecker());
     }
 
-    /** Resolves what can be, then asks every checker. */
+    /** Resolves unknown outcomes where possible, then runs every checker. */
     public CheckReport check(History unresolved) {
         History history = Resolution.resolve(unresolved);
         List<String> required = required(history);

@@ -19,19 +19,19 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Finds out what became of calls of unknown outcome, so that the searches need not guess.
+ * Resolves calls with unknown outcomes from the journal, which narrows the checkers' searches.
  *
- * <p>A transaction that a replay of the journal holds was committed, at some time after its call.
- * One that it does not hold, or holds with other contents, failed if it was fenced (its id was resolved, and found without a commit), or if no call began
- * after the replay was asked for: should it commit later still, nobody was there to see it. Anything else stays unknown.
+ * <p>A transaction in a journal replay committed at some time after its call. One that is absent, or present with
+ * different contents, failed if it was fenced (resolving its id found no commit) or if no call began after the replay
+ * was requested, because then nothing could have observed a later commit. All others stay unknown.
  *
- * <p>This trusts the journal only against the product: one that hides a commit makes its visible effects illegal, one that
- * invents a commit makes its missing effects illegal.
+ * <p>A wrong journal cannot mask a bug: hiding a commit makes its visible effects illegal, and inventing one makes its
+ * missing effects illegal.
  */
 public final class Resolution {
     private Resolution() {}
 
-    /** The same history with as few unknown outcomes as can be. */
+    /** Returns the history with as many unknown outcomes resolved as possible. */
     public static History resolve(History history) {
         Map<TxnId, ReplayedCommit> committed = new HashMap<>();
         for (JournalReplay replay : history.replays()) {
@@ -57,7 +57,7 @@ public final class Resolution {
         return history.withCalls(calls);
     }
 
-    /** Whether a commit under the request's id is the request's: another request may have come first under the same id. */
+    /** Returns whether the commit came from this request, and not from an earlier one with the same id. */
     private static boolean isOf(Request request, ReplayedCommit commit) {
         if (!(request instanceof Request.Commit asked)) {
             return true;

@@ -1,4 +1,4 @@
-/** Histories of calls go in, verdicts with witnesses come out. */
+/** Checks recorded histories, and produces verdicts with witnesses. */
 @NullMarked
 package io.statehouse.cluster.check;
 

@@ -15,9 +15,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call of the agent layer with what it asked and what it was told.
+ * A call to the agent layer, with its parameters and response.
  *
- * @param answer null where there was none, or one that is no object
+ * @param answer null if there was no response, or it was not a JSON object
  */
 record AgentCall(
         Call call,
@@ -25,7 +25,7 @@ record AgentCall(
         JsonMembers params,
         @Nullable JsonMembers answer) {
 
-    /** All calls of the agent layer that a load made, in the order in which they began. */
+    /** Returns a workload's calls to the agent layer, in start order. */
     static List<AgentCall> of(History history, Load load) {
         return history.callsOf(load).flatMap(call -> of(call).stream()).toList();
     }
@@ -50,17 +50,19 @@ record AgentCall(
         return call.isBefore(other.call);
     }
 
-    /** Of two tries under one id the one that tells more: the first may have done what the second was refused for. */
+    /**
+     * Picks the more informative of two attempts with one id. A retry may be refused because the first one succeeded.
+     */
     AgentCall or(AgentCall again) {
         return call.isOk() || again.call.outcome() == Outcome.FAIL ? this : again;
     }
 
-    /** Whether it took effect; of one whose caller was not told, what was seen later says so. */
+    /** Returns whether the call took effect. If its outcome is unknown, a later observation decides. */
     boolean isDone(boolean isSeen) {
         return call.isOk() || (isSeen && call.outcome() == Outcome.UNKNOWN);
     }
 
-    /** Of an event that is appended, and of an output: the number that no other has. */
+    /** Returns the unique number that identifies an appended event or a tool output. */
     static long mark(JsonMembers members, String name) {
         return members.object(name).number("n");
     }

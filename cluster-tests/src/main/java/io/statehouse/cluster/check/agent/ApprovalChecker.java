@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * C15: an approval is used once at most, and never one that nobody has given or that was refused before.
+ * C15: an approval is used at most once, and only if it was granted and not already denied.
  *
- * <p>A commit that uses an approval puts a key of the same name first.
+ * <p>A commit that uses an approval first puts a key with the same name.
  */
 public final class ApprovalChecker implements Checker {
     @Override
@@ -43,7 +43,7 @@ public final class ApprovalChecker implements Checker {
         return approvals.computeIfAbsent(id, name -> new Approval(name, new ArrayList<>(), new ArrayList<>()));
     }
 
-    /** All that was asked and told of one approval, and the commits that would use it. */
+    /** All calls about one approval, and the commits that try to use it. */
     private record Approval(String id, List<AgentCall> calls, List<Call> uses) {
         void judge(Findings findings) {
             List<Call> used = uses.stream().filter(Call::isOk).toList();
@@ -75,12 +75,12 @@ public final class ApprovalChecker implements Checker {
                     .filter(call -> call.params().text("decision").equals(decision));
         }
 
-        /** The calls that began after a use and were told what has become of the approval. */
+        /** Returns the calls that began after a use and whose response shows the approval's status. */
         private Stream<AgentCall> toldAfter(Call use) {
             return calls.stream().filter(call -> use.isBefore(call.call()) && call.answer() != null);
         }
 
-        /** Its uses, and what was told after them: of one that was never used nothing is known. */
+        /** Counts the uses and the responses after them. An unused approval proves nothing. */
         long facts() {
             return uses.stream()
                     .filter(Call::isOk)

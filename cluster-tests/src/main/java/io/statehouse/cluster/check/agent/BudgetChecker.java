@@ -22,10 +22,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * C16: what is spent and reserved of a budget never passes its limit, and in the end it is what its callers were told.
+ * C16: a budget's spent and reserved amounts never exceed its limit, and its final state matches the responses.
  *
- * <p>Calls under one id are tries of one. Who has reserved settles no more than that, or releases, once. What a caller was not
- * told may have happened or not. When all is over every budget is looked at.
+ * <p>Calls with the same id are attempts of one request. A caller settles at most what it reserved, or releases it,
+ * once. A call with an unknown outcome may or may not have taken effect. Every budget is read at the end of the run.
  */
 public final class BudgetChecker implements Checker {
     private static final String UNIT = "tokens";
@@ -67,12 +67,12 @@ public final class BudgetChecker implements Checker {
         return findings.verdict(reservations);
     }
 
-    /** What was not acknowledged may take effect at any time, and is counted so. */
+    /** Returns the latest time at which the call can take effect, which is unbounded if it was not acknowledged. */
     private static long lastNanos(Call call) {
         return call.isOk() ? call.returnNanos() : call.callNanos();
     }
 
-    /** A budget as somebody saw it. */
+    /** One observation of a budget. */
     private record Shown(JsonMembers budget, AgentCall look) {
         String name() {
             return budget.text("budget");
@@ -107,7 +107,7 @@ public final class BudgetChecker implements Checker {
         return accounts.values();
     }
 
-    /** What a budget must hold by what its callers were told: at least, and at most. */
+    /** The lower and upper bounds on a budget's amounts that follow from the responses. */
     private static final class Account {
         private final String name;
         private long spentMin;
@@ -120,7 +120,9 @@ public final class BudgetChecker implements Checker {
             this.name = name;
         }
 
-        /** @param end what settled or released it; null = nothing did */
+        /**
+         * @param end the call that settled or released the reservation, or null if there is none
+         */
         void add(AgentCall reservation, @Nullable AgentCall end) {
             boolean isReserved = reservation.call().isOk();
             boolean isEnded = end != null && end.call().isOk();

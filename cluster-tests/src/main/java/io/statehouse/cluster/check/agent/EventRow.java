@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** One session: who appended what, and what was read of it. */
+/** The appends and reads of one session. */
 final class EventRow {
     private final String session;
     final List<AgentCall> appends = new ArrayList<>();
     private final List<AgentCall> reads = new ArrayList<>();
-    /** By their numbers, with a read that showed them. */
+    /** Events by sequence number, each with a read that returned it. */
     private final TreeMap<Long, Shown> events = new TreeMap<>();
 
     EventRow(String session) {
@@ -32,7 +32,7 @@ final class EventRow {
         }
     }
 
-    /** Whether somebody began at the first event when no append could come any more. */
+    /** Returns whether a read started from the first event after all appends had ended. */
     boolean isReadInTheEnd() {
         return appends.stream()
                 .allMatch(append -> reads.stream()
@@ -115,7 +115,10 @@ final class EventRow {
         }
     }
 
-    /** Each event was asked for, by a call that was not refused, once, and not before one that had returned when it was called. */
+    /**
+     * Checks that each event comes from a call that was not refused, appears once, and follows every append that
+     * returned before its call began.
+     */
     private void judgeEvents(Map<Long, AgentCall> byMark, Findings findings) {
         Map<Long, Long> numbers = new HashMap<>();
         AgentCall soonest = null;
@@ -159,7 +162,7 @@ final class EventRow {
         }));
     }
 
-    /** A page that does not say that there is more shows all that had been acknowledged when it was asked for. */
+    /** Checks that a final page contains every event that was acknowledged before the read began. */
     private void judgeFreshness(AgentCall read, Findings findings) {
         JsonMembers answer = read.answer();
         if (answer == null || AgentCall.hasNumber(answer, "next_seq")) {

@@ -10,12 +10,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Leases and claims that were granted: no token twice, and who came later has the larger one. */
+/** Checks granted leases and claims: fencing tokens are unique, and a later grant has a larger token. */
 record Grants(String resource, List<Grant> grants) {
-    /** What one call was given. */
+    /** The token granted to one call. */
     record Grant(AgentCall call, long token) {}
 
-    /** Judges all leases; returns how many were granted. */
+    /** Checks all leases and returns the number of grants. */
     static long judge(List<AgentCall> calls, Findings findings) {
         Map<String, Grants> byResource = new LinkedHashMap<>();
         for (AgentCall call : calls) {

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * C12: the events of a session stand in one row, 1, 2, 3 and so on, each acknowledged one where its caller was told and in the order
- * of the clock; and of events that name leases, none under an older token comes after one under a newer.
+ * C12: a session's events are numbered 1, 2, 3 and so on, in real-time order, and each acknowledged event has the
+ * number in its response. An event fenced by an older lease token never follows one fenced by a newer token.
  *
- * <p>Each event has a number in its payload that no other has. Somebody reads every session from its beginning when all is over.
+ * <p>Each event's payload has a unique number. Every session is read from its start at the end of the run.
  */
 public final class SessionChecker implements Checker {
     @Override
@@ -27,7 +27,7 @@ public final class SessionChecker implements Checker {
                     row(rows, call.params().text("session_id")).appends.add(call);
                 case "events.read" -> row(rows, call.params().text("id")).note(call);
                 default -> {
-                    // Leases are judged below; how a session is made says nothing of its events.
+                    // Leases are checked below, and creating a session says nothing about its events.
                 }
             }
         }

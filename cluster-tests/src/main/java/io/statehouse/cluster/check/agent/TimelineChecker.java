@@ -25,14 +25,13 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * C14: a branch is what its parent was when it was made, with what was written on it; and a merge takes over all of that or
- * nothing, once.
+ * C14: a branch contains its parent's state at the fork plus its own writes, and a merge applies all of those writes
+ * once or none of them.
  *
- * <p>One process works on a branch, writes each key once at most, and merges when it has written. Values are whole numbers, and
- * no two are alike.
+ * <p>A single process owns each branch, writes each key at most once, and then merges. Values are unique integers.
  */
 public final class TimelineChecker implements Checker {
-    /** Whose keys are branched. */
+    /** The agent whose keys are branched. */
     public static final Agent TRUNK = new Agent(Agent.DEFAULT_NAMESPACE, "trunk");
 
     @Override
@@ -61,9 +60,9 @@ public final class TimelineChecker implements Checker {
     }
 
     /**
-     * What main held, commit by commit.
+     * The state of main at each commit.
      *
-     * @param puts the commits that put a value
+     * @param puts for each value, the commits that put it
      */
     private record Parent(Map<String, NavigableMap<Long, Long>> keys, Map<Long, List<Long>> puts) {
         static Parent of(JournalReplay journal) {
@@ -96,9 +95,9 @@ public final class TimelineChecker implements Checker {
         }
     }
 
-    /** All that was asked and told of one branch. */
+    /** All calls about one branch. */
     private record Branch(String name, List<AgentCall> calls) {
-        /** How often somebody was told what the branch holds, or how it differs. */
+        /** Counts the responses that show the branch's contents or a comparison with its parent. */
         long looks() {
             return calls.stream()
                     .filter(call -> call.call().request() instanceof Request.Query && call.answer() != null)
@@ -122,7 +121,7 @@ public final class TimelineChecker implements Checker {
                         case "timeline.scan" -> judgeLook(forked, writes, call, findings);
                         case "timeline.compare" -> judgeComparison(writes, call, findings);
                         default -> {
-                            // What a merge did is told by the parent.
+                            // The effect of a merge is checked on the parent.
                         }
                     }
                 }
@@ -152,7 +151,7 @@ public final class TimelineChecker implements Checker {
             return write.params().number("value");
         }
 
-        /** Before the first merge it names what was written on the branch. */
+        /** Checks that a comparison before the first merge lists the branch's writes. */
         private void judgeComparison(Map<String, AgentCall> writes, AgentCall comparison, Findings findings) {
             Set<String> named = new HashSet<>();
             for (JsonMembers row : comparison.answerOrThrow().list("rows", JsonMembers::read)) {
@@ -173,7 +172,7 @@ public final class TimelineChecker implements Checker {
             }
         }
 
-        /** All acknowledged writes came to the parent by the same commit, or none did; and no write came twice. */
+        /** Checks that all acknowledged writes reached the parent in one commit or not at all, and none twice. */
         private void judgeMerges(Parent parent, Findings findings) {
             Set<List<Long>> commits = new HashSet<>();
             for (AgentCall write : of("timeline.put")) {
@@ -189,7 +188,7 @@ public final class TimelineChecker implements Checker {
             if (commits.size() > 1) {
                 report(findings, Anomaly.MERGED_PARTLY, name + " was merged by " + commits, merges);
             }
-            // Also where it says that there was nothing to be taken over: there was.
+            // Includes a response that reports nothing to merge, because the branch had writes.
             boolean isTold = of("timeline.merge").stream().anyMatch(merge -> merge.answer() != null);
             if (isTold && commits.equals(Set.of(List.<Long>of()))) {
                 report(findings, Anomaly.LOST_WRITE, name + " was merged, and its parent has nothing of it", merges);

@@ -18,10 +18,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * C13: of all who ask for an effect one does it, and all hear the same of what came of it.
+ * C13: one of the callers that claim a side effect performs it, and all of them see the same result.
  *
- * <p>Claims are for one attempt, and those of a key are all repeatable or none: the first kind is granted once, the other once more when
- * its claimer was silent. Each output has a number that no other has. Once a finish was acknowledged nothing else is ever told.
+ * <p>Each claim is for one attempt, and a key's claims are either all repeatable or all not. A key is granted once, and
+ * a repeatable one is granted again if its holder stops responding. Each output has a unique number. The result never
+ * changes after a finish is acknowledged.
  */
 public final class ToolChecker implements Checker {
     private static final int GRANTS_IF_REPEATABLE = 2;
@@ -40,13 +41,13 @@ public final class ToolChecker implements Checker {
                 effects.values().stream().filter(Effect::isContested).count());
     }
 
-    /** All that was asked and told under one key. */
+    /** All calls for one idempotency key. */
     private record Effect(String key, List<AgentCall> calls) {
         private List<AgentCall> of(String method) {
             return calls.stream().filter(call -> call.method().equals(method)).toList();
         }
 
-        /** Whether several asked for it, and somebody was told that it is done. */
+        /** Returns whether several callers claimed it and at least one saw it finished. */
         private boolean isContested() {
             return of("tools.claim").size() > 1 && calls.stream().anyMatch(Effect::isSuccess);
         }
@@ -90,7 +91,7 @@ public final class ToolChecker implements Checker {
             return isMissing || (call.answer() != null && !isSuccess(call));
         }
 
-        /** There is one output, of a finish that was not refused. */
+        /** Checks that there is a single output, from a finish that was not refused. */
         private void judgeOutputs(Findings findings) {
             Map<Long, AgentCall> finishes = new HashMap<>();
             of("tools.finish").forEach(finish -> finishes.put(AgentCall.mark(finish.params(), "output"), finish));

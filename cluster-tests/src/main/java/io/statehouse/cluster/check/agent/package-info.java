@@ -1,6 +1,6 @@
 /**
- * Judgements of what the agent layer promises, and timelines: events in one row, leases that fence, effects that one caller does,
- * approvals that are used once, budgets that are kept, branches that are merged whole.
+ * Checkers for the agent layer and timelines: ordered events, fencing leases, tool calls with one executor, single-use
+ * approvals, budget limits and atomic merges.
  */
 @NullMarked
 package io.statehouse.cluster.check.agent;

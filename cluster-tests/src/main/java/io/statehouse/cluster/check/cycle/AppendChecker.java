@@ -11,10 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * C3: the transactions over lists took effect as if one after another, in an order that respects the clock.
+ * C3: transactions on lists are strictly serializable.
  *
- * <p>Elements are unique and only appended, so a read of a list tells the order of all writes before it. From the reads follow
- * edges between transactions; a cycle is a contradiction.
+ * <p>Elements are unique and only appended, so a read of a list reveals the order of all earlier writes. The reads
+ * imply dependency edges between transactions, and a cycle is a violation.
  */
 public final class AppendChecker implements Checker {
     @Override

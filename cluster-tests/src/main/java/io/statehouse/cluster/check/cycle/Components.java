@@ -9,7 +9,10 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 
-/** Strongly connected components by Tarjan's algorithm, without recursion: a history is deeper than a stack. */
+/**
+ * Finds strongly connected components with Tarjan's algorithm. It is iterative because a history can overflow the
+ * stack.
+ */
 final class Components {
     private static final int UNVISITED = -1;
 
@@ -23,7 +26,9 @@ final class Components {
     private final List<List<Integer>> found = new ArrayList<>();
     private int visited;
 
-    /** @param edges those that were not followed yet */
+    /**
+     * @param edges the edges not yet followed
+     */
     private record Visit(int node, Iterator<Edge> edges) {}
 
     private Components(Graph graph, Set<EdgeKind> kinds) {
@@ -35,7 +40,7 @@ final class Components {
         Arrays.fill(number, UNVISITED);
     }
 
-    /** The components of more than one node. */
+    /** Returns the components with more than one node. */
     static List<List<Integer>> of(Graph graph, Set<EdgeKind> kinds) {
         Components components = new Components(graph, kinds);
         for (int node = 0; node < graph.nodes(); node++) {

@@ -10,15 +10,18 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/** Finds one short cycle for every knot of transactions, and names it by the weakest kinds of edges that make one. */
+/**
+ * Finds one short cycle in each strongly connected component, and classifies it by the weakest edge kinds that form
+ * one.
+ */
 final class CycleFinder {
-    /** More starting points than this are not tried; the cycle shown may then not be the shortest. */
+    /** Limits the starting points tried, so the reported cycle may not be the shortest. */
     private static final int STARTS_MAX = 500;
 
     private final Graph graph;
     private final BiConsumer<Anomaly, List<Hop>> report;
 
-    /** Transactions of a knot that was reported: the same knot with more edges is no news. */
+    /** Transactions in components already reported, which are not reported again for further edge kinds. */
     private final BitSet reported = new BitSet();
 
     CycleFinder(Graph graph, BiConsumer<Anomaly, List<Hop>> report) {

@@ -6,7 +6,7 @@ import io.statehouse.cluster.check.history.CallText;
 import io.statehouse.statemachine.Key;
 import java.util.List;
 
-/** A cycle as sentences: each transaction and why it must come before the next one. */
+/** Describes a cycle: each transaction, and why it must precede the next. */
 final class CycleText {
     private final Graph graph;
     private final List<ListTransaction> transactions;
@@ -26,7 +26,7 @@ final class CycleText {
         }
         for (int index = 0; index < cycle.size(); index++) {
             Hop hop = cycle.get((first + index) % cycle.size());
-            // A way over barriers is one reason: real time.
+            // A path through barriers counts as one real-time dependency.
             if (graph.isTransaction(hop.from())) {
                 text.append("  ")
                         .append(CallText.of(transactions.get(hop.from()).call()))

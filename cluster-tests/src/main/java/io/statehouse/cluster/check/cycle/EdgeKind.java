@@ -3,15 +3,15 @@ package io.statehouse.cluster.check.cycle;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** Why one transaction must come before another. */
+/** The reason that one transaction must precede another. */
 enum EdgeKind {
-    /** It appended the element before. */
+    /** It appended the preceding element. */
     WRITE_WRITE,
-    /** The other read what it appended. */
+    /** The other transaction read its append. */
     WRITE_READ,
-    /** It did not see what the other appended. */
+    /** It did not see the other transaction's append. */
     READ_WRITE,
-    /** It had returned before the other began. */
+    /** It returned before the other transaction began. */
     REAL_TIME;
 
     static final Set<EdgeKind> WRITES = EnumSet.of(WRITE_WRITE);

@@ -8,20 +8,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transactions and the barriers of time between them, with an edge wherever one must come before another.
+ * A dependency graph of transactions and real-time barriers.
  *
- * <p>The first nodes are transactions, the others barriers. A barrier stands for the moment at which a
- * transaction returned: edges lead from it to the next barrier and to whatever began later, so that real time costs a number
- * of edges that is linear in the number of transactions, not its square.
+ * <p>Transaction nodes come first, then barriers. A barrier represents the time at which a transaction returned, and
+ * has edges to the next barrier and to transactions that began later. Real-time order therefore needs a linear number
+ * of edges instead of a quadratic one.
  */
 final class Graph {
     private final int transactions;
     private final List<List<Edge>> edges;
 
     /**
-     * Why a node must come before another one.
+     * A dependency of one node on another.
      *
-     * @param list what it is about; null = real time
+     * @param list the list that causes it, or null for real time
      * @param position the length of the list's prefix before it
      */
     record Edge(int target, EdgeKind kind, @Nullable Key list, int position) {
@@ -51,7 +51,7 @@ final class Graph {
         }
     }
 
-    /** The edges out of a node that are of these kinds, the last one first. */
+    /** Returns a node's outgoing edges of the given kinds, newest first. */
     List<Edge> edges(int node, Set<EdgeKind> kinds) {
         return edges.get(node).reversed().stream()
                 .filter(edge -> kinds.contains(edge.kind()))

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Draws the edges between transactions from what they read and when they ran. */
+/** Derives the edges between transactions from their reads and their timing. */
 final class GraphBuilder {
     private final List<ListTransaction> transactions;
     private final ListOrders orders;
@@ -25,7 +25,7 @@ final class GraphBuilder {
     private final List<Integer> returned;
     private final Graph graph;
 
-    /** Per list, who committed appends that no read has shown; they come after everything that was shown. */
+    /** For each list, the transactions whose committed appends no read returned. They follow all observed appends. */
     private final Map<Key, List<Integer>> unseen = new HashMap<>();
 
     GraphBuilder(List<ListTransaction> transactions, ListOrders orders) {
@@ -76,7 +76,7 @@ final class GraphBuilder {
         }
     }
 
-    /** A transaction of unknown outcome of which anything was seen was committed, and so was the rest of it. */
+    /** If any append of a transaction with an unknown outcome was read, the whole transaction committed. */
     private static boolean isAnySeen(Map<Key, List<Long>> appends, Map<Key, Set<Long>> seen) {
         return appends.entrySet().stream()
                 .anyMatch(append ->

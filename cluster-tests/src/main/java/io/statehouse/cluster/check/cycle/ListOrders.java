@@ -14,10 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Each list as its longest read shows it, which is the order in which its elements were appended; and what is wrong with
- * single reads.
- */
+/** Derives each list's append order from its longest read, and reports anomalies of individual reads. */
 final class ListOrders {
     private final List<ListTransaction> transactions;
     private final Findings findings;
@@ -42,18 +39,18 @@ final class ListOrders {
         findLost();
     }
 
-    /** The lists in which anything was seen. */
+    /** Returns the lists in which a read saw any element. */
     Set<Key> lists() {
         return longest.keySet();
     }
 
-    /** The elements of a list in their order; empty when nothing was seen. */
+    /** Returns a list's elements in order, or an empty list if none were read. */
     List<Long> order(Key list) {
         ListRead read = longest.get(list);
         return read == null ? List.of() : read.elements();
     }
 
-    /** Position of the transaction that appended an element; null when none did. */
+    /** Returns the index of the transaction that appended the element, or null if none did. */
     @Nullable
     Integer writer(Key list, long element) {
         return writers.getOrDefault(list, Map.of()).get(element);
@@ -133,7 +130,7 @@ final class ListOrders {
         }
     }
 
-    /** An acknowledged append that no longest read shows is lost if any read of the list began after it. */
+    /** Reports as lost each acknowledged append that is missing from the longest read, if a read began after it. */
     private void findLost() {
         Map<Key, Call> lastReader = new HashMap<>();
         for (ListTransaction reader : transactions) {

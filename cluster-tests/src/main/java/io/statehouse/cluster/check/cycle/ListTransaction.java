@@ -12,15 +12,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One transaction over lists, taken apart.
+ * The appends and reads of one transaction on lists.
  *
- * @param appends per list, the elements it appended, in order
- * @param reads what it saw of the work of others; its own appends are taken off
- * @param blindnesses reads that missed the transaction's own earlier appends, in words
+ * @param appends for each list, the elements appended, in order
+ * @param reads the results of its reads, without its own appends
+ * @param blindnesses the lists whose reads missed the transaction's own earlier appends
  */
 record ListTransaction(Call call, Map<Key, List<Long>> appends, List<ListRead> reads, List<Key> blindnesses) {
 
-    /** A read of a list as it was before the transaction. */
+    /** A read of a list's state before the transaction. */
     record ListRead(Key list, List<Long> elements) {}
 
     boolean isCommitted() {

@@ -11,15 +11,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Shortest paths by the number of transactions on them; barriers count nothing.
+ * Finds the path with the fewest transactions; barriers do not count.
  *
- * @param within the only nodes that a path may visit
+ * @param within the nodes that a path may visit
  */
 record ShortestPath(Graph graph, Set<EdgeKind> kinds, BitSet within) {
-    /** One step: from a node over an edge. */
+    /** One step along an edge. */
     record Hop(int from, Edge edge) {}
 
-    /** The hops from one node to another, or back to itself; empty when there is no way. */
+    /** Returns the hops from one node to another or back to itself, or an empty list if there is no path. */
     List<Hop> find(int from, int to) {
         Map<Integer, Integer> distances = new HashMap<>(Map.of(from, 0));
         Map<Integer, Hop> hopsInto = new HashMap<>();
@@ -31,7 +31,7 @@ record ShortestPath(Graph graph, Set<EdgeKind> kinds, BitSet within) {
             int cost = graph.isTransaction(node) ? 1 : 0;
             int reached = distances.getOrDefault(node, 0) + cost;
             if (reached >= least) {
-                // No way over this node is shorter than the one that is known.
+                // No path through this node can be shorter than the best one so far.
                 continue;
             }
             for (Edge edge : graph.edges(node, kinds)) {

@@ -1,4 +1,4 @@
-/** Strict serializability of transactions over lists, decided by cycles. */
+/** Checks strict serializability of transactions on lists by cycle detection. */
 @NullMarked
 package io.statehouse.cluster.check.cycle;
 

@@ -3,14 +3,14 @@ package io.statehouse.cluster.check.history;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call with its window on the one clock of the harness: its effect, if any, lies between call and return.
+ * One call and its time window on the harness's clock. Its effect, if any, occurs between call and return.
  *
- * @param id counted from 1 by the writer of the history
- * @param process who called; a process has at most one call underway
- * @param returnNanos {@link #NEVER} when nobody saw the end: the effect may come at any later time
- * @param leftNanos when its caller went on, with an answer or without; {@link #NEVER} when it never did
- * @param node who answered; empty when nobody did
- * @param response what was answered; with FAIL the refusal, with UNKNOWN null
+ * @param id assigned by the history writer, starting at 1
+ * @param process the caller; a process has at most one call in flight
+ * @param returnNanos {@link #NEVER} if the outcome was not observed, so the effect may occur at any later time
+ * @param leftNanos when the caller stopped waiting, with or without a response; {@link #NEVER} if it never did
+ * @param node the node that responded, or empty
+ * @param response the response; the refusal for FAIL, and null for UNKNOWN
  */
 public record Call(
         long id,
@@ -41,12 +41,12 @@ public record Call(
         return outcome == Outcome.OK;
     }
 
-    /** Whether this call had returned before the other began. Calls that touch are concurrent. */
+    /** Returns whether this call returned before the other began. Calls with equal timestamps are concurrent. */
     public boolean isBefore(Call other) {
         return returnNanos < other.callNanos;
     }
 
-    /** The same call with what is known of it by now; when it took effect is still open. */
+    /** Returns the call with its resolved outcome. The time of its effect stays unknown. */
     public Call resolved(Outcome known, @Nullable Response answer) {
         return new Call(id, process, load, callNanos, NEVER, leftNanos, known, node, request, answer);
     }

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Calls as sentences for a witness. */
+/** Formats calls for a witness. */
 public final class CallText {
     private static final double NANOS_PER_MILLI = 1e6;
     private static final int VALUE_CHARS_MAX = 80;
@@ -16,7 +16,7 @@ public final class CallText {
 
     private CallText() {}
 
-    /** One line: who, when in milliseconds of the run's clock, what, and what came back. */
+    /** Formats one line: the process, the times in milliseconds on the run's clock, the request and the response. */
     public static String of(Call call) {
         String last = call.returnNanos() == Call.NEVER ? "…" : millis(call.returnNanos());
         String node = call.node().isEmpty() ? "" : " at " + call.node();
@@ -31,7 +31,7 @@ public final class CallText {
                         node);
     }
 
-    /** One line a call, indented. */
+    /** Formats one indented line per call. */
     public static String of(List<Call> calls) {
         return calls.stream().map(call -> "  " + of(call)).collect(Collectors.joining("\n"));
     }
@@ -129,7 +129,7 @@ public final class CallText {
         };
     }
 
-    /** A value, cut where nobody reads on; null is a key without one. */
+    /** Formats a value, truncating a long one. Null means that the key has no value. */
     public static String shown(@Nullable Object value) {
         String text = value == null ? "nothing" : value.toString();
         return text.length() <= VALUE_CHARS_MAX ? text : text.substring(0, VALUE_CHARS_MAX) + "…";

@@ -12,10 +12,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything one run saw.
+ * Everything observed in one run.
  *
- * @param calls in the order in which they began
- * @param replays complete journals of nodes, if any were asked for
+ * @param calls in start order
+ * @param replays the complete journals of nodes, if any were requested
  * @param watches in the order in which they were opened
  */
 public record History(
@@ -36,7 +36,7 @@ public record History(
         settings = Map.copyOf(new TreeMap<>(settings));
     }
 
-    /** A history of calls alone. */
+    /** Returns a history that contains only calls. */
     public static History of(Collection<Call> calls) {
         return new History(List.copyOf(calls), List.of(), List.of(), List.of(), List.of(), Map.of());
     }
@@ -69,7 +69,7 @@ public record History(
         return calls.stream().filter(call -> loads.contains(call.load()));
     }
 
-    /** The journal that reaches furthest; null when none was read. */
+    /** Returns the longest journal, or null if none was read. */
     public @Nullable JournalReplay longestReplay() {
         return replays.stream().max(Comparator.comparing(JournalReplay::lastTs)).orElse(null);
     }

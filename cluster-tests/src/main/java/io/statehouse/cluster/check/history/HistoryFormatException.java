@@ -1,6 +1,6 @@
 package io.statehouse.cluster.check.history;
 
-/** A line that is not part of a history; says which, and what is wrong with it. */
+/** Thrown for a malformed line in a history file, with its position and the problem. */
 public final class HistoryFormatException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -28,14 +28,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the history files of a directory as one history.
  *
- * <p>The last line of a file may be torn, for a killed harness writes until it dies; it is left out. Any other line that
- * cannot be read is an error: a history with a hole proves nothing.
+ * <p>A torn last line is ignored, because the harness may have been killed while writing it. Any other unreadable line
+ * is an error, because a history with a gap proves nothing.
  */
 public final class HistoryReader {
-    /** What names a file of a history. */
     public static final String SUFFIX = ".history.jsonl";
 
-    /** No line is longer; a scan of a whole store must be cut by the one who asks for it. */
+    /** The maximum line length. A workload must limit the size of its scans accordingly. */
     private static final int LINE_BYTES_MAX = 256 << 20;
 
     private static final int BUFFER_BYTES = 1 << 16;
@@ -90,7 +89,7 @@ public final class HistoryReader {
         }
     }
 
-    /** The next line that has an end; null when there is none. */
+    /** Returns the next complete line, or null if there is none. */
     private static byte @Nullable [] nextLine(InputStream in) throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         for (int next = in.read(); next >= 0; next = in.read()) {
@@ -166,7 +165,7 @@ public final class HistoryReader {
                 begun.process(),
                 begun.load(),
                 begun.nanos(),
-                // The effect of a call that was given up may come long after.
+                // An abandoned call may take effect much later.
                 end.outcome() == Outcome.UNKNOWN ? Call.NEVER : end.nanos(),
                 end.nanos(),
                 end.outcome(),

@@ -10,17 +10,17 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a history as it happens, one line a fact, so that a killed harness leaves everything it knew.
+ * Writes a history line by line during the run, so that it survives if the harness is killed.
  *
- * <p>A call is written before it is sent: what was underway when the harness died is an unknown outcome, not a forgotten one.
- * Every line is with the operating system when its method returns. Times are taken on entry of {@link #called} and of
- * {@link #returned}, so a window is never narrower than the truth. Any thread may write.
+ * <p>A call is written before it is sent, so a call in flight at a crash has an unknown outcome instead of being lost.
+ * Each line is handed to the operating system before its method returns. Timestamps are taken on entry to {@link
+ * #called} and {@link #returned}, so a window is never narrower than the real one. Thread-safe.
  */
 public final class HistoryWriter implements AutoCloseable {
     private final FileChannel file;
     private final LongSupplier nanos;
 
-    /** Guarded by this, like the file: lines must not mix. */
+    /** Guarded by this, like the file, so that lines do not interleave. */
     private long ids;
 
     private HistoryWriter(FileChannel file, LongSupplier nanos) {
@@ -28,13 +28,13 @@ public final class HistoryWriter implements AutoCloseable {
         this.nanos = nanos;
     }
 
-    /** Opens a new file; one that exists is refused, for it is evidence. */
+    /** Creates the file. Fails if it exists, so that an earlier history is never overwritten. */
     public static HistoryWriter create(Path path, LongSupplier nanos) throws IOException {
         return new HistoryWriter(
                 FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), nanos);
     }
 
-    /** Notes a call that is about to be sent, and names it. */
+    /** Records a call that is about to be sent, and returns its id. */
     public long called(int process, Load load, Request request) {
         long at = nanos.getAsLong();
         synchronized (this) {
@@ -44,7 +44,7 @@ public final class HistoryWriter implements AutoCloseable {
         }
     }
 
-    /** Notes how a call ended. */
+    /** Records the outcome of a call. */
     public void returned(long id, Outcome outcome, AnsweredBy endpoint, @Nullable Response response) {
         long at = nanos.getAsLong();
         write(new HistoryLine.Returned(id, at, outcome, endpoint, response));
@@ -54,12 +54,12 @@ public final class HistoryWriter implements AutoCloseable {
         return nanos.getAsLong();
     }
 
-    /** A number for a new watch stream, or for whatever else needs one of its own in this history. */
+    /** Returns an id that is unique in this history, for example for a watch stream. */
     public synchronized long nextId() {
         return ++ids;
     }
 
-    /** Notes anything else. */
+    /** Records any other line. */
     public synchronized void write(HistoryLine line) {
         byte[] text = RecordJson.encode(line);
         ByteBuffer bytes = ByteBuffer.allocate(text.length + 1);

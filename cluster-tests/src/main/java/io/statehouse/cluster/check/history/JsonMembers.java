@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The members of one JSON object, read by their names. */
+/** Provides access to the members of a JSON object by name. */
 public final class JsonMembers {
     private static final int DEPTH_MAX = 32;
 
@@ -24,12 +24,12 @@ public final class JsonMembers {
         this.members = members;
     }
 
-    /** The members of a JSON object, such as the parameters of a call. */
+    /** Parses a JSON object, such as the parameters of a call. */
     public static JsonMembers parse(JsonBytes json) {
         return read(node(json));
     }
 
-    /** The same of an answer; null when it is no object. */
+    /** Parses a response, or returns null if it is not an object. */
     public static @Nullable JsonMembers parseObject(JsonBytes json) {
         return node(json) instanceof JsonObject object ? new JsonMembers(object.members()) : null;
     }
@@ -73,7 +73,7 @@ public final class JsonMembers {
         return numberOf(node(name));
     }
 
-    /** A number, or another one where there is none. */
+    /** Returns a numeric member, or the default if it is absent. */
     public long numberOr(String name, long other) {
         return members.get(name) instanceof JsonNumber number ? numberOf(number) : other;
     }

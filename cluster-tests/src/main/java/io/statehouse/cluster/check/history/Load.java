@@ -1,6 +1,6 @@
 package io.statehouse.cluster.check.history;
 
-/** Which workload a call belongs to; it decides which checkers look at it. */
+/** The workload that a call belongs to, which determines the checkers that examine it. */
 public enum Load {
     /** Reads, writes and conditional writes of one key each. */
     REGISTER,
@@ -14,22 +14,22 @@ public enum Load {
     IDEMPOTENCY,
     /** Transactions staged call by call. */
     STAGED,
-    /** Readers of the past. */
+    /** Historical reads. */
     TIME_TRAVEL,
     /** Writers whose commits watches deliver. */
     WATCH,
     /** Events appended to sessions, some under leases. */
     SESSIONS,
-    /** Effects of tools that are claimed and finished. */
+    /** Tool calls that are claimed and finished. */
     TOOLS,
-    /** Branches that are made, written on, merged and deleted. */
+    /** Branches that are created, written, merged and deleted. */
     TIMELINES,
-    /** Approvals that are asked for, given and used. */
+    /** Approvals that are requested, granted and used. */
     APPROVALS,
     /** Budgets that many callers spend. */
     BUDGETS,
-    /** Anything else; judged by the server's own order alone. */
+    /** Any other calls, checked only against the server's commit order. */
     MIXED,
-    /** Reads after the heal, of every node. */
+    /** Reads from every node after the faults are healed. */
     AUDIT
 }

@@ -4,9 +4,9 @@ import io.statehouse.cluster.check.history.HistoryLine.WatchOpened;
 import java.util.List;
 
 /**
- * Everything one watch stream said, in order.
+ * The messages of one watch stream, in order.
  *
- * @param messages deliveries, progress marks and the end
+ * @param messages deliveries, progress notifications and the end
  */
 public record ObservedWatch(WatchOpened opened, List<HistoryLine> messages) {
     public ObservedWatch {

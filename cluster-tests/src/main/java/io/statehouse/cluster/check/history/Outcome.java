@@ -1,10 +1,10 @@
 package io.statehouse.cluster.check.history;
 
-/** What the caller knows of its call. */
+/** The outcome of a call, as far as its caller knows. */
 public enum Outcome {
-    /** Answered as asked. */
+    /** The request succeeded. */
     OK,
-    /** The server said that nothing was applied and nothing will be. */
+    /** The server reported that nothing was or will be applied. */
     FAIL,
     /** Timed out, reset, or refused after it may have been sent: applied once, later, or never. */
     UNKNOWN

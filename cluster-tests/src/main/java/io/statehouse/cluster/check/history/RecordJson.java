@@ -24,8 +24,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lines of a history as JSON. A record is an object with a member for each component that is not null; one of a sealed interface
- * has its name in {@code t}. Any other record of one component is what that is, such as the number of a commit.
+ * Encodes history lines as JSON. A record becomes an object with a member for each non-null component, plus its name in
+ * {@code t} if it implements a sealed interface. Any other record with one component, such as a commit timestamp, is
+ * encoded as that component.
  */
 final class RecordJson {
     private static final String TYPE = "t";
@@ -72,7 +73,7 @@ final class RecordJson {
         }
     }
 
-    /** Without the line's end. */
+    /** Encodes a line without its terminator. */
     static byte[] encode(HistoryLine line) {
         return JsonWriter.text(encode((Object) line)).getBytes(StandardCharsets.UTF_8);
     }
@@ -80,7 +81,7 @@ final class RecordJson {
     private static JsonNode encode(Object value) {
         return switch (value) {
             case String text -> new JsonString(text);
-            // As a string, so that it arrives byte for byte.
+            // Encoded as a string to preserve its exact bytes.
             case JsonBytes json -> new JsonString(json.toString());
             case Boolean flag -> new JsonBoolean(flag);
             case Number number -> new JsonNumber(number.toString());

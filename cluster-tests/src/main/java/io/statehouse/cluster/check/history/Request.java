@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What was asked. */
+/** A request as recorded in a history. */
 public sealed interface Request {
 
-    /** The transaction that this request would commit; null when it commits none. */
+    /** Returns the id of the transaction that this request would commit, or null. */
     default @Nullable TxnId commits() {
         return switch (this) {
             case Commit commit -> commit.txnId();
@@ -24,28 +24,28 @@ public sealed interface Request {
             case Begin begin -> null;
             case Stage stage -> null;
             case Abort abort -> null;
-            // What it commits may bear an id that is derived from its own.
+            // Its commit may have an id derived from its own.
             case Execute execute -> null;
             case Query query -> null;
         };
     }
 
-    /** The id whose outcome tells what became of this request; null when there is none. */
+    /** Returns the id that can be resolved to learn this request's outcome, or null. */
     default @Nullable TxnId resolvable() {
         return this instanceof Execute execute && execute.isAboutTimeline() ? execute.txnId() : commits();
     }
 
-    /** Whether its answer acknowledges a commit. */
+    /** Returns whether a successful response acknowledges a commit. */
     default boolean isCommit() {
         return resolvable() != null || (this instanceof Execute execute && Execute.COMMIT.contains(execute.method()));
     }
 
-    /** What is said where an operation is met that no workload asks for. */
+    /** Returns the exception for an operation that no workload uses. */
     static IllegalArgumentException unknown(KeyOperation operation) {
         return new IllegalArgumentException("no workload asks for " + operation);
     }
 
-    /** A one-shot commit; all tries under one id are one call. */
+    /** A one-shot commit. All attempts with one id count as one call. */
     record Commit(TxnId txnId, List<KeyOperation> operations, List<CommitCondition> conditions) implements Request {
         public Commit {
             operations = List.copyOf(operations);
@@ -53,11 +53,11 @@ public sealed interface Request {
         }
     }
 
-    /** Asks for a state and changes nothing. */
+    /** A read-only request. */
     sealed interface Question extends Request {
         RequestedPoint at();
 
-        /** The same about another state. */
+        /** Returns the same request at another point in time. */
         Question at(RequestedPoint other);
     }
 
@@ -69,7 +69,7 @@ public sealed interface Request {
         }
     }
 
-    /** Reads every key of an agent that begins with the prefix, whole and at one point. */
+    /** Reads all of an agent's keys with the prefix from one snapshot. */
     record Scan(Agent agent, String prefix, RequestedPoint at) implements Question {
         @Override
         public Scan at(RequestedPoint other) {
@@ -84,7 +84,7 @@ public sealed interface Request {
         }
     }
 
-    /** Asks for the outcome of a transaction, and aborts it if it has none. */
+    /** Requests the outcome of a transaction, and aborts it if it has none. */
     record Resolve(TxnId txnId) implements Request {}
 
     /** Opens a staged transaction. */
@@ -96,12 +96,12 @@ public sealed interface Request {
     /** Commits a staged transaction. */
     record CommitStaged(TxnId txnId) implements Request {}
 
-    /** Gives a staged transaction up. */
+    /** Aborts a staged transaction. */
     record Abort(TxnId txnId) implements Request {}
 
-    /** Calls a method of the agent layer, or one of timelines, which is named in the same way; {@code params} is an object. */
+    /** Calls a method of the agent layer, or a timeline method named in the same way. {@code params} is an object. */
     record Execute(TxnId txnId, String method, JsonBytes params) implements Request {
-        /** Those that are answered with what they committed, and not with what they found. */
+        /** Methods whose response reports a commit instead of a read. */
         private static final Set<String> COMMIT = Set.of(
                 "events.append",
                 "lease.release",
@@ -111,12 +111,12 @@ public sealed interface Request {
                 "budget.settle",
                 "budget.release");
 
-        /** Whether it makes, changes, merges or deletes a timeline: by one commit, under this very id. */
+        /** Returns whether it creates, changes, merges or deletes a timeline, in one commit with exactly this id. */
         public boolean isAboutTimeline() {
             return method.startsWith("timeline.");
         }
     }
 
-    /** Asks such a method that changes nothing. */
+    /** Calls a read-only method. */
     record Query(String method, JsonBytes params) implements Request {}
 }

@@ -2,12 +2,12 @@ package io.statehouse.cluster.check.history;
 
 import io.statehouse.statemachine.CommitTs;
 
-/** Which state a read asks for. */
+/** The state that a read requests. */
 public sealed interface RequestedPoint {
     RequestedPoint LATEST = new Latest();
     RequestedPoint LOCAL = new Local();
 
-    /** Everything acknowledged before the read began: the linearizable read. */
+    /** A linearizable read, which sees everything acknowledged before it began. */
     record Latest() implements RequestedPoint {}
 
     /** At least this commit. */

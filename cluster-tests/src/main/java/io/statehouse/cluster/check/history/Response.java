@@ -7,14 +7,14 @@ import io.statehouse.statemachine.TxnId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What was answered. */
+/** A response as recorded in a history. */
 public sealed interface Response {
 
     /**
-     * Committed.
+     * A successful commit.
      *
-     * @param versions the version each operation made, in their order
-     * @param isReplayed the answer of an earlier try
+     * @param versions the version that each operation produced, in order
+     * @param isReplayed whether this is the stored response of an earlier attempt
      */
     record Committed(CommitTs commitTs, List<Long> versions, boolean isReplayed) implements Response {
         public Committed {
@@ -22,26 +22,23 @@ public sealed interface Response {
         }
     }
 
-    /** A condition on this key did not hold; the numbers are those of the key at that moment. */
+    /** A condition on this key failed. The version and commit_ts are the key's at that time. */
     record Conflict(Key key, long currentVersion, CommitTs currentCommitTs) implements Response {}
 
     /** Refused for any other reason; the code is the name of the contract's error code. */
     record Refused(String code, String message) implements Response {
-        /** What was asked about is not there. */
         public static final String KEY_NOT_FOUND = "KEY_NOT_FOUND";
     }
 
-    /** What a question found, in one state. */
+    /** The result of a read or scan of one snapshot. */
     sealed interface Seen extends Response {
         CommitTs readTs();
     }
 
-    /**
-     * What a read found; a key without a value has null, a key never written version 0 as well.
-     */
+    /** The result of a read. The value is null if the key has none, and the version is 0 if it was never written. */
     record Found(@Nullable JsonBytes value, long version, CommitTs commitTs, CommitTs readTs) implements Seen {}
 
-    /** What a scan found, in the order it came. */
+    /** The rows of a scan, in the order received. */
     record Scanned(List<Row> rows, CommitTs readTs) implements Seen {
         public Scanned {
             rows = List.copyOf(rows);
@@ -78,9 +75,9 @@ public sealed interface Response {
     /** A staged transaction was opened. */
     record Begun(TxnId txnId) implements Response {}
 
-    /** What a method of the agent layer answered. */
+    /** The result of an agent-layer method. */
     record Answered(JsonBytes json) implements Response {}
 
-    /** Done; there is nothing to say. */
+    /** A success without a result. */
     record Done() implements Response {}
 }

@@ -2,11 +2,11 @@ package io.statehouse.cluster.check.history;
 
 import io.statehouse.statemachine.Key;
 
-/** One step of a transaction over lists. Steps happen in order: a read sees the transaction's own earlier appends. */
+/** One step of a transaction on lists. Steps run in order, and a read sees the transaction's own earlier appends. */
 public sealed interface Step {
     Key list();
 
-    /** Puts an element at the end of a list; no element is ever appended to the same list twice. */
+    /** Appends an element, which is unique within its list. */
     record AppendElement(Key list, long element) implements Step {}
 
     /** Reads a whole list. */

@@ -5,9 +5,9 @@ import io.statehouse.statemachine.event.KeyEvent;
 import java.util.List;
 
 /**
- * Which operations a watch asks for.
+ * The filter of a watch.
  *
- * @param agent empty = every agent of the namespace
+ * @param agent empty for every agent of the namespace
  */
 public record WatchScope(String namespace, String agent, String keyPrefix) {
 
@@ -17,7 +17,7 @@ public record WatchScope(String namespace, String agent, String keyPrefix) {
                 && key.name().startsWith(keyPrefix);
     }
 
-    /** The events in scope, in their order. */
+    /** Returns the matching events, in order. */
     public List<KeyEvent> cut(List<KeyEvent> events) {
         return events.stream().filter(event -> holds(event.key())).toList();
     }

@@ -1,4 +1,4 @@
-/** What was asked of a cluster and what it answered, as records and as lines of a file that survives a crash. */
+/** The requests to a cluster and its responses, as records and as a file format that survives a crash. */
 @NullMarked
 package io.statehouse.cluster.check.history;
 

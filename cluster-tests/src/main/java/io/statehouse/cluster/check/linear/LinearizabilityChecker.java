@@ -17,9 +17,9 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * C1: every read and write of a key took effect at one moment between its call and its return.
+ * C1: every read and write of a key takes effect atomically between its call and its return.
  *
- * <p>Keys are checked one by one, which is enough as long as no call touches two: linearizability is local.
+ * <p>Linearizability is a local property, so keys are checked independently as long as no call touches two.
  */
 public final class LinearizabilityChecker implements Checker {
     private static final int LAST_SHOWN = 6;
@@ -61,7 +61,7 @@ public final class LinearizabilityChecker implements Checker {
                 : findings.verdict(examined);
     }
 
-    /** The longest order there is, and the calls of which one had to come next. */
+    /** Describes the longest legal order, and the calls of which one had to come next. */
     private static String witness(Key key, List<Touch> touches, List<Integer> longest) {
         RegisterModel model = new RegisterModel();
         RegisterState state = model.initial();

@@ -3,15 +3,15 @@ package io.statehouse.cluster.check.linear;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one object does when its operations come one after another.
+ * The sequential specification of an object.
  *
- * @param <S> its states; compared by equals, so exactly
- * @param <O> its operations, each with its answer
+ * @param <S> its states, compared with equals
+ * @param <O> its operations, each with its response
  */
 interface Model<S, O> {
     S initial();
 
-    /** The state after the operation; null when the object in this state would not have answered so. */
+    /** Returns the state after the operation, or null if its response is impossible in this state. */
     @Nullable
     S step(S state, O operation);
 }

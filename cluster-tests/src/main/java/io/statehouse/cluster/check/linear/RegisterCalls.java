@@ -22,12 +22,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Sorts a history's calls by the key they touch, each as an operation on that key. */
+/** Groups a history's calls by key, as register operations. */
 final class RegisterCalls {
-    /** A call and what it did to its key. */
+    /** A call and its operation on the key. */
     record Touch(Call call, Timed<RegisterOperation> timed) {}
 
-    /** A call that this promise cannot be checked with, because it is about more than one key. */
+    /** Thrown for a call that touches more than one key, which this checker cannot handle. */
     static final class TwoKeysException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -57,7 +57,7 @@ final class RegisterCalls {
         return byKey;
     }
 
-    /** The key a call touches; null when it touches none. */
+    /** Returns the key that a call touches, or null if there is none. */
     private static @Nullable Key keyOf(Call call) throws TwoKeysException {
         return switch (call.request()) {
             case Request.Read read -> read.key();
@@ -78,7 +78,7 @@ final class RegisterCalls {
         return keys.isEmpty() ? null : keys.iterator().next();
     }
 
-    /** Null when the call says nothing about the key. */
+    /** Returns null if the call reveals nothing about the key. */
     private static @Nullable Timed<RegisterOperation> timed(Call call) {
         RegisterOperation operation = null;
         if (call.request() instanceof Request.Read read) {

@@ -13,14 +13,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One key with its versions.
+ * The sequential specification of one versioned key.
  *
- * <p>Every answer carries the version and the commit_ts, and both must fit: without them a checker is nearly blind to a lost
- * write that the next one covers.
+ * <p>Both the version and the commit_ts in a response must match. Without them, a lost write would go unnoticed once
+ * the next write overwrites it.
  */
 final class RegisterModel implements Model<RegisterState, RegisterOperation> {
 
-    /** What can be said of a condition in a state whose commit_ts may be unknown. */
+    /** The value of a condition in a state whose commit_ts may be unknown. */
     private enum Truth {
         YES,
         NO,
@@ -101,7 +101,7 @@ final class RegisterModel implements Model<RegisterState, RegisterOperation> {
             case CommitCondition.Absent absent -> of(state.value() == null);
             case CommitCondition.UnchangedSince since ->
                 unchanged(since.commitTs().value(), state);
-            // One register does not know its agent.
+            // A single register has no information about its agent's other keys.
             case CommitCondition.AgentUnchangedSince since -> Truth.MAYBE;
         };
     }

@@ -6,21 +6,21 @@ import io.statehouse.statemachine.command.KeyOperation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What one call did to one key, and what it was told. */
+/** One call's operation on one key, with its response. */
 sealed interface RegisterOperation {
 
-    /** A read that found this. */
+    /** A read and its result. */
     record Get(@Nullable JsonBytes value, long version, long commitTs) implements RegisterOperation {}
 
-    /** A write that took effect; without an answer, one of which nothing else is known. */
+    /** A write that took effect. Without a response, nothing else is known about it. */
     record Write(
             List<KeyOperation> operations,
             List<CommitCondition> conditions,
             @Nullable Answer answer) implements RegisterOperation {}
 
-    /** A conditional write that was refused, and told the numbers that refused it. */
+    /** A conditional write that was refused, with the version and commit_ts reported in the conflict. */
     record RefusedWrite(List<CommitCondition> conditions, long version, long commitTs) implements RegisterOperation {}
 
-    /** What a write was told. */
+    /** The response to a write. */
     record Answer(long commitTs, List<Long> versions) {}
 }

@@ -4,16 +4,16 @@ import io.statehouse.statemachine.JsonBytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one key holds.
+ * The state of one key.
  *
- * @param value null = none, because never written or deleted
- * @param version deletes counted; 0 = never written
- * @param commitTs of the last write; when it is not known, of an earlier one, and the last write's is larger
+ * @param value null if the key was never written or is deleted
+ * @param version counts deletes too; 0 if never written
+ * @param commitTs that of the last write or, if that is unknown, a lower bound from an earlier write
  */
 record RegisterState(@Nullable JsonBytes value, long version, long commitTs, boolean isCommitTsKnown) {
     static final RegisterState NEVER_WRITTEN = new RegisterState(null, 0, 0, true);
 
-    /** Whether this commit_ts may be the last write's. */
+    /** Returns whether the last write can have this commit_ts. */
     boolean mayBeOf(long other) {
         return isCommitTsKnown ? other == commitTs : other > commitTs;
     }

@@ -11,13 +11,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for an order of the operations that respects their windows and the model: the algorithm of Wing and Gong, with Lowe's
- * memory of what was tried.
+ * Searches for an order of operations that respects their time windows and the model, using the algorithm of Wing and
+ * Gong with Lowe's memoization.
  *
- * <p>Calls and returns stand in a doubly linked list in order of time. An operation may come next if its call stands before
- * the first return that is left; it is then lifted out of the list. Where two times are equal the call counts as the earlier:
- * the weaker reading, which never raises a false alarm. Deciding is NP-complete: the worst case is exponential in the number
- * of operations underway at once, and the budget ends it.
+ * <p>Calls and returns form a doubly linked list in time order. An operation may come next if its call precedes the
+ * first remaining return; it is then removed from the list. On equal timestamps the call sorts first, which avoids
+ * false alarms. The problem is NP-complete: the worst case is exponential in the number of concurrent operations, so a
+ * budget bounds the search.
  */
 final class Search<S, O> {
     private static final int NONE = -1;
@@ -40,12 +40,11 @@ final class Search<S, O> {
     private List<Integer> longest = List.of();
     private S state;
 
-    /** Exact, not only by hash: a collision would be a wrong verdict. */
+    /** Compared in full, because a hash collision would produce a wrong verdict. */
     private record Tried<S>(BitSet done, S state) {}
 
     private record Placed<S>(int operation, S before) {}
 
-    /** How a search ended. */
     enum End {
         FOUND,
         IMPOSSIBLE,
@@ -64,7 +63,7 @@ final class Search<S, O> {
         link();
     }
 
-    /** Operations in the longest order found, by their positions in the list that was given. */
+    /** Returns the longest order found, as indexes into the given operations. */
     List<Integer> longest() {
         return longest;
     }
@@ -91,7 +90,7 @@ final class Search<S, O> {
                     event = next[head];
                 }
             } else {
-                // The operation that returns here had to come earlier, or the list is at its end.
+                // Backtrack: the operation that returns here had to come earlier, or the list has ended.
                 if (order.isEmpty()) {
                     return End.IMPOSSIBLE;
                 }
@@ -108,7 +107,7 @@ final class Search<S, O> {
         return steps % STEPS_PER_LOOK_AT_THE_CLOCK == 0 && budget.nanos().getAsLong() - deadline > 0;
     }
 
-    /** The state after this operation; null when it cannot come next, or when that was tried and led nowhere. */
+    /** Returns the state after this operation, or null if it cannot come next or that state was already explored. */
     private @Nullable S tryNext(int operation) {
         S after = model.step(state, operations.get(operation).operation());
         if (after == null) {
@@ -155,7 +154,7 @@ final class Search<S, O> {
         List<Integer> events = new ArrayList<>();
         for (int operation = 0; operation < operations.size(); operation++) {
             events.add(2 * operation);
-            // What may come at any later time never forces anything before it.
+            // An optional operation may take effect at any later time, so it has no return event.
             if (operations.get(operation).isRequired()) {
                 events.add(2 * operation + 1);
             }

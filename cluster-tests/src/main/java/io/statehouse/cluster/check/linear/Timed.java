@@ -1,8 +1,8 @@
 package io.statehouse.cluster.check.linear;
 
 /**
- * An operation and its window.
+ * An operation and its time window.
  *
- * @param isRequired whether it is known to have happened; otherwise it may, at any time after its call, or never
+ * @param isRequired whether it certainly happened; otherwise it may happen at any time after its call, or never
  */
 record Timed<O>(O operation, long callNanos, long returnNanos, boolean isRequired) {}

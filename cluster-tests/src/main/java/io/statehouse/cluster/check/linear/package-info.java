@@ -1,4 +1,4 @@
-/** Linearizability of single keys, decided by search. */
+/** Checks linearizability of single keys by search. */
 @NullMarked
 package io.statehouse.cluster.check.linear;
 

@@ -13,10 +13,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commits that calls of the agent layer made, by their ids.
+ * Matches commits to the agent-layer calls that made them, by transaction id.
  *
- * <p>A decision that is taken anew is committed under its call's id and a number; what those calls left to expire goes by commits of
- * the log itself. Which day it is, budgets write down under ids that no caller knows.
+ * <p>A retried decision commits under its call's id plus a number. Keys that those calls wrote with a TTL are removed
+ * by expiry commits. Budgets record the current day under ids that no caller knows.
  */
 record AgentIds(Map<String, Call> calls) {
     private static final char ANEW = '#';
@@ -33,12 +33,12 @@ record AgentIds(Map<String, Call> calls) {
         return new AgentIds(calls);
     }
 
-    /** Of two tries under one id: the first may have done what the second was refused for. */
+    /** Prefers the attempt that was not refused, because a retry may be refused when the first attempt succeeded. */
     private static Call lessRefused(Call one, Call other) {
         return other.outcome() == Outcome.FAIL ? one : other;
     }
 
-    /** Whether a commit is one that a call asked for, or the end of what a call wrote for a time. */
+    /** Returns whether a call requested the commit, or the commit expires something that a call wrote. */
     boolean explain(ReplayedCommit commit) {
         boolean isExpiry = commit.txnId().value().equals(EXPIRY + commit.commitTs())
                 && commit.events().stream().allMatch(AgentIds::endsWhatAnAgentWrote);
@@ -46,20 +46,20 @@ record AgentIds(Map<String, Call> calls) {
         return callOf(commit) != null || ((isExpiry || isDay) && !calls.isEmpty());
     }
 
-    /** The layer keeps its documents under agents of its own. */
+    /** The agent layer stores its documents under reserved agents. */
     private static boolean endsWhatAnAgentWrote(KeyEvent event) {
         return event instanceof KeyEvent.EntryDeleted
                 && event.key().agent().id().startsWith("@");
     }
 
-    /** The call that was refused and made this commit all the same; null = there is none. */
+    /** Returns the call that made this commit although it was refused, or null. */
     @Nullable
     Call refused(ReplayedCommit commit) {
         Call call = callOf(commit);
         return call == null || call.outcome() != Outcome.FAIL ? null : call;
     }
 
-    /** The call that made a commit; null = none. The calls that are judged commit once at most. */
+    /** Returns the call that made a commit, or null. The checked calls commit at most once. */
     @Nullable
     Call callOf(ReplayedCommit commit) {
         String id = commit.txnId().value();

@@ -22,7 +22,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 
-/** Judges answers by an order of all commits: each must be what that order would have answered. */
+/** Checks that each response is the one that the total order of commits implies. */
 final class Answers {
     private final CommitOrder order;
     private final Findings findings;
@@ -32,7 +32,9 @@ final class Answers {
         this.findings = findings;
     }
 
-    /** A commit that was acknowledged stands in the order where it was said to; a one-shot commit also as it was asked. */
+    /**
+     * Checks that an acknowledged commit is at its reported position and, for a one-shot commit, matches the request.
+     */
     void judgeAcknowledged(Call call, TxnId id, CommitTs committed) {
         ReplayedCommit found = order.find(id);
         if (found == null) {
@@ -89,7 +91,7 @@ final class Answers {
     }
 
     /**
-     * A refusal speaks of a state that was there at some moment of the call.
+     * Checks that a conflict describes a state that existed at some time during the call.
      *
      * @param lowest the last commit acknowledged before the call
      * @param highest the first commit of a call that began after it
@@ -111,7 +113,7 @@ final class Answers {
         }
     }
 
-    /** Judges what a question found; whether the call is one that was answered. */
+    /** Checks the result of a read or scan, and returns whether the call had such a result. */
     boolean judgeSeen(Call call) {
         if (call.isOk()
                 && call.request() instanceof Request.Read read
@@ -128,7 +130,7 @@ final class Answers {
         return false;
     }
 
-    /** A read found what the key held at the read's point. */
+    /** Checks that a read returned the key's value at its read timestamp. */
     private void judge(Call call, Request.Read read, Response.Found found) {
         long at = found.readTs().value();
         if (at > order.lastTs()) {
@@ -152,7 +154,7 @@ final class Answers {
         }
     }
 
-    /** A scan found every key that held a value at the scan's point, and nothing else, in the order of their bytes. */
+    /** Checks that a scan returned exactly the keys with a value at its read timestamp, in byte order. */
     private void judge(Call call, Request.Scan scan, Response.Scanned scanned) {
         long at = scanned.readTs().value();
         if (at > order.lastTs()) {

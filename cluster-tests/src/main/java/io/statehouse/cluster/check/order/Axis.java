@@ -12,15 +12,19 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** How the server's axis of commits lies on the harness's clock: how far it had come at a moment, and what came later. */
+/**
+ * Relates commit timestamps to the harness's clock: which commits had happened by a given time, and which began later.
+ */
 final class Axis {
-    /** By the moment at which somebody knew: the furthest commit reached up to then. */
+    /** The highest commit known to have happened, by the time at which it was observed. */
     private final NavigableMap<Long, Evidence> reached = new TreeMap<>();
 
-    /** By the moment at which commits began: the smallest commit_ts from then on. */
+    /** The lowest commit_ts of the commits that began at or after each time. */
     private final NavigableMap<Long, Long> begun = new TreeMap<>();
 
-    /** @param call who says so; null = a watch */
+    /**
+     * @param call the call that observed the commit, or null for a watch
+     */
     record Evidence(long commitTs, @Nullable Call call) {}
 
     Axis(History history, Collection<Window> windows) {
@@ -55,7 +59,7 @@ final class Axis {
         }
     }
 
-    /** Leaves out what was known already: most reads tell no more than the commits before them, and there may be a million. */
+    /** Skips redundant evidence: there may be a million reads, and most add nothing to the commits before them. */
     private void reach(long nanos, long commitTs, @Nullable Call call) {
         var known = reached.floorEntry(nanos);
         if (known == null || known.getValue().commitTs() < commitTs) {
@@ -63,14 +67,14 @@ final class Axis {
         }
     }
 
-    /** The furthest commit known to have been reached before this moment; null when nothing is known. */
+    /** Returns the highest commit known to have happened before this time, or null. */
     @Nullable
     Evidence reachedBefore(long nanos) {
         var last = reached.lowerEntry(nanos);
         return last == null ? null : last.getValue();
     }
 
-    /** The first commit of all that began after this moment; {@link Long#MAX_VALUE} when none did. */
+    /** Returns the lowest commit that began after this time, or {@link Long#MAX_VALUE} if none did. */
     long firstCommitBegunAfter(long nanos) {
         var first = begun.higherEntry(nanos);
         return first == null ? Long.MAX_VALUE : first.getValue();

@@ -28,7 +28,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** All commits in the order the server gave them, and what every key held after each of them. */
+/** All commits in the server's order, with the state of every key after each. */
 public final class CommitOrder {
     private final List<ReplayedCommit> commits;
     private final long lastTs;
@@ -37,10 +37,10 @@ public final class CommitOrder {
     private final Map<TxnId, ReplayedCommit> byTxn = new HashMap<>();
 
     /**
-     * What a key holds since a commit.
+     * The state of a key since a commit.
      *
-     * @param value null = none
-     * @param version 0 = never written
+     * @param value null if it has none
+     * @param version 0 if never written
      */
     record Held(@Nullable JsonBytes value, long version, long commitTs) {
         static final Held NOTHING = new Held(null, 0, 0);
@@ -53,7 +53,7 @@ public final class CommitOrder {
             byTxn.putIfAbsent(commit.txnId(), commit);
             long at = commit.commitTs().value();
             for (KeyEvent event : commit.events()) {
-                // Of several operations of one commit the last is what the commit leaves behind.
+                // If a commit changes a key more than once, the last operation wins.
                 pasts.computeIfAbsent(event.key(), key -> new TreeMap<>())
                         .put(at, new Held(valueOf(event), event.version(), at));
                 keys.computeIfAbsent(event.key().agent(), agent -> new HashSet<>())
@@ -62,15 +62,15 @@ public final class CommitOrder {
         }
     }
 
-    /** The order as a node's journal tells it. */
+    /** Returns the order in a node's journal. */
     static CommitOrder of(JournalReplay replay) {
         return new CommitOrder(sorted(replay.commits()), replay.lastTs().value());
     }
 
     /**
-     * The order from the best source there is: the longest journal, else the answers themselves.
+     * Builds the order from the longest journal or, without one, from the responses.
      *
-     * @return null when there is no journal and the answers do not tell every commit
+     * @return null if there is no journal and the responses do not cover every commit
      */
     static @Nullable CommitOrder of(History history) {
         JournalReplay longest = history.longestReplay();
@@ -112,7 +112,7 @@ public final class CommitOrder {
         return events;
     }
 
-    /** What an operation becomes when it is applied. */
+    /** Returns the event that applying the operation produces. */
     static KeyEvent eventOf(KeyOperation operation, long version) {
         return switch (operation) {
             case KeyOperation.Put put -> new KeyEvent.EntryPut(put.key(), version, put.value());
@@ -121,7 +121,7 @@ public final class CommitOrder {
         };
     }
 
-    /** Whether an event is what an operation became. */
+    /** Returns whether applying the operation produces the event. */
     public static boolean isOf(KeyOperation operation, KeyEvent event) {
         return eventOf(operation, event.version()).equals(event);
     }
@@ -134,7 +134,7 @@ public final class CommitOrder {
         };
     }
 
-    /** Up to here every commit is known. */
+    /** Returns the commit up to which all commits are known. */
     long lastTs() {
         return lastTs;
     }
@@ -149,7 +149,7 @@ public final class CommitOrder {
         return last == null ? Held.NOTHING : last.getValue();
     }
 
-    /** The first commit after this one that changed the key; {@link Long#MAX_VALUE} when none did. */
+    /** Returns the first later commit that changed the key, or {@link Long#MAX_VALUE} if none did. */
     long nextChangeAfter(Key key, long commitTs) {
         Long next = pastOf(key).higherKey(commitTs);
         return next == null ? Long.MAX_VALUE : next;
@@ -159,12 +159,12 @@ public final class CommitOrder {
         return pasts.getOrDefault(key, Collections.emptyNavigableMap());
     }
 
-    /** Every key of an agent that was ever written, in no order. */
+    /** Returns every key of the agent that was ever written, unordered. */
     Set<Key> keysOf(Agent agent) {
         return keys.getOrDefault(agent, Set.of());
     }
 
-    /** Judges the order by itself: no position twice, versions that count by one, one commit per transaction. */
+    /** Checks internal consistency: unique positions, versions that increase by one, and one commit per transaction. */
     void judge(Findings findings) {
         Map<Key, Long> versions = new HashMap<>();
         Map<TxnId, ReplayedCommit> seen = new HashMap<>();

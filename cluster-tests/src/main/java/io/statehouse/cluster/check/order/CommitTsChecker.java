@@ -18,10 +18,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * C6: commit_ts names each commit once and agrees with the clock.
+ * C6: commit_ts is unique and consistent with real time.
  *
- * <p>What began after something had returned stands behind it; a linearizable read answers from no older state than anything
- * that was seen or acknowledged before it began.
+ * <p>A commit that began after another returned has a higher commit_ts. A linearizable read never returns a state older
+ * than one that was read or acknowledged before it began.
  */
 public final class CommitTsChecker implements Checker {
     @Override
@@ -31,7 +31,7 @@ public final class CommitTsChecker implements Checker {
     }
 
     static long judge(History history, Findings findings) {
-        // First, and alone: what it remembers of a long history is as large as the axis.
+        // Runs before the axis is built, because on a long history it needs as much memory as the axis.
         judgeUnique(history, findings);
         Collection<Window> windows = CommitWindows.of(history);
         Axis axis = new Axis(history, windows);
@@ -93,7 +93,7 @@ public final class CommitTsChecker implements Checker {
             }
             case RequestedPoint.Local local -> {}
         }
-        // A state that was read holds no commit that had not begun by then.
+        // A read cannot include a commit that began after the read returned.
         if (axis.firstCommitBegunAfter(call.returnNanos()) <= readTs) {
             findings.add(Anomaly.READ_POINT, "a later call made one of the commits it saw:", call);
         }

@@ -11,13 +11,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When each committed transaction can have taken effect: all calls under its id are tries of one commit, which came after the
- * first of them began and before the first of them returned.
+ * Computes when each committed transaction can have taken effect. All calls with its id are attempts of one commit,
+ * which happened after the first began and before the first returned.
  */
 final class CommitWindows {
     private CommitWindows() {}
 
-    /** @param call the try that was answered first */
+    /**
+     * @param call the attempt that returned first
+     */
     record Window(Call call, long callNanos, long returnNanos, long commitTs) {
         private Window earlier(Window other) {
             Window first = returnNanos <= other.returnNanos ? this : other;
@@ -49,12 +51,12 @@ final class CommitWindows {
         return windows.values();
     }
 
-    /** Where the call says that it committed; null when it does not. */
+    /** Returns the commit_ts that the call's response reports, or null. */
     static @Nullable CommitTs committedAt(Call call) {
         if (call.isOk() && call.response() instanceof Response.Committed committed) {
             return committed.commitTs();
         }
-        // A transaction of reads alone commits nothing.
+        // A read-only transaction commits nothing.
         return call.isOk()
                         && call.response() instanceof Response.Lists lists
                         && lists.commitTs().isAfter(CommitTs.ZERO)

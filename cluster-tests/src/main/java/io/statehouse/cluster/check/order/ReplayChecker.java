@@ -22,11 +22,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * C7: the journal is the state: every acknowledged commit is in it once, nothing else is, and what it adds up to is what scans
- * find and what all replicas hold.
+ * C7: the journal contains every acknowledged commit exactly once and no unrequested commit, and replaying it gives the
+ * state that scans return and that all replicas have.
  */
 public final class ReplayChecker implements Checker {
-    /** Refusals after which the same id may well be committed: by another request under it. */
+    /** Refusals that do not rule out a commit with the same id by another request. */
     private static final Set<String> OF_ANOTHER_REQUEST = Set.of("TXN_ID_REUSED", "TXN_ALREADY_COMMITTED");
 
     @Override
@@ -46,7 +46,7 @@ public final class ReplayChecker implements Checker {
         return findings.verdict(longest.commits().size() + scans);
     }
 
-    /** A whole journal begins with commit 1 and has no hole but for what was done to other timelines. */
+    /** Checks that each journal starts at commit 1 and has no gaps, except for commits on other timelines. */
     private static void judgeSequence(History history, Findings findings) {
         TimelineCommits elsewhere = TimelineCommits.of(history);
         for (JournalReplay replay : history.replays()) {
@@ -116,7 +116,7 @@ public final class ReplayChecker implements Checker {
                 .count();
     }
 
-    /** Who was told of a commit has one, who was told of none has none, and nobody else has any. */
+    /** Checks that acknowledged transactions are in the journal, and that failed and unrequested ones are not. */
     private static void judgeFates(History history, JournalReplay longest, CommitOrder order, Findings findings) {
         Answers answers = new Answers(order, findings);
         Set<TxnId> attempted = new HashSet<>();

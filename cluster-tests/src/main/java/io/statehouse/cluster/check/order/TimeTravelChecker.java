@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * C9: the past does not change: the same question about the same commit has one answer, on every node and at any time, or the
- * refusal that it is no longer kept; and it is what the journal adds up to.
+ * C9: history is immutable. A read at a given commit returns the same result on every node at any time, unless that
+ * commit is no longer retained, and the result matches the journal.
  */
 public final class TimeTravelChecker implements Checker {
     @Override

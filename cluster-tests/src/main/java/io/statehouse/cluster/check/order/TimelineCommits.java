@@ -9,7 +9,7 @@ import io.statehouse.statemachine.TxnId;
 import java.util.HashSet;
 import java.util.Set;
 
-/** The commits that make, change and delete timelines, as their callers were told: the journal of main does not show them. */
+/** The acknowledged commits that create, change or delete timelines. They do not appear in main's journal. */
 record TimelineCommits(Set<Long> told) {
     static TimelineCommits of(History history) {
         Set<Long> told = new HashSet<>();
@@ -30,7 +30,7 @@ record TimelineCommits(Set<Long> told) {
         return new TimelineCommits(told);
     }
 
-    /** The first commit from one on that is none of them, but no later than another. */
+    /** Returns the first commit at or after {@code from} that is not one of them, but at most {@code until}. */
     long passed(long from, long until) {
         long next = from;
         while (next < until && told.contains(next)) {

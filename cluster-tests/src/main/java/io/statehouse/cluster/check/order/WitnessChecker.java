@@ -13,10 +13,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * C11: the server's own order explains every answer, at any scale.
+ * C11: the server's commit order explains every response. This check scales to any history.
  *
- * <p>Commits one after another by commit_ts, each answer compared with what that order would have answered, and the order
- * compared with the clock: together that is strict serializability. It believes the server's numbers; C1 and C3 do not.
+ * <p>It replays the commits by commit_ts, compares each response with the one that this order implies, and compares the
+ * order with real time, which together show strict serializability. Unlike C1 and C3, it trusts the server's numbers.
  */
 public final class WitnessChecker implements Checker {
     @Override
@@ -35,7 +35,7 @@ public final class WitnessChecker implements Checker {
         long examined = 0;
         for (Call call : history.calls()) {
             TxnId id = call.request().commits();
-            // The answer to an id that was sent before is the answer of then.
+            // A retry with an earlier id gets the original response.
             Long first = id == null ? null : begun.putIfAbsent(id, call.callNanos());
             examined += judge(call, first == null ? call.callNanos() : first, answers, axis) ? 1 : 0;
         }

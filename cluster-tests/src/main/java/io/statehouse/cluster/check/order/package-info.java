@@ -1,4 +1,4 @@
-/** Judgements by the server's own order: the journal, the positions of commits, and what follows from them. */
+/** Checkers based on the server's own order: the journal and commit timestamps. */
 @NullMarked
 package io.statehouse.cluster.check.order;
 

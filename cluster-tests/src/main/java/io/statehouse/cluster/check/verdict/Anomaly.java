@@ -1,6 +1,6 @@
 package io.statehouse.cluster.check.verdict;
 
-/** What can be wrong with a history. */
+/** The kinds of violation that a history can show. */
 public enum Anomaly {
     NOT_LINEARIZABLE("no order of the calls explains the answers"),
 

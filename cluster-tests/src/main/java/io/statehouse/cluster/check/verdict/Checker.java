@@ -2,7 +2,7 @@ package io.statehouse.cluster.check.verdict;
 
 import io.statehouse.cluster.check.history.History;
 
-/** Judges a history by one promise. Without state: a checker may be used again. */
+/** Checks a history against one guarantee. Checkers are stateless and reusable. */
 public interface Checker {
     Verdict check(History history);
 }

@@ -1,8 +1,8 @@
 package io.statehouse.cluster.check.verdict;
 
 /**
- * One broken promise.
+ * One violation of a guarantee.
  *
- * @param witness the calls that contradict one another, in words a person can follow
+ * @param witness a readable description of the calls that contradict each other
  */
 public record Finding(Anomaly anomaly, String witness) {}

@@ -5,7 +5,7 @@ import io.statehouse.cluster.check.history.CallText;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a checker has found so far: the first few, for one broken promise breaks thousands of calls. */
+/** Collects a checker's findings. It keeps only the first few, because one violation can affect thousands of calls. */
 public final class Findings {
     private static final int KEPT_MAX = 20;
 
@@ -20,12 +20,12 @@ public final class Findings {
         }
     }
 
-    /** Calls that contradict one another, or a promise. */
+    /** Records calls that contradict each other or a guarantee. */
     public void add(Anomaly anomaly, Call... calls) {
         add(anomaly, CallText.of(List.of(calls)));
     }
 
-    /** The same, after what they are about. */
+    /** Records such calls, preceded by a description of their subject. */
     public void add(Anomaly anomaly, String about, Call... calls) {
         add(anomaly, about + "\n" + CallText.of(List.of(calls)));
     }

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * How much a search may cost before it says that it does not know.
+ * The cost at which a search gives up as undecided.
  *
- * @param statesMax states remembered per key
- * @param time for the whole check
+ * @param statesMax the number of memoized states per key
+ * @param time the limit for the whole check
  * @param nanos the clock that measures it
  */
 public record SearchBudget(long statesMax, Duration time, LongSupplier nanos) {

@@ -2,17 +2,17 @@ package io.statehouse.cluster.check.verdict;
 
 import java.util.List;
 
-/** What a checker makes of a history. There is no fourth answer, and only the first one is a pass. */
+/** A checker's result for a history. Only a legal history passes. */
 public sealed interface Verdict {
 
     /**
-     * Nothing contradicts the promise.
+     * Nothing contradicts the guarantee.
      *
-     * @param examined how many facts were looked at: 0 means that nothing could have contradicted it
+     * @param examined the number of facts checked; with 0 the result is vacuous
      */
     record Legal(long examined) implements Verdict {}
 
-    /** The promise was broken. */
+    /** The guarantee was violated. */
     record Illegal(List<Finding> findings) implements Verdict {
         public Illegal {
             findings = List.copyOf(findings);
@@ -22,7 +22,7 @@ public sealed interface Verdict {
         }
     }
 
-    /** Neither could be shown: the budget ran out, or the history lacks what it takes. */
+    /** No result: the budget ran out, or the history lacks the necessary data. */
     record Undecided(String reason) implements Verdict {}
 
     default boolean isLegal() {

@@ -1,4 +1,4 @@
-/** What a checker is, and what it answers. */
+/** The checker interface and its results. */
 @NullMarked
 package io.statehouse.cluster.check.verdict;
 

@@ -22,11 +22,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * C4: transfers move money and make none.
+ * C4: transfers conserve the total balance.
  *
- * <p>Accounts are keys of one agent that hold whole numbers, all opened in the first commit of the load. Settings
- * {@value #TOTAL} and {@value #ACCOUNTS} say what they hold together and how many they are. Every snapshot, of the present or
- * the past, adds up to the total, and so does the journal after every commit.
+ * <p>Accounts are integer keys of one agent, all created in the workload's first commit. The settings {@value #TOTAL}
+ * and {@value #ACCOUNTS} give their sum and number. Every current or historical snapshot adds up to the total, and so
+ * does the journal after every commit.
  */
 public final class BankChecker implements Checker {
     public static final String TOTAL = "bank.total";
@@ -60,7 +60,7 @@ public final class BankChecker implements Checker {
         return findings.verdict(snapshots + commits);
     }
 
-    /** What the bank's numbers must be. */
+    /** The expected total and number of accounts. */
     private record Bank(Agent agent, long total, int accounts) {
 
         boolean judgeSnapshot(Call call, Findings findings) {
@@ -95,7 +95,7 @@ public final class BankChecker implements Checker {
             return true;
         }
 
-        /** Follows every account through the journal; what a commit takes from some it gives to others. */
+        /** Replays the balances from the journal, and checks that every commit conserves their sum. */
         long judge(JournalReplay replay, Findings findings) {
             Map<Key, Long> balances = new HashMap<>();
             long sum = 0;

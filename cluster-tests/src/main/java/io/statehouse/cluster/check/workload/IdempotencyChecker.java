@@ -20,10 +20,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * C5: one transaction id is one execution with one answer for ever.
+ * C5: a transaction id executes once and always gets the same response.
  *
- * <p>All calls under an id that are answered with a commit tell the same commit, ask for the same, and at most one of them is
- * told that it was the first; a conflict is as final as a commit. The journal holds the id at most once.
+ * <p>All successful calls with one id have the same contents and report the same commit, and at most one of them is
+ * reported as the first. A conflict is as final as a commit. The journal contains the id at most once.
  */
 public final class IdempotencyChecker implements Checker {
     @Override
@@ -77,7 +77,7 @@ public final class IdempotencyChecker implements Checker {
         }
     }
 
-    /** Refusals for other reasons, such as an id in use for other contents, say nothing of the id's own outcome. */
+    /** Other refusals, such as an id reused with different contents, say nothing about the id's own outcome. */
     private static boolean isDecision(Call call) {
         return call.response() instanceof Response.Committed || call.response() instanceof Response.Conflict;
     }

@@ -25,15 +25,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * C2: whatever was acknowledged is found, and whatever is found was asked for.
+ * C2: every acknowledged element is read, and every element read was written.
  *
- * <p>Elements are keys of one agent, each put once and never deleted; reads are linearizable scans of the agent without a
- * prefix. A scan that began after an element was acknowledged, or after another scan had shown it, shows it.
+ * <p>Elements are keys of one agent, each put once and never deleted. Reads are linearizable scans of the whole agent.
+ * A scan must return an element if it began after that element was acknowledged or returned by another scan.
  */
 public final class SetChecker implements Checker {
     private static final Set<Load> LOADS = Set.of(Load.SET, Load.AUDIT);
 
-    /** One set: who added what, and who looked. */
+    /** The additions and scans of one set. */
     private static final class Elements {
         private final Map<String, Call> adds = new LinkedHashMap<>();
         private final List<Call> scans = new ArrayList<>();
@@ -107,7 +107,7 @@ public final class SetChecker implements Checker {
         }
     }
 
-    /** What was known before the scan began and is not in it; each name once. */
+    /** Returns the elements that were known before the scan began but are missing from it, each reported once. */
     private static List<String> missing(Map<String, Call> known, Call scan, Set<String> names, Set<String> reported) {
         List<String> missing = new ArrayList<>();
         known.forEach((name, since) -> {

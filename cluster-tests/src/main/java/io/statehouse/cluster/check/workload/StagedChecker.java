@@ -25,17 +25,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * C10: a staged transaction ends committed or aborted, never both, never in part, and its answers never change.
+ * C10: a staged transaction either commits atomically or aborts, and its outcome never changes.
  *
- * <p>An abort that returned before any commit was called is final; an abort after a commit says nothing. What was staged and
- * acknowledged is in the commit, in order; what was staged with an unknown outcome may be.
+ * <p>An abort is final if it returned before any commit was called; an abort after a commit says nothing. The commit
+ * contains all acknowledged operations in order, and may contain those with an unknown outcome.
  */
 public final class StagedChecker implements Checker {
-    /** Refusals of a commit after which the transaction is not and will not be applied. */
+    /** Commit refusals that guarantee that the transaction is never applied. */
     private static final Set<String> FINAL =
             Set.of("TXN_NOT_FOUND", "TXN_EXPIRED", "TXN_LOST", "TXN_ABORTED", "CONFLICT", "LIMIT_EXCEEDED");
 
-    /** Everything one staged transaction was asked and told. */
+    /** All calls of one staged transaction. */
     private static final class Staging {
         private final List<Call> stages = new ArrayList<>();
         private final List<Call> commits = new ArrayList<>();
@@ -130,8 +130,8 @@ public final class StagedChecker implements Checker {
     }
 
     /**
-     * Whether the events are the staged operations in order. One of unknown outcome may be missing, or come after others: its
-     * caller went on, and it arrived later.
+     * Returns whether the events match the staged operations in order. An operation with an unknown outcome may be
+     * missing or out of order, because it can arrive after its caller has moved on.
      */
     private static boolean isWhole(Staging staging, List<KeyEvent> events) {
         List<Call> left = new ArrayList<>(staging.stages);
@@ -147,7 +147,7 @@ public final class StagedChecker implements Checker {
         return left.stream().noneMatch(Call::isOk);
     }
 
-    /** The call of unknown outcome that an event is of, each of which has one at most; null = there is none. */
+    /** Returns the call with an unknown outcome that produced the event, or null. Each call produces at most one. */
     private static @Nullable Call lateCall(List<Call> calls, KeyEvent event) {
         return calls.stream()
                 .filter(call -> call.outcome() == Outcome.UNKNOWN && isEventOf(call, event))
@@ -159,7 +159,7 @@ public final class StagedChecker implements Checker {
         return call.request() instanceof Request.Stage stage && CommitOrder.isOf(stage.operation(), event);
     }
 
-    /** An abort that had returned before the first commit was called. */
+    /** Returns an abort that returned before the first commit was called, or null. */
     private static @Nullable Call abortBeforeAnyCommit(Staging staging) {
         return staging.aborts.stream()
                 .filter(Call::isOk)

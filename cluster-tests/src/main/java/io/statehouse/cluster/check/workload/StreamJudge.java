@@ -18,14 +18,14 @@ import java.util.Map;
 import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
-/** Follows what one watch stream said against the journal. */
+/** Checks one watch stream against the journal. */
 final class StreamJudge {
     private final WatchOpened opened;
     private final NavigableMap<CommitTs, ReplayedCommit> journal;
     private final Findings findings;
     private long delivered;
 
-    /** Everything in scope up to here was delivered; null while a stream that began anywhere has not said where. */
+    /** All matching commits up to here were delivered. Null until a stream without a start position reports one. */
     private @Nullable CommitTs position;
 
     StreamJudge(WatchOpened opened, NavigableMap<CommitTs, ReplayedCommit> journal, Findings findings) {
@@ -36,7 +36,7 @@ final class StreamJudge {
         this.position = start == 0 ? null : new CommitTs(start - 1);
     }
 
-    /** Judges the whole stream and returns how many commits it delivered. */
+    /** Checks the whole stream and returns the number of commits delivered. */
     static long judge(ObservedWatch stream, NavigableMap<CommitTs, ReplayedCommit> journal, Findings findings) {
         StreamJudge judge = new StreamJudge(stream.opened(), journal, findings);
         stream.messages().forEach(judge::follow);
@@ -83,7 +83,7 @@ final class StreamJudge {
         judgeContents(commit);
     }
 
-    /** Between where the stream stands and this commit nothing in scope may lie. */
+    /** Checks that no matching commit lies between the stream's position and this commit. */
     private void requireNothingBetween(CommitTs before, CommitTs next) {
         if (!next.isAfter(before)) {
             return;

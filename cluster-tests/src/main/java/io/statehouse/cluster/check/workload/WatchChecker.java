@@ -11,10 +11,10 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * C8: a watch delivers every commit in its scope once, whole, unaltered and in order, from where it was asked to begin.
+ * C8: a watch delivers every matching commit from its start position exactly once, complete, unaltered and in order.
  *
- * <p>A stream that resumes another is judged from the commit it resumes at, so a resume that skips or repeats shows. What a
- * stream delivers beyond the end of the replayed journal is not compared.
+ * <p>A resumed stream is checked from the commit at which it resumes, which exposes skips and duplicates. Deliveries
+ * beyond the end of the replayed journal are not compared.
  */
 public final class WatchChecker implements Checker {
     @Override

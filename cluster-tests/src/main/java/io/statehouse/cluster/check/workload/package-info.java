@@ -1,4 +1,6 @@
-/** Checks of what single workloads promise: no lost or invented writes, kept sums and outcomes, complete watches. */
+/**
+ * Checkers for individual workloads: no lost or phantom writes, conserved sums, stable outcomes and complete watches.
+ */
 @NullMarked
 package io.statehouse.cluster.check.workload;
 
