@@ -29,17 +29,17 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** One run of a case, from an empty directory to a whole history; judging it is somebody else's business. */
+/** Runs a case once, from an empty directory to a complete history, without judging it. */
 final class CaseRun {
-    /** The settings that name what was run. */
+    /** Names of the history settings that identify the run. */
     static final String CASE = "case";
 
     static final String SEED = "seed";
 
-    /** What the judge compares: commits in the last moments before the faults, and before the audit. */
+    /** The judge compares the commits in this period before the faults with those in this period before the audit. */
     private static final Duration WINDOW = Duration.ofSeconds(2);
 
-    /** How long a crowded machine may take for what every run must have. */
+    /** The time that a loaded machine gets to meet the minimum requirements of a run. */
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private static final Duration RECOVERY_MAX = Duration.ofSeconds(10);
@@ -47,7 +47,7 @@ final class CaseRun {
     private static final double RECOVERED_SHARE = 0.95;
     private static final long FACTS_MIN = 10;
 
-    /** Parts of a run that draw from chance beside its processes, whose numbers are small. */
+    /** Random streams other than those of the processes, which use small numbers. */
     private static final int PLAN_PART = 1_000;
 
     private static final int SITE_PART = 2_000;
@@ -70,7 +70,7 @@ final class CaseRun {
         return directory.resolve("run" + HistoryReader.SUFFIX);
     }
 
-    /** Runs it. What goes wrong is written into the history, where the judge finds it. */
+    /** Runs the case. Failures are recorded in the history for the judge. */
     void run() throws IOException {
         long began = System.nanoTime();
         try (var history = HistoryWriter.create(historyFile(), () -> System.nanoTime() - began)) {
@@ -149,12 +149,12 @@ final class CaseRun {
             awaitEnough(WINDOW, () -> stage.marks().sinceHealed().compareTo(WINDOW) >= 0);
             awaitEnough(PATIENCE, () -> tally.commits() >= before + options.trafficMin());
             awaitEnough(RECOVERY_MAX, () -> tally.commitsWithin(WINDOW) >= usual * RECOVERED_SHARE);
-            // At once: the judge looks back from here.
+            // Mark this immediately, because the judge measures backward from here.
             stage.marks().phase(Phase.AUDIT);
         }
     }
 
-    /** Waits until there is enough traffic, but not for ever: the judge counts it, too. */
+    /** Waits a bounded time for enough traffic. The judge reports a shortfall. */
     private static void awaitEnough(Duration most, BooleanSupplier isEnough) {
         long begin = System.nanoTime();
         while (!isEnough.getAsBoolean() && System.nanoTime() - begin < most.toNanos()) {

@@ -18,15 +18,15 @@ public final class ChaosMain {
     /** Every run passed. */
     static final int PASS = 0;
 
-    /** A demand was broken, or a run proved nothing. */
+    /** A requirement was violated, or a run was invalid. */
     static final int NO_PASS = 1;
 
-    /** Every run passed, and a case cannot run on this machine. */
+    /** Every run passed, but a case cannot run on this machine. */
     static final int SKIPPED = 2;
 
     private static final int USAGE = 64;
 
-    /** The property by which Logback is told where its settings are. */
+    /** The system property that locates Logback's configuration. */
     private static final String LOG_SETTINGS = "logback.configurationFile";
 
     private static final String HELP = """
@@ -54,7 +54,7 @@ public final class ChaosMain {
         System.exit(run(List.of(arguments), System.out));
     }
 
-    /** With tests of other modules on the class path Logback finds their settings, too, and lists them before each run. */
+    /** Otherwise Logback also finds the configurations of other modules' tests, and lists them before each run. */
     private static void useOwnLogSettings() {
         var own = ChaosMain.class.getResource("/logback.xml");
         if (own != null && System.getProperty(LOG_SETTINGS) == null) {
@@ -122,7 +122,7 @@ public final class ChaosMain {
         return record.isPass() ? PASS : NO_PASS;
     }
 
-    /** The words of a command and the flags between them. */
+    /** The positional arguments and flags of a command. */
     private static final class Flags {
         private final List<String> plain = new ArrayList<>();
         private long seed = RandomGenerator.getDefault().nextLong(1_000_000);

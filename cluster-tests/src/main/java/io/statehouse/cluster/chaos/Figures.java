@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * How much there was to judge.
+ * Statistics of a run.
  *
- * @param calls that the workloads made
- * @param commits of them that were acknowledged
- * @param unknown calls whose callers were left in doubt
- * @param gaps for each fault the longest time without an acknowledgement that overlaps it, in milliseconds, sorted
- * @param legal checkers that found nothing
- * @param checkers that looked
+ * @param calls the number of calls by the workloads
+ * @param commits the number of acknowledged commits
+ * @param unknown the number of calls with an unknown outcome
+ * @param gaps for each fault, the longest overlapping period without an acknowledgment, in milliseconds, sorted
+ * @param legal the number of checkers that found no violation
+ * @param checkers the number of checkers that ran
  */
 record Figures(int calls, long commits, long unknown, List<Long> gaps, long legal, int checkers) {
     private static final double HALF = 0.5;
@@ -35,7 +35,7 @@ record Figures(int calls, long commits, long unknown, List<Long> gaps, long lega
                 verdicts.size());
     }
 
-    /** One line for a person. */
+    /** Formats a one-line summary. */
     String text() {
         return String.format(
                 Locale.ROOT,

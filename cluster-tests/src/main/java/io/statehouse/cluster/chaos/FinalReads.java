@@ -30,8 +30,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The questions after the heal, in the order that makes them proofs: first every doubt is resolved, then every node is asked for
- * its state and for its journal, and has to prove its store against it.
+ * Performs the audit after the faults are healed. The order matters: it first resolves all unknown outcomes, then reads
+ * each node's state and journal, and has the node verify its store against that journal.
  */
 final class FinalReads {
     private static final Duration CALL_MAX = Duration.ofSeconds(15);
@@ -46,11 +46,13 @@ final class FinalReads {
         this.cluster = cluster;
         this.history = history;
         this.nodes = nodes;
-        // The tally is the traffic's; nobody reads this one.
+        // These calls use a throwaway tally, so that they do not count as traffic.
         this.recorder = new Recorder(history, new CallTally(), 0, Load.AUDIT);
     }
 
-    /** @param doubts the transactions of the traffic that may or may not have been applied */
+    /**
+     * @param doubts the workloads' transactions with an unknown outcome
+     */
     void take(Set<TxnId> doubts, Traffic traffic) {
         try (var client = clientOf(cluster.endpoints())) {
             doubts.forEach(id -> resolve(client, id));
@@ -68,7 +70,7 @@ final class FinalReads {
         traffic.finish(last);
     }
 
-    /** All nodes at the same time: each is busy with its own store. */
+    /** Queries all nodes concurrently, because each works on its own store. */
     private void askEach(BiConsumer<NodeProcess, RecordedClient> questions) {
         cluster.nodes().parallelStream().forEach(node -> {
             try (var client = clientOf(node.api())) {
@@ -77,7 +79,7 @@ final class FinalReads {
         });
     }
 
-    /** All as of one commit: what the traffic wrote for a time may end between the proof of one node and that of the next. */
+    /** Verifies all stores at the same commit, because keys with a TTL may expire between two nodes' verifications. */
     private void proveStores() {
         Map<NodeProcess, VerifyResult> proofs = proofs();
         for (int attempt = 1; attempt < TRIES_MAX && commitsOf(proofs) > 1; attempt++) {

@@ -8,9 +8,9 @@ import java.time.Duration;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a person how a run goes: one line that is written over on a terminal, a line now and then elsewhere. */
+/** Shows the progress of a run: one updating line on a terminal, or periodic lines elsewhere. */
 final class Progress implements AutoCloseable {
-    /** The property by which scripts/chaos says that somebody watches. */
+    /** The system property by which scripts/chaos indicates a terminal. */
     private static final String TERMINAL = "statehouse.chaos.terminal";
 
     private static final Duration TICK = Duration.ofMillis(250);
@@ -35,22 +35,22 @@ final class Progress implements AutoCloseable {
         this.thread = Thread.ofPlatform().name("progress").daemon().start(this::show);
     }
 
-    /** A phase begins of which there is nothing more to say. */
+    /** Starts a phase without a progress bar. */
     void phase(String name) {
         state = new State(name, null, Duration.ZERO, System.nanoTime());
     }
 
-    /** A phase begins that takes about so long. */
+    /** Starts a phase with an expected duration. */
     void phase(String name, Scene.Stage stage, Duration time) {
         state = new State(name, stage, time, System.nanoTime());
     }
 
-    /** Who knows the leader. */
+    /** Sets the source of the current leader. */
     void watch(Sentry watching) {
         sentry = watching;
     }
 
-    /** The run is broken off. */
+    /** Reports that the run was aborted. */
     void failed(Throwable failure) {
         out.println((isTerminal ? CLEAR : "") + subject + " broken off: " + failure);
     }

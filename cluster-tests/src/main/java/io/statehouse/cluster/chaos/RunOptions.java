@@ -5,13 +5,13 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to run a case.
+ * Options for running a case.
  *
- * @param seed where all chance comes from
- * @param faultTime how long faults are struck; null = as long as the case says
- * @param trafficMin commits without which a run proves nothing, before the faults and since they began
- * @param isKept whether the nodes' data is kept after a run that passed
- * @param table the file to which each run adds a row of a Markdown table; null = none
+ * @param seed the source of all randomness
+ * @param faultTime how long to inject faults, or null for the case's default
+ * @param trafficMin the commits that a valid run needs before the faults, and again after they begin
+ * @param isKept whether to keep the nodes' data after a run that passed
+ * @param table the file to which each run appends a Markdown table row, or null
  */
 public record RunOptions(
         long seed,
@@ -19,6 +19,6 @@ public record RunOptions(
         int trafficMin,
         boolean isKept,
         @Nullable Path table) {
-    /** Enough for every workload to have its share. */
+    /** Enough to exercise every workload. */
     static final int TRAFFIC_MIN = 200;
 }

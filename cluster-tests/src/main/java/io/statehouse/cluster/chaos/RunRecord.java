@@ -13,16 +13,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * What a run left, judged: nothing but the files in its directory is looked at.
+ * The result of judging a run from the files in its directory alone.
  *
- * @param figures how much there was to judge
- * @param report the page it was written to
+ * @param figures the run's statistics
+ * @param report the path of its HTML report
  */
 record RunRecord(ChaosCase subject, Judgement judgement, Figures figures, Path report) {
     private static final String REPORT = "report.html";
     private static final String VERDICT = "verdict.txt";
 
-    /** Judges what lies in a directory, and writes verdict and report beside it. */
+    /** Judges the run in a directory, and writes the verdict and the report there. */
     static RunRecord judge(Path directory) throws IOException {
         History history = HistoryReader.read(directory);
         ChaosCase subject = Registry.of(history.settings().getOrDefault(CaseRun.CASE, "of a run that names none"));

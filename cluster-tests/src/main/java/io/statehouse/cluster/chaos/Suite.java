@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** Runs cases one after another, judges each, and keeps what is needed to judge it again. */
+/** Runs and judges cases in sequence, and keeps the files needed to judge them again. */
 final class Suite {
     private static final DateTimeFormatter STAMP = DateTimeFormatter.ofPattern("MMdd-HHmmss", Locale.ROOT);
 
@@ -38,12 +38,12 @@ final class Suite {
         this.options = options;
     }
 
-    /** Runs a suite by its name; returns the exit status. */
+    /** Runs the named suite and returns the exit status. */
     int run(String name) throws IOException {
         return name.equals(Suites.SOAK) ? soak(Suites.of(name)) : run(Suites.of(name));
     }
 
-    /** Here the time of the options is that of all runs together, and each run has the seed after the one before. */
+    /** Runs the cases with consecutive seeds. Here the options' fault time is the total for all runs. */
     private int soak(List<ChaosCase> cases) throws IOException {
         Duration time = options.faultTime() == null ? SOAK_TIME : options.faultTime();
         long began = System.nanoTime();
@@ -74,7 +74,7 @@ final class Suite {
     private void run(ChaosCase subject) throws IOException {
         String obstacle = subject.shape().obstacle();
         if (!obstacle.isEmpty()) {
-            // A case that is not run proves nothing, and whoever reads only the last line must hear it.
+            // A skipped case proves nothing, so the summary line must mention it.
             isComplete = false;
             lines.add(subject.id() + "  SKIPPED  " + obstacle);
             out.println(lines.getLast());
@@ -83,7 +83,7 @@ final class Suite {
         isPass &= judge(subject).grade() == Grade.PASS;
     }
 
-    /** Runs a case that can run here, and judges it. */
+    /** Runs and judges a case that this machine supports. */
     Judgement judge(ChaosCase subject) throws IOException {
         long began = System.nanoTime();
         Path directory = directoryOf(subject);
@@ -124,7 +124,7 @@ final class Suite {
         out.println("report: " + record.report());
     }
 
-    /** A row for each run, so that what stands in the documents is what came out. */
+    /** Appends a row for the run, so that documented figures can be copied from real results. */
     private void tabulate(RunRecord record, long began) throws IOException {
         if (options.table() == null) {
             return;
@@ -152,7 +152,7 @@ final class Suite {
                 ProjectRoot.find().resolve("cluster-tests/target/chaos").resolve(name));
     }
 
-    /** What a node stored is of no use after a pass, and large. */
+    /** Deletes the nodes' data, which is large and not needed after a pass. */
     private static void forgetData(Path directory) throws IOException {
         try (Stream<Path> entries = Files.list(directory)) {
             entries.filter(Files::isDirectory).forEach(Shell::delete);

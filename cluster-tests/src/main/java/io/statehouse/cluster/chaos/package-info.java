@@ -1,9 +1,9 @@
 /**
- * Chaos: real nodes under faults and traffic, every call recorded, and a verdict that anybody can ask for again.
+ * Chaos tests: real nodes under faults and load, with every call recorded and a reproducible verdict.
  *
- * <p>A run of a case ({@link io.statehouse.cluster.chaos.CaseRun}) builds the case's site and cluster, sets its workloads to
- * work, strikes faults by its plan, heals all, asks every node for its state and its journal, and judges what the history then
- * holds. Cases are listed in {@link io.statehouse.cluster.chaos.cases.Registry}; the README of this module tells how to add one.
+ * <p>A run ({@link io.statehouse.cluster.chaos.CaseRun}) builds the case's site and cluster, starts its workloads,
+ * injects the planned faults, heals them, reads every node's state and journal, and judges the resulting history. Cases
+ * are listed in {@link io.statehouse.cluster.chaos.cases.Registry}, and this module's README explains how to add one.
  */
 @NullMarked
 package io.statehouse.cluster.chaos;

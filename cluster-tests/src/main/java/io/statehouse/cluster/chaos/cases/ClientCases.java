@@ -12,22 +12,22 @@ import io.statehouse.cluster.chaos.workload.WatchLoad;
 import java.time.Duration;
 import java.util.List;
 
-/** Clients repeat themselves, hear no answers, ask too much, or stop to listen. */
+/** Cases in which clients retry, lose responses, overload the cluster or stop reading. */
 final class ClientCases {
     private static final Duration HOLD = Duration.ofSeconds(2);
     private static final Duration REST = Duration.ofSeconds(1);
     private static final int MANY_CALLERS = 8;
     private static final int CROWD = 64;
-    /** So long that two processors have something left for nodes that start, beside their callers. */
+    /** Long enough to leave some of two cores for starting nodes. */
     private static final Duration CROWD_PAUSE = Duration.ofMillis(100);
 
-    /** Below the default: only then do nodes refuse larger values. */
+    /** Lower than the default, because only then do nodes refuse larger values. */
     private static final int VALUE_BYTES_MAX = 1_000_000;
 
     private static final int ALL_NODES = 3;
     private static final Duration FLOOD = Duration.ofSeconds(5);
     private static final int REPEATED_MIN = 10;
-    /** Several times as long as Ratis remembers a call by itself, which is 3 s. */
+    /** Several times the 3 s expiry of Ratis's retry cache. */
     private static final Duration PAST_RETRY_CACHE = Duration.ofSeconds(15);
 
     private ClientCases() {}

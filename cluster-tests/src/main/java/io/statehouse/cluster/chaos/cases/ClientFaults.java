@@ -37,18 +37,18 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Clients ask too often, for too much, or do not listen. */
+/** Faults in which clients send too many or too large requests, or stop reading. */
 final class ClientFaults {
     private static final int FLOOD_VALUE_BYTES = 1_000;
     private static final int FLOOD_KEYS = 100;
 
-    /** A log is counted in entries, and commits that wait for each other share one. */
+    /** The log's length is counted in entries, and concurrent commits share an entry. */
     private static final int WRITERS = 4;
 
     private static final String MEMORY = "memory of a node with stuck readers";
     private static final String FLAT = "flat";
 
-    /** The node that served stuck readers did not swell. */
+    /** The memory of the node that served stalled readers did not grow. */
     static final Acceptance MEMORY_STAYS_FLAT = Demands.saw(MEMORY, FLAT);
 
     private static final int READERS = 300;
@@ -59,7 +59,7 @@ final class ClientFaults {
     private static final String ANSWERS = "answers at the limits";
     private static final String EXACT = "as documented";
 
-    /** Every answer at a limit and above it was the one expected. */
+    /** Every request at or above a limit got the expected response. */
     static final Acceptance LIMITS_ARE_EXACT = Demands.saw(ANSWERS, EXACT);
 
     private static final String FITS = "Committed";
@@ -74,7 +74,7 @@ final class ClientFaults {
 
     private ClientFaults() {}
 
-    /** Many more callers than the cluster can serve, each of which asks again so long after it was answered. */
+    /** Starts many more callers than the cluster can serve. Each pauses for {@code between} after a response. */
     static Fault flood(int callers, Duration between) {
         return new Fault("flood of " + callers + " callers", scene -> {
             long before = scene.tally().commits();
@@ -89,7 +89,7 @@ final class ClientFaults {
         });
     }
 
-    /** Waits for what takes many entries in the log, such as that its beginning is purged, and has them written. */
+    /** Writes log entries until a condition holds that needs many of them, such as a log purge. */
     static void writeUntil(Scene scene, String what, Duration atMost, Supplier<Boolean> condition) {
         Runnable end = pour(scene, WRITERS, Duration.ZERO);
         try {
@@ -99,7 +99,7 @@ final class ClientFaults {
         }
     }
 
-    /** Has callers write, each again so long after it was answered; returns what ends them. */
+    /** Starts writers that pause for {@code between} after each response, and returns an action that stops them. */
     private static Runnable pour(Scene scene, int callers, Duration between) {
         var isStopping = new AtomicBoolean();
         List<Thread> threads = IntStream.range(0, callers)
@@ -126,7 +126,7 @@ final class ClientFaults {
         }
     }
 
-    /** Watches whose readers take one message and then nothing: a server that buffered for them would swell. */
+    /** Opens watches that read one message and then stall. A server that buffered for them would keep growing. */
     static Plan stuckReaders() {
         return scene -> {
             var node = Victim.FOLLOWER.pick(scene);
@@ -160,7 +160,7 @@ final class ClientFaults {
                 new ClientCall.Listener<>() {
                     @Override
                     public void onMessage(WatchResponse message) {
-                        // The first and the last one that it asks for.
+                        // The reader requests no further message.
                         opened.incrementAndGet();
                     }
                 },
@@ -182,9 +182,10 @@ final class ClientFaults {
     }
 
     /**
-     * Requests as large as they may be, which must work, and one larger, which must be refused by name before anything happens.
+     * Sends requests at the size limit, which must succeed, and just above it, which must be refused without effect and
+     * with the limit's name.
      *
-     * @param valueBytesMax the nodes' own limit; below the default, or larger values are taken in parts
+     * @param valueBytesMax the nodes' limit; it must be below the default, or larger values are accepted in parts
      */
     static Plan hugeRequests(int valueBytesMax) {
         return scene -> {
@@ -215,14 +216,14 @@ final class ClientFaults {
                     () -> {});
         });
         scene.strike(fault, Duration.ZERO);
-        // Otherwise nobody saw what the limit does: the run proves nothing.
+        // Otherwise the limit was not exercised, and the run is inconclusive.
         if (isAnswer(answer.get())) {
             String shown = shown(answer.get());
             scene.marks().seen(ANSWERS, shown.startsWith(expected) ? EXACT : what + " was answered " + shown);
         }
     }
 
-    /** Whether it is about the request, and not about a cluster that was too busy to look at it. */
+    /** Returns whether the response concerns the request, and not an overloaded cluster. */
     private static boolean isAnswer(@Nullable Response answer) {
         return answer != null && !(answer instanceof Response.Refused refused && TOO_BUSY.contains(refused.code()));
     }
@@ -245,7 +246,7 @@ final class ClientFaults {
         return operations;
     }
 
-    /** A JSON string of so many bytes, its quotes counted. */
+    /** Returns a JSON string of this size in bytes, including its quotes. */
     private static JsonBytes text(int bytes) {
         String json = "\"" + "x".repeat(bytes - 2) + "\"";
         return JsonBytes.ofTrusted(json.getBytes(StandardCharsets.UTF_8));

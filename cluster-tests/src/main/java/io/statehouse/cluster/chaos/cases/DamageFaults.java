@@ -18,8 +18,8 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * A follower is killed, something happens to its files, and it is started: it must refuse what it cannot trust. Then it is made
- * whole again.
+ * Faults that kill a follower, damage its files and restart it. It must refuse data that it cannot trust, and is then
+ * repaired.
  */
 final class DamageFaults {
     private static final String FILE = "a start on a damaged file";
@@ -28,37 +28,37 @@ final class DamageFaults {
     private static final String DISK = "a start on an empty disk";
     private static final String FILLED = "how a lost disk was filled";
 
-    /** The node ended with a code for that, at the start or when it met the damage. */
+    /** The node exited with a dedicated code, at startup or when it reached the damage. */
     private static final String REFUSED = "refused";
 
-    /** It cut the torn end off and serves. */
+    /** The node truncated the torn tail and is serving. */
     private static final String REPAIRED = "repaired";
 
-    /** It served, and its proof named the damage. */
+    /** The node served, and verification reported the damage. */
     private static final String FOUND = "found by its proof";
 
-    /** It served, and its proof says that nothing is amiss: what was damaged is not needed, or was written again. */
+    /** The node served, and verification passed: the damaged data was not needed or was rewritten. */
     private static final String WHOLE = "whole";
 
-    /** The node ended because it could not tell a lost disk from one that is not there yet. */
+    /** The node exited because it could not distinguish a lost disk from one that is not mounted yet. */
     private static final String REFUSED_IDENTITY = "refused with " + ExitCode.IDENTITY_REFUSED;
 
-    /** By the files of another member. */
+    /** The node was restored from another member's snapshot. */
     private static final String SNAPSHOT = "by a snapshot";
 
     /** No node started on a file with a flipped bit. */
     static final Acceptance FLIPPED_BIT_IS_REFUSED = Demands.saw(FILE, REFUSED);
 
-    /** No damage of a database was passed over. */
+    /** No damage to a database went undetected. */
     static final Acceptance DAMAGED_STORE_IS_FOUND = Demands.saw(STORE, REFUSED, FOUND, WHOLE);
 
-    /** What was never acknowledged may be cut off. */
+    /** Unacknowledged entries may be truncated. */
     static final Acceptance TORN_LOG_IS_REPAIRED_OR_REFUSED = Demands.saw(LOG, REPAIRED, REFUSED);
 
-    /** No node took an empty disk for a first start. */
+    /** No node mistook an empty disk for a first start. */
     static final Acceptance LOST_DISK_IS_REFUSED = Demands.saw(DISK, REFUSED_IDENTITY);
 
-    /** The log was purged before, so that it cannot have been by the log. */
+    /** The log was purged beforehand, so the node cannot have caught up from it. */
     static final Acceptance LOST_DISK_IS_FILLED_BY_A_SNAPSHOT = Demands.saw(FILLED, SNAPSHOT);
 
     private static final int TORN_BYTES_MAX = 400;
@@ -68,7 +68,7 @@ final class DamageFaults {
     private static final Duration FLUSH_MAX = Duration.ofSeconds(30);
     private static final Duration PURGE_MAX = Duration.ofMinutes(2);
 
-    /** What happens to a file of a database. */
+    /** The kinds of damage to a database file. */
     enum Damage {
         FLIPPED("flipped bit in"),
         CUT("end cut off"),
@@ -91,7 +91,7 @@ final class DamageFaults {
 
     private DamageFaults() {}
 
-    /** One bit of one of its files flips; it is put right before the next start. */
+    /** Flips one bit in a file, and restores it before the next start. */
     static Fault flippedBit(Kind kind) {
         return new Fault("flipped bit in " + kind + " of follower", scene -> {
             var node = Victim.FOLLOWER.pick(scene);
@@ -112,14 +112,14 @@ final class DamageFaults {
     }
 
     /**
-     * A file of its database is damaged: it must refuse, or be found out by the proof of its store, or be whole all the same. One
-     * that is not whole is built anew from the others.
+     * Damages a database file. The node must refuse to run, fail verification, or still be intact. A damaged node is
+     * then rebuilt from the others.
      */
     static Fault damagedStore(Kind kind, Damage damage) {
         return new Fault(damage.words + " " + kind + " of follower", scene -> {
             var node = Victim.FOLLOWER.pick(scene);
             var disk = DiskDamage.of(node.dataDirectory());
-            // A node that has just been filled by the log has no table yet.
+            // A node that has just caught up from the log has no table file yet.
             Await.until("there is a " + kind, FLUSH_MAX, () -> !disk.files(kind).isEmpty());
             scene.kill(node);
             var files = disk.files(kind);
@@ -147,14 +147,15 @@ final class DamageFaults {
             var proof = client.admin().verify(node.directApi(), 0, (verified, target) -> {});
             return proof.intact() ? WHOLE : FOUND;
         } catch (StatehouseException e) {
-            // The proof met the damage and the node stops, or it could not be asked, which its end will tell.
+            // Either verification hit the damage and the node is stopping, or the call failed. Its exit status shows
+            // which.
             return StartOutcome.ofEnding(node, HALT_MAX).isRefusal() ? REFUSED : String.valueOf(e.getMessage());
         }
     }
 
     /**
-     * The end of its Raft log is zeros as after a write that was cut short: it may cut off what was never acknowledged, and must
-     * refuse otherwise.
+     * Zeroes the tail of the Raft log, as a torn write would. The node may truncate unacknowledged entries, and must
+     * otherwise refuse to start.
      */
     static Fault tornLog() {
         return new Fault("torn log of follower", scene -> {
@@ -179,12 +180,12 @@ final class DamageFaults {
         });
     }
 
-    /** Its disk is lost: it must not start as if nothing had happened, and is let in again as a new peer. */
+    /** Wipes the disk. The node must refuse to start normally, and then rejoins as a new peer. */
     static Fault lostDisk() {
         return new Fault("lost disk of follower", scene -> {
             var node = Victim.FOLLOWER.pick(scene);
             scene.kill(node);
-            // What the others still have in their logs would do; what is meant is that they do not.
+            // Purge the others' logs, so that the node needs a snapshot.
             ClientFaults.writeUntil(
                     scene,
                     "the log is purged",

@@ -14,17 +14,17 @@ import io.statehouse.cluster.fault.Injection;
 import java.time.Duration;
 import java.util.List;
 
-/** Disks forget, lie, stall, fill up and fail. */
+/** Cases in which disks lose or corrupt data, stall, fill up or fail. */
 final class DiskCases {
     private static final Duration HOLD = Duration.ofSeconds(2);
     private static final Duration REST = Duration.ofSeconds(1);
     private static final Duration STALL = Duration.ofMillis(100);
     private static final int CALLS_MAX = 30;
-    /** So little that segments are rolled and purged while the case runs. */
+    /** Small enough that segments are rolled and purged during the case. */
     static final Shape LITTLE_LOG =
             Shape.PLAIN.with("STATEHOUSE_SNAPSHOT_INTERVAL", "200").with("STATEHOUSE_LOG_SEGMENT_BYTES", "65536");
 
-    /** Room for a log and a state, above the half gigabyte that only deletes may use. */
+    /** Leaves room for the log and the state above the half gigabyte that is reserved for deletes. */
     static final Shape DISKS = Shape.PLAIN.withDisks(1_024);
 
     private static final Shape CALLS = Shape.PLAIN.with(Tool.CALLS);

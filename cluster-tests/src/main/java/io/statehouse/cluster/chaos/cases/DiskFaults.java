@@ -13,45 +13,45 @@ import io.statehouse.raft.ExitCode;
 import java.time.Duration;
 import java.util.List;
 
-/** Disks that lose their power, fill up, stall and fail under a node that runs. */
+/** Faults in which a running node's disk loses power, fills up, stalls or fails. */
 final class DiskFaults {
     private static final String FULL = "a node whose disk is full";
     private static final String FAILING = "a node whose disk fails";
 
-    /** It ended by itself and said why. */
+    /** The node exited by itself and reported the reason. */
     private static final String STOPPED = "stopped with " + ExitCode.STORAGE_FAILED;
 
-    /** Its end hung in a library, which it can before Java 22, and its guard ended it. */
+    /** The node's exit hung in a library, which can happen before Java 22, and its guard killed it. */
     private static final String GUARDED = "stopped and killed by its guard";
 
-    /** It had room in what it had taken before. */
+    /** The node had enough space already allocated. */
     private static final String SERVES = "runs on";
 
-    /** Each node whose disk was full has ended in good order or runs on. */
+    /** Every node with a full disk stopped cleanly or kept running. */
     static final Acceptance FULL_IS_BORNE = Demands.saw(FULL, STOPPED, GUARDED, SERVES);
 
-    /** Each node whose disk failed has ended in good order. */
+    /** Every node with a failing disk stopped cleanly. */
     static final Acceptance FAILING_IS_NOTICED = Demands.saw(FAILING, STOPPED, GUARDED);
 
-    /** Longer than a node keeps what it has applied in memory only: by then it has found out. */
+    /** Longer than a node keeps applied state unflushed, so by then it has noticed the full disk. */
     private static final Duration FULL_MAX = Duration.ofSeconds(8);
 
-    /** Enough for the others to elect one of them, and to commit. */
+    /** Long enough for the other nodes to elect a leader and commit. */
     private static final Duration WITHOUT_IT = Duration.ofSeconds(3);
 
     private static final Duration LOOK_EVERY = Duration.ofMillis(100);
     private static final int KILLED = 128 + 9;
 
-    /** A node that deletes a file or shortens its log gets a few blocks back; a write of any use needs more. */
+    /** Deleting a file or truncating the log frees a few blocks, but any useful write needs more than this. */
     private static final long FULL_BYTES_MAX = 1 << 20;
 
     private DiskFaults() {}
 
     /**
-     * A follower is killed just before one of its system calls takes effect, and must start again by itself on what is there.
+     * Kills a follower just before a system call takes effect. It must then restart from its disk without help.
      *
-     * @param calls names separated by commas
-     * @param numberMax it is one of the first so many of a thread, by chance
+     * @param calls system call names, separated by commas
+     * @param numberMax the call is chosen at random among this many first calls of a thread
      */
     static Fault crashPoint(String calls, int numberMax) {
         return new Fault("kill follower at " + calls, scene -> {
@@ -66,7 +66,7 @@ final class DiskFaults {
         });
     }
 
-    /** No force to the disk of a node succeeds any more; the node must end by itself, and is started again on a good disk. */
+    /** Makes every fsync of a node fail. The node must exit by itself, and is restarted with a working disk. */
     static Fault failing(Victim victim) {
         return new Fault("disk of " + victim + " fails", scene -> {
             var node = victim.pick(scene);
@@ -80,7 +80,7 @@ final class DiskFaults {
         });
     }
 
-    /** Every force to the disk of a node takes longer. */
+    /** Delays every fsync of a node. */
     static Fault slow(Victim victim, Duration delay) {
         return new Fault("disk of " + victim + " slower by " + delay.toMillis() + " ms", scene -> {
             var node = victim.pick(scene);
@@ -95,7 +95,7 @@ final class DiskFaults {
         });
     }
 
-    /** Nothing is left on the disk. A node may end by itself, and is started again when there is room. Needs disks. */
+    /** Fills the disk. The node may exit, and is restarted once there is space. Needs disks. */
     static Fault full(Victim victim) {
         return new Fault("disk of " + victim + " full", scene -> {
             List<NodeProcess> nodes = victim.nodes(scene);
@@ -119,7 +119,7 @@ final class DiskFaults {
         });
     }
 
-    /** A node whose disk is full ends as soon as it finds out, if it does, and the others go on for a while. */
+    /** Waits for a node with a full disk to exit, if it does, and then lets the others run for a while. */
     static void awaitEndOfANode(Scene scene) {
         long deadline = System.nanoTime() + FULL_MAX.toNanos();
         while (System.nanoTime() < deadline && scene.cluster().nodes().stream().allMatch(NodeProcess::isAlive)) {
@@ -128,7 +128,7 @@ final class DiskFaults {
         scene.rest(WITHOUT_IT);
     }
 
-    /** The power is cut: what was not forced to a disk is gone. Needs disks. */
+    /** Simulates power loss, which discards all data that was not fsynced. Needs disks. */
     static Fault powerCut(Victim victim) {
         return new Fault("power cut of " + victim, scene -> {
             List<NodeProcess> nodes = victim.nodes(scene);
@@ -151,7 +151,7 @@ final class DiskFaults {
         return scene.site().disk(scene.numberOf(node));
     }
 
-    /** What became of a node whose disk it can no longer trust. */
+    /** Describes the outcome for a node whose disk has failed. */
     private static String endOf(NodeProcess node) {
         Integer status = node.exitStatus();
         if (status == null) {

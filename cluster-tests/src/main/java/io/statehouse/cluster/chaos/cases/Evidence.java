@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Signs from outside that something happened. */
+/** Collects external evidence that a fault took effect. */
 final class Evidence {
     private static final long LAG_COMMITS_MIN = 20;
 
     private Evidence() {}
 
-    /** Somebody else leads, in a higher term; null while nobody does. */
+    /** Reports a different leader in a higher term, or null if there is none yet. */
     static @Nullable String newLeader(Scene scene, NodeProcess before, long term) {
         var leader = scene.cluster().leader();
         if (leader == null || leader == before) {
@@ -27,7 +27,7 @@ final class Evidence {
         return now > term ? leader.id() + " leads in term " + now + " after term " + term : null;
     }
 
-    /** A node that led says that it leads no more; null while it does, or does not answer. */
+    /** Reports that a former leader stepped down, or null if it still leads or does not respond. */
     static @Nullable String steppedDown(Scene scene, NodeProcess leader) {
         ClusterStatus status = scene.status(leader);
         return status == null || status.role() == MemberRole.LEADER
@@ -35,7 +35,7 @@ final class Evidence {
                 : leader.id() + " is " + status.role() + " in term " + status.term();
     }
 
-    /** The kernel says that the process is stopped; null while it is not. */
+    /** Reports that the kernel shows the process as stopped, or null. */
     static @Nullable String stopped(NodeProcess node) {
         try {
             return Files.readString(Path.of("/proc/" + node.pid() + "/status"))
@@ -45,28 +45,28 @@ final class Evidence {
                     .map(line -> "the kernel says " + line.replace('\t', ' '))
                     .orElse(null);
         } catch (IOException e) {
-            // Gone between two looks: not stopped.
+            // The process exited between two checks, so it is not stopped.
             return null;
         }
     }
 
-    /** How the process of a node ended; null while it runs. */
+    /** Reports how a node's process exited, or null while it runs. */
     static @Nullable String exit(NodeProcess node) {
         var status = node.exitStatus();
         return status == null ? null : node.id() + " ended with status " + status;
     }
 
-    /** How often a node has said that it was filled by the files of another member. */
+    /** Counts the snapshot installations that a node has reported. */
     static long installs(NodeProcess node) {
         return node.logged("snapshot installed");
     }
 
-    /** The names of nodes, in their order. */
+    /** Joins the nodes' ids, in order. */
     static String ids(List<NodeProcess> nodes, String between) {
         return nodes.stream().map(NodeProcess::id).sorted().collect(Collectors.joining(between));
     }
 
-    /** A node has applied less and less of what another has; null while it keeps up. */
+    /** Reports that one node is falling further behind another, or null while it keeps up. */
     static @Nullable String lagging(Scene scene, NodeProcess node, NodeProcess behind) {
         ClusterStatus here = scene.status(node);
         ClusterStatus there = scene.status(behind);

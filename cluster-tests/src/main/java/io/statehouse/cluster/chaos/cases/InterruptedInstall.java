@@ -16,31 +16,31 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A follower is so far behind that it needs a snapshot, and one of the two that are busy with it is killed before its end. */
+/** Makes a follower need a snapshot, and kills the sender or the receiver during the transfer. */
 final class InterruptedInstall {
     private static final String SIGHT = "what an interrupted snapshot left behind";
     private static final String TIDY = "nothing";
 
-    /** Nothing of the copy that was not finished is left on the disk of the follower. */
+    /** The follower's disk keeps nothing of the incomplete snapshot. */
     static final Acceptance LEAVES_NOTHING = Demands.saw(SIGHT, TIDY);
 
     private static final Duration PURGE_MAX = Duration.ofMinutes(2);
     private static final Duration BEGIN_MAX = Duration.ofSeconds(30);
     private static final Duration TIDY_MAX = Duration.ofSeconds(10);
-    /** Between the first frame and the switch there is not much time. */
+    /** There is little time between the first frame and the switch to the new state. */
     private static final Duration MOMENT_MAX = Duration.ofMillis(5);
 
-    /** A kill that comes too late is made again. */
+    /** A kill that comes too late is retried. */
     private static final int TRIES_MAX = 6;
 
     private InterruptedInstall() {}
 
-    /** The follower that is being filled is killed. */
+    /** Kills the receiving follower. */
     static Fault atReceiver() {
         return new Fault("kill the receiver of a snapshot", scene -> interrupt(scene, true));
     }
 
-    /** The leader that sends is killed. */
+    /** Kills the sending leader. */
     static Fault atSender() {
         return new Fault("kill the sender of a snapshot", scene -> interrupt(scene, false));
     }
@@ -61,7 +61,7 @@ final class InterruptedInstall {
                 });
     }
 
-    /** Who was killed; null if the snapshot was installed by then. */
+    /** Returns the killed node, or null if the snapshot was already installed. */
     private static @Nullable NodeProcess interrupt(Scene scene, NodeProcess follower, boolean isReceiver) {
         scene.kill(follower);
         awaitPurge(scene);
@@ -81,7 +81,7 @@ final class InterruptedInstall {
         return null;
     }
 
-    /** Looks without a rest between two looks: the copy is there for some milliseconds. */
+    /** Polls without sleeping, because the staged copy exists for only a few milliseconds. */
     private static void awaitStaging(NodeProcess follower) {
         long end = System.nanoTime() + BEGIN_MAX.toNanos();
         while (stagings(follower) == 0) {
@@ -92,7 +92,7 @@ final class InterruptedInstall {
         }
     }
 
-    /** Waits until no member can bring the dead one up to date from its log. */
+    /** Waits until no member can catch the stopped node up from its log. */
     private static void awaitPurge(Scene scene) {
         List<Long> segments = scene.cluster().awaitLeader().segments();
         ClientFaults.writeUntil(

@@ -9,13 +9,13 @@ import io.statehouse.cluster.chaos.workload.WatchLoad;
 import java.time.Duration;
 import java.util.List;
 
-/** Members lose what they know, leave, and come back as somebody new. */
+/** Cases in which members lose their data, leave, and rejoin as new peers. */
 final class MemberCases {
     private static final Duration HOLD = Duration.ofSeconds(2);
     private static final Duration REST = Duration.ofSeconds(1);
     private static final Duration GAP_MEDIAN_MAX = Duration.ofSeconds(1);
     private static final Duration GAP_MAX = Duration.ofSeconds(3);
-    /** One of the two that are left is killed: nothing is acknowledged until it runs again. */
+    /** One of the two remaining members is killed, so nothing is acknowledged until it restarts. */
     private static final Duration RESTART_GAP_MAX = Duration.ofSeconds(20);
 
     private MemberCases() {}

@@ -16,12 +16,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Members leave and come back, and changes are asked for that must not be made. */
+/** Faults that remove and add members, or request invalid membership changes. */
 final class MemberFaults {
     private static final String ANSWERS = "changes of the members that must not be";
     private static final String REFUSED = "refused with the reason";
 
-    /** Every change that must not be made was refused with its reason. */
+    /** Every invalid change was refused with the right reason. */
     static final Acceptance WRONG_CHANGES_ARE_REFUSED = Demands.saw(ANSWERS, REFUSED);
 
     private static final Duration KILL_AFTER_MAX = Duration.ofMillis(1_500);
@@ -30,15 +30,15 @@ final class MemberFaults {
     private static final int CALLS_MAX = 3;
     private static final Duration CALL_MAX = Duration.ofSeconds(5);
 
-    /** Nobody listens on the port of nothing. */
+    /** The discard port, on which nothing listens. */
     private static final String NOWHERE = "127.0.0.1:9";
 
     private MemberFaults() {}
 
     /**
-     * A follower is taken out of the cluster, and let in again as a new peer.
+     * Removes a follower from the cluster and adds it again as a new peer.
      *
-     * @param isLeaderKilled whether the leader dies somewhere in the middle of both changes
+     * @param isLeaderKilled whether to kill the leader during both changes
      */
     static Fault outAndIn(boolean isLeaderKilled) {
         return new Fault("member out and in" + (isLeaderKilled ? ", leader killed" : ""), scene -> {
@@ -68,7 +68,7 @@ final class MemberFaults {
         return isOut ? "the leader counts " + status.members().size() + " members" : null;
     }
 
-    /** A member that was removed stops by itself, unless it never hears of it. */
+    /** A removed member stops by itself, unless it never learns of its removal. */
     private static void awaitEnd(Scene scene, NodeProcess node) {
         try {
             Await.until(node + " has ended", END_MAX, () -> !node.isAlive());
@@ -94,7 +94,7 @@ final class MemberFaults {
         scene.awaitReady(leader);
     }
 
-    /** Changes that must not be made: each is refused with its reason, and nothing stands still for it. */
+    /** Requests invalid changes. Each must be refused with its reason, without stalling the cluster. */
     static Plan wrongChanges() {
         return scene -> {
             do {
@@ -118,7 +118,7 @@ final class MemberFaults {
     private static void ask(Scene scene, String what, String reason, Consumer<AdminClient> change) {
         var answer = new AtomicReference<>("");
         var fault = new Fault(what, same -> {
-            // The last try of a call may be cut short by its time, and then says nothing of the reason.
+            // A call's last attempt may time out, in which case the error lacks the reason.
             for (int call = 0; call < CALLS_MAX && !answer.get().contains(reason); call++) {
                 answer.set(answerOf(same, change));
             }

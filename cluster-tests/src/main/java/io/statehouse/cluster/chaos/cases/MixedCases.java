@@ -32,7 +32,7 @@ final class MixedCases {
     private static final Duration GAP_MEDIAN_MAX = Duration.ofSeconds(4);
     private static final Duration GAP_MAX = Duration.ofSeconds(8);
 
-    /** One hand for each means, so that no two of them undo each other's work. */
+    /** One group per mechanism, so that concurrent faults do not undo each other. */
     private static final List<List<Fault>> HANDS = List.of(
             List.of(ProcessFaults.kill(Victim.ANY), ProcessFaults.kill(Victim.LEADER), ProcessFaults.pause(Victim.ANY)),
             List.of(
@@ -86,7 +86,9 @@ final class MixedCases {
                 .demanding(Demands.faultsAtLeast(3), ErasureFaults.ALL_CLEAN);
     }
 
-    /** One cluster for what every change must survive: three would take three times as long to start, to warm up and to read. */
+    /**
+     * Runs the default layer's faults on one cluster. Three clusters would triple the startup, warm-up and audit time.
+     */
     private static ChaosCase oneAfterTheOther() {
         Plan plan = scene -> {
             scene.strike(ProcessFaults.kill(Victim.LEADER), KILLED);

@@ -17,18 +17,20 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Cables are cut, packets lost, connections slowed and broken, host names resolve late or to another address. Clients reach every
- * node all the time.
+ * Cases with partitions, packet loss, slow or reset connections, and late or changed DNS. Clients can always reach
+ * every node.
  */
 final class NetworkCases {
     private static final Shape HOSTS = Shape.PLAIN.withNetwork();
-    /** Longer than {@link #GAP_MEDIAN_MAX}: a shorter cut would end by itself the gap that it causes. */
+    /**
+     * Longer than {@link #GAP_MEDIAN_MAX}, because healing a shorter partition would itself end the gap that it causes.
+     */
     private static final Duration HOLD = Duration.ofSeconds(5);
 
     private static final Duration REST = Duration.ofSeconds(2);
     private static final Duration GAP_MEDIAN_MAX = Duration.ofSeconds(4);
     private static final Duration GAP_MAX = Duration.ofSeconds(8);
-    /** Where the leader is heard and hears nothing, nobody misses it, and it must give up by itself. */
+    /** If the leader can send but not receive, followers never time out, so it must step down by itself. */
     private static final Duration ONE_WAY_GAP_MAX = Duration.ofSeconds(10);
 
     private static final Duration FLICKER_MIN = Duration.ofMillis(500);
@@ -36,7 +38,7 @@ final class NetworkCases {
     private static final Duration DELAY = Duration.ofMillis(50);
     private static final Duration DRIP = Duration.ofMillis(10);
     private static final Duration NAMES_PAUSE = Duration.ofSeconds(2);
-    /** A node that has just started leads when it has applied what it missed; a busy machine takes its time for it. */
+    /** A restarted node can lead only after applying what it missed, which is slow on a loaded machine. */
     private static final Duration ELECTION_GAP_MAX = Duration.ofSeconds(15);
 
     private NetworkCases() {}

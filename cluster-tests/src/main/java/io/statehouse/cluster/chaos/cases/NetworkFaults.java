@@ -12,22 +12,22 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Cables are cut, packets and answers lost, connections slowed and broken, and host names resolve late or anew. */
+/** Faults that partition the network, drop packets or responses, slow or reset connections, and delay or change DNS. */
 final class NetworkFaults {
     private static final int PIECES_MIN = 20;
     private static final String UNRESOLVED = "its host name does not resolve";
 
-    /** Which cables are cut, and in which direction. */
+    /** The links that a partition cuts, and their direction. */
     enum Cut {
         /** Nothing passes between the leader and the others. */
         ISOLATED("isolate leader"),
-        /** The leader sends and hears nothing: the others never miss its heartbeats. */
+        /** The leader can send but not receive, so the others still get its heartbeats. */
         DEAF("deafen leader"),
-        /** The leader hears and is not heard. */
+        /** The leader can receive but not send. */
         MUTE("mute leader"),
         /** Nothing passes between the leader and one follower; both reach the third. */
         ONE_CABLE("cut leader from one follower"),
-        /** One follower is not heard by the leader. */
+        /** One follower's messages do not reach the leader. */
         ONE_WAY("one follower not heard by leader");
 
         private final String words;
@@ -39,7 +39,7 @@ final class NetworkFaults {
 
     private NetworkFaults() {}
 
-    /** Cuts cables at the leader; clients still reach every node. Needs a network. */
+    /** Cuts links at the leader; clients still reach every node. Needs a network. */
     static Fault partition(Cut cut) {
         return new Fault(cut.words, scene -> {
             var leader = scene.cluster().awaitLeader();
@@ -77,19 +77,19 @@ final class NetworkFaults {
         }
     }
 
-    /** Whoever cannot lead any more gives up, or somebody else leads. */
+    /** Reports that the leader stepped down or that another node leads. */
     private static @Nullable String signOf(Scene scene, NodeProcess leader, long term) {
         String elected = Evidence.newLeader(scene, leader, term);
         return elected == null ? Evidence.steppedDown(scene, leader) : elected;
     }
 
-    /** The follower falls behind, or has itself elected. */
+    /** Reports that the follower fell behind or was elected. */
     private static @Nullable String signOf(Scene scene, NodeProcess leader, NodeProcess follower, long term) {
         String behind = Evidence.lagging(scene, follower, leader);
         return behind == null ? Evidence.newLeader(scene, leader, term) : behind;
     }
 
-    /** Some of a hundred packets between any two members are lost. Needs a network and {@code iptables}. */
+    /** Drops this percentage of the packets between members. Needs a network and {@code iptables}. */
     static Fault loss(int percent) {
         return new Fault("lose " + percent + " %", scene -> {
             scene.network().loseEverywhere(percent);
@@ -105,10 +105,10 @@ final class NetworkFaults {
         });
     }
 
-    /** What members say to each other comes late. Needs peer proxies. */
+    /** Delays the traffic between members. Needs peer proxies. */
     static Fault late(String name, Weather weather) {
         return new Fault(name, scene -> {
-            // Nobody is picked out, but the plans of known seeds go on behind this draw.
+            // The result is unused, but removing this random draw would change the plans of known seeds.
             var unused = Victim.FOLLOWER.pick(scene);
             List<TcpProxy> proxies = scene.site().peerProxies();
             long piecesBefore = pieces(proxies);
@@ -116,7 +116,7 @@ final class NetworkFaults {
             return badWeather("all", weather, proxies, () -> {
                 long pieces = pieces(proxies) - piecesBefore;
                 if (pieces < PIECES_MIN) {
-                    // Too little has passed to say how late it is on average.
+                    // There is not enough traffic yet to measure the average delay.
                     return null;
                 }
                 Duration each = held(proxies).minus(heldBefore).dividedBy(pieces);
@@ -135,7 +135,7 @@ final class NetworkFaults {
         return proxies.stream().map(TcpProxy::held).reduce(Duration.ZERO, Duration::plus);
     }
 
-    /** What one follower says and hears comes drop by drop, or not at all. Needs peer proxies. */
+    /** Throttles or stalls one follower's traffic in both directions. Needs peer proxies. */
     static Fault lonely(String name, Weather weather) {
         return new Fault(name, scene -> {
             NodeProcess follower = Victim.FOLLOWER.pick(scene);
@@ -154,7 +154,7 @@ final class NetworkFaults {
         return new Harm(target, evidence, () -> proxies.forEach(proxy -> proxy.setWeather(Weather.FAIR)));
     }
 
-    /** Every connection between members is reset once. Needs peer proxies. */
+    /** Resets every connection between members once. Needs peer proxies. */
     static Fault resets() {
         return new Fault("reset connections", scene -> {
             List<TcpProxy> proxies = scene.site().peerProxies();
@@ -176,7 +176,7 @@ final class NetworkFaults {
         return proxies.stream().mapToLong(TcpProxy::connected).sum();
     }
 
-    /** A node hears its callers, does what they ask, and its answers are lost. Needs client proxies. */
+    /** Drops a node's responses, while it still receives and executes requests. Needs client proxies. */
     static Fault lostAnswers(Victim victim) {
         return new Fault("lose answers of " + victim, scene -> {
             var node = victim.pick(scene);
@@ -197,15 +197,15 @@ final class NetworkFaults {
                     },
                     () -> {
                         proxy.setWeather(Weather.FAIR);
-                        // What was held back would arrive late; a real network would have given it up.
+                        // Held-back data would arrive late, whereas a real network would have dropped it.
                         var unused = proxy.resetConnections();
                     });
         });
     }
 
     /**
-     * A node is killed and started again while it cannot resolve the host names of the others. When it can, it must be able to
-     * lead. Needs names.
+     * Restarts a node while it cannot resolve the other members' host names. Once it can, it must be able to lead.
+     * Needs names.
      */
     static Fault lateNames() {
         return new Fault("late host names", scene -> {
@@ -214,7 +214,7 @@ final class NetworkFaults {
             scene.kill(node);
             scene.site().names().hideFrom(scene.numberOf(node));
             scene.revive(node);
-            // A JVM may take longer to start than a fault is looked for.
+            // Starting a JVM may take longer than the wait for evidence of a fault.
             node.awaitListening();
             return new Harm(
                     node.id(),
@@ -229,7 +229,7 @@ final class NetworkFaults {
         });
     }
 
-    /** A node is killed and comes back under its old host name at another address, and then leads. Needs names. */
+    /** Restarts a node with the same host name at a new address, and then makes it lead. Needs names. */
     static Fault movedHost() {
         return new Fault("another address", scene -> {
             var node = Victim.ANY.pick(scene);

@@ -12,20 +12,20 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 
-/** Plans that cases are made of. */
+/** Reusable fault plans. */
 final class Plans {
-    /** However slow the machine is: once could be luck. */
+    /** Applies even on a slow machine, because surviving a fault once could be luck. */
     private static final int STRIKES_MIN = 2;
 
     private Plans() {}
 
-    /** These faults in turn, again and again, with a rest after each. */
+    /** Cycles through the faults, with a pause after each. */
     static Plan repeat(Duration hold, Duration rest, Fault... faults) {
         int least = Math.max(STRIKES_MIN, faults.length);
         return again(least, rest, (scene, turn) -> scene.strike(faults[turn % faults.length], hold));
     }
 
-    /** A fault again and again, each time for as long as something else takes, with a rest after it. */
+    /** Repeats a fault, holding it while an action runs, with a pause after each round. */
     static Plan repeatAround(Fault fault, Consumer<Scene> meanwhile, Duration rest) {
         return again(STRIKES_MIN, rest, (scene, turn) -> scene.strikeAround(fault, () -> meanwhile.accept(scene)));
     }
@@ -39,7 +39,7 @@ final class Plans {
         };
     }
 
-    /** These faults in turn, once, with a rest after each. */
+    /** Injects each fault once, in order, with a pause after each. */
     static Plan once(Duration hold, Duration rest, Fault... faults) {
         return scene -> {
             for (Fault fault : faults) {
@@ -49,7 +49,7 @@ final class Plans {
         };
     }
 
-    /** Again and again one fault within another: the outer one is seen before the inner one is struck, and outlasts it. */
+    /** Repeats one fault inside another. The outer one takes effect before the inner one starts, and outlasts it. */
     static Plan within(Fault outer, Fault inner, Duration hold, Duration rest) {
         return repeatAround(
                 outer,
@@ -60,7 +60,7 @@ final class Plans {
                 rest);
     }
 
-    /** One node after the other is asked to stop and started again, as for an upgrade. */
+    /** Stops and restarts the nodes gracefully, one at a time, as for an upgrade. */
     static Plan rollingRestart(Duration rest) {
         return scene -> {
             do {
@@ -72,7 +72,7 @@ final class Plans {
         };
     }
 
-    /** Faults by chance, from so many hands at once, so that they overlap. */
+    /** Injects random faults from all groups concurrently, so that they overlap. */
     static Plan overlap(List<List<Fault>> hands, Duration least, Duration most) {
         return scene -> {
             var failures = new ConcurrentLinkedQueue<Throwable>();

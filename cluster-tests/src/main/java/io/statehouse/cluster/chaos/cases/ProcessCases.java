@@ -17,7 +17,7 @@ import io.statehouse.cluster.chaos.workload.WatchLoad;
 import java.time.Duration;
 import java.util.List;
 
-/** Processes are killed, stopped and started, leadership changes hands, and clocks jump. */
+/** Cases in which processes are killed, paused or restarted, leadership is transferred, or clocks jump. */
 final class ProcessCases {
     private static final Duration HOLD = Duration.ofMillis(1_500);
     private static final Duration REST = Duration.ofMillis(500);
@@ -114,7 +114,7 @@ final class ProcessCases {
                 ChaosCase.of(
                                 "F43",
                                 "hand leadership over under load",
-                                // At least three, however long each takes.
+                                // At least three rounds, however long each takes.
                                 Plans.repeat(
                                         HOLD,
                                         REST,
@@ -138,7 +138,7 @@ final class ProcessCases {
 
     static List<ChaosCase> jumps() {
         return List.of(
-                // Ahead comes last: log time is never put back, so what it took from a clock that is ahead would stay.
+                // The forward jump comes last: log time never decreases, so time taken from a fast clock would persist.
                 clocks(
                                 "F16",
                                 "the clock of the leader jumps by an hour and by ten years: commits keep the true time",

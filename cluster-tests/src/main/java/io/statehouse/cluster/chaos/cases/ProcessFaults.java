@@ -21,12 +21,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Processes are killed, stopped and restarted, leadership is handed over, and clocks jump. */
+/** Faults that kill, pause or restart processes, transfer leadership, or make clocks jump. */
 final class ProcessFaults {
     private static final String LOG_TIME = "the time commits are stamped with";
     private static final String TRUE = "true";
 
-    /** It is the time of this machine, give or take what a crowded machine may add. */
+    /** Log time matches this machine's clock, within a tolerance for load. */
     static final Acceptance LOG_TIME_IS_TRUE = Demands.saw(LOG_TIME, TRUE);
 
     private static final long LATENESS_MILLIS_MAX = 10_000;
@@ -35,7 +35,7 @@ final class ProcessFaults {
 
     private ProcessFaults() {}
 
-    /** Ends a process as a crash would, and starts it again. */
+    /** Kills a process as a crash would, and restarts it. */
     static Fault kill(Victim victim) {
         return new Fault("kill " + victim, scene -> {
             var leader = scene.cluster().awaitLeader();
@@ -49,7 +49,7 @@ final class ProcessFaults {
         });
     }
 
-    /** Ends several processes at the same moment, and starts them again. */
+    /** Kills several processes simultaneously, and restarts them. */
     static Fault killMany(int count) {
         return new Fault("kill " + count + " nodes", scene -> {
             List<NodeProcess> victims = new ArrayList<>(scene.cluster().nodes());
@@ -64,7 +64,7 @@ final class ProcessFaults {
         });
     }
 
-    /** Asks a process to stop, and starts it again. */
+    /** Stops a process gracefully, and restarts it. */
     static Fault restart(NodeProcess node) {
         return new Fault("restart", scene -> {
             scene.excuse(node);
@@ -76,7 +76,7 @@ final class ProcessFaults {
         });
     }
 
-    /** Stops a process for a while, as a long collection or a suspended machine would: it does not know. */
+    /** Pauses a process without its knowledge, as a long garbage collection or a suspended machine would. */
     static Fault pause(Victim victim) {
         return new Fault("pause " + victim, scene -> {
             var node = victim.pick(scene);
@@ -85,7 +85,7 @@ final class ProcessFaults {
         });
     }
 
-    /** Another fault on and off and on again, quicker than anything can settle. */
+    /** Toggles another fault faster than the cluster can stabilize. */
     static Fault flickering(Fault fault, Duration least, Duration most) {
         return new Fault("flickering " + fault.name(), scene -> {
             var rounds = new AtomicInteger();
@@ -103,7 +103,7 @@ final class ProcessFaults {
             });
             return new Harm(
                     "again and again",
-                    // A moment may be too short to leave a trace, and another one like it is not.
+                    // One round may be too short to leave evidence, so evidence from any round counts.
                     () -> rounds.get() < FLICKERS_MIN || seen.get() == 0
                             ? null
                             : "seen in force " + seen.get() + " of " + rounds.get() + " times",
@@ -114,7 +114,7 @@ final class ProcessFaults {
         });
     }
 
-    /** Leadership is handed over as an operator asks for it. */
+    /** Transfers leadership as an operator would. */
     static Fault handover() {
         return new Fault("hand over", scene -> {
             var leader = scene.cluster().awaitLeader();
@@ -124,7 +124,7 @@ final class ProcessFaults {
             try (var client = scene.cluster().client()) {
                 var unused = client.admin().transferLeadership(heir.id());
             } catch (StatehouseException e) {
-                // Whether it was done all the same, the evidence tells.
+                // The evidence shows whether the transfer happened anyway.
                 failure = String.valueOf(e.getMessage());
             }
             String target = leader.id() + " → " + heir.id() + failure;
@@ -133,8 +133,8 @@ final class ProcessFaults {
     }
 
     /**
-     * The wall clock of the leader is put forward or back; the time that timeouts are measured by stays true. The commits must be
-     * stamped with the time of the others. Needs clocks.
+     * Moves the leader's wall clock forward or back, without changing the monotonic clock used for timeouts. Commits
+     * must carry the other nodes' time. Needs clocks.
      */
     static Fault clockJump(Duration by) {
         return new Fault("clock of leader " + (by.isNegative() ? "" : "+") + by.toMinutes() + " min", scene -> {
@@ -150,7 +150,7 @@ final class ProcessFaults {
         });
     }
 
-    /** The same with the clocks of the leader and of one follower together, a majority. */
+    /** Moves the wall clocks of a majority: the leader and one follower. */
     static Fault majorityClockJump(Duration by) {
         return new Fault("clocks of a majority " + (by.isNegative() ? "" : "+") + by.toHours() + " h", scene -> {
             NodeProcess leader = scene.cluster().awaitLeader();

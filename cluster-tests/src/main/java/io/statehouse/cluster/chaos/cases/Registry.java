@@ -31,11 +31,7 @@ public final class Registry {
         return ALL;
     }
 
-    /**
-     * The case of that id.
-     *
-     * @throws IllegalArgumentException if there is none
-     */
+    /** Returns the case with this id. @throws IllegalArgumentException if there is none */
     public static ChaosCase of(String id) {
         return ALL.stream()
                 .filter(known -> known.id().equalsIgnoreCase(id))

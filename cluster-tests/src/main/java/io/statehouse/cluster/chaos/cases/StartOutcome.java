@@ -10,17 +10,17 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * How the start of a node on a damaged disk ended.
+ * The result of starting a node on a damaged disk.
  *
- * @param isReady whether it serves
- * @param status of the process if it ended; else 0
+ * @param isReady whether it is serving
+ * @param status its exit status, or 0 if it is running
  */
 record StartOutcome(boolean isReady, int status) {
     private static final Duration END_MAX = Duration.ofSeconds(60);
     private static final Set<Integer> CODES =
             Arrays.stream(ExitCode.values()).map(ExitCode::number).collect(Collectors.toUnmodifiableSet());
 
-    /** Waits until the node is ready or has ended; it is killed if it does neither. */
+    /** Waits until the node is ready or has exited, and kills it if neither happens. */
     static StartOutcome of(Scene scene, NodeProcess node) {
         try {
             return Await.value(node + " is ready or has ended", END_MAX, () -> {
@@ -36,7 +36,7 @@ record StartOutcome(boolean isReady, int status) {
         }
     }
 
-    /** Waits for the end of a node that has met something it cannot live with. */
+    /** Waits for a node to exit after a fatal error. */
     static StartOutcome ofEnding(NodeProcess node, Duration atMost) {
         try {
             return new StartOutcome(false, node.awaitExit(atMost));
@@ -45,7 +45,7 @@ record StartOutcome(boolean isReady, int status) {
         }
     }
 
-    /** Whether it ended with a code of its own. */
+    /** Returns whether the node exited with one of its dedicated exit codes. */
     boolean isRefusal() {
         return !isReady && status != ExitCode.OK.number() && CODES.contains(status);
     }

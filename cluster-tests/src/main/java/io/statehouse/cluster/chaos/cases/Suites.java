@@ -3,15 +3,15 @@ package io.statehouse.cluster.chaos.cases;
 import io.statehouse.cluster.chaos.scenario.ChaosCase;
 import java.util.List;
 
-/** Which cases are run when. */
+/** Defines the cases of each suite. */
 public final class Suites {
-    /** The suite that runs the same case with seed after seed until its time is over. */
+    /** The suite that repeats a case with consecutive seeds until its time is up. */
     public static final String SOAK = "soak";
 
-    /** What every change is checked by: a dead leader, a leader that is cut off, a full disk. */
+    /** Run for every change: a killed leader, a partitioned leader and a full disk. */
     private static final List<String> CHANGE = List.of("F63");
 
-    /** What a change to Raft, storage, log formats or gRPC must survive: each kind of fault once. */
+    /** Run for changes to Raft, storage, log formats or gRPC: one case for each kind of fault. */
     private static final List<String> PR = List.of(
             "F01", "F02", "F03", "F05", "F07", "F08", "F10", "F16", "F22", "F25", "F26", "F33", "F35", "F36", "F39",
             "F40", "F42", "F43", "F44", "F47", "F52", "F53", "F58", "F59", "F61", "F62", "F64", "F65");
@@ -21,7 +21,7 @@ public final class Suites {
     private Suites() {}
 
     /**
-     * The cases of a suite, in the order they are run.
+     * Returns the cases of a suite, in running order.
      *
      * @throws IllegalArgumentException if there is no suite of that name
      */

@@ -4,7 +4,7 @@ import io.statehouse.cluster.NodeProcess;
 import io.statehouse.cluster.chaos.scenario.Scene;
 import java.util.List;
 
-/** Whom a fault hits. */
+/** Selects the target of a fault. */
 enum Victim {
     LEADER("leader"),
     FOLLOWER("follower"),
@@ -17,12 +17,12 @@ enum Victim {
         this.word = word;
     }
 
-    /** All that are meant: one, unless it is all. */
+    /** Returns the selected nodes: one, or all of them. */
     List<NodeProcess> nodes(Scene scene) {
         return this == ALL ? scene.cluster().nodes() : List.of(pick(scene));
     }
 
-    /** Who it is now; waits for a leader. */
+    /** Returns the currently selected node, after waiting for a leader. */
     NodeProcess pick(Scene scene) {
         var leader = scene.cluster().awaitLeader();
         if (this == LEADER) {

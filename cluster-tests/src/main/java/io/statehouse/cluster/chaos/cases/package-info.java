@@ -1,4 +1,4 @@
-/** The cases, the faults they are made of, by what they attack, and the registry of all cases. */
+/** The chaos cases and their faults, grouped by target, and the registry of all cases. */
 @NullMarked
 package io.statehouse.cluster.chaos.cases;
 

@@ -5,7 +5,7 @@ import io.statehouse.cluster.check.history.Call;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The traffic of a run cut into short, equal times: how much was committed in each, and how long calls took. */
+/** Divides a run into short, equal intervals, with the commit count and call latencies of each. */
 final class Buckets {
     private static final double WIDTH_PIXELS = 6;
     private static final double NANOS_PER_SECOND = 1e9;
@@ -44,7 +44,7 @@ final class Buckets {
         return count;
     }
 
-    /** Commits a second. */
+    /** Returns commits per second. */
     double rate(int bucket) {
         double seconds = (scale.toNanos() - scale.fromNanos()) / NANOS_PER_SECOND / count;
         return commits[bucket] / seconds;
@@ -70,7 +70,7 @@ final class Buckets {
         return Facts.percentile(micros.get(bucket), SLOWEST);
     }
 
-    /** The middle of a bucket on the page. */
+    /** Returns the x coordinate of the bucket's center. */
     double x(int bucket) {
         return Scale.LEFT + (Scale.RIGHT - Scale.LEFT) * (bucket + MEDIAN) / count;
     }

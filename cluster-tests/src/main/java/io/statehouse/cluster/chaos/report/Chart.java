@@ -9,7 +9,9 @@ import io.statehouse.cluster.chaos.verdict.RunTimeline.Phase;
 import java.util.List;
 import java.util.Locale;
 
-/** Draws a run over time: phases, leaders and faults as strips, throughput and latency as curves, every client as a lane. */
+/**
+ * Draws a run over time: phases, leaders and faults as strips, throughput and latency as curves, and a lane per client.
+ */
 final class Chart {
     private static final double STRIP = 18;
     private static final double SPACE = 5;

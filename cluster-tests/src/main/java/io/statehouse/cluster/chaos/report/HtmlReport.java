@@ -17,7 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
-/** Writes the page of a run: the verdict, the run over time, the demands one by one, and who contradicts whom. */
+/** Writes a run's HTML report: the verdict, the chart, each requirement, and the witnesses of violations. */
 public final class HtmlReport {
     private static final String CROSS = """
             <script>

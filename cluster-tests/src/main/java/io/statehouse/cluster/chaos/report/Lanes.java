@@ -11,12 +11,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Draws what every client did: a tick for each call that ended quickly, a bar for one that took its time. */
+/** Draws each client's calls: a tick for a fast call and a bar for a slow one. */
 final class Lanes {
     private static final double HEIGHT = 12;
     private static final double SPACE = 2;
     private static final double BAR_WIDTH_MIN = 3;
-    /** A page that a browser takes a minute to draw is looked at by nobody. */
+    /** Keeps the page small enough for a browser to render quickly. */
     private static final int BARS_PER_LANE_MAX = 600;
 
     private final Scale scale;
@@ -31,7 +31,7 @@ final class Lanes {
         }
     }
 
-    /** Draws from {@code y} on; returns where it ended. */
+    /** Draws downward from {@code y} and returns the bottom coordinate. */
     double draw(double y) {
         double at = y;
         for (var lane : lanes.entrySet()) {
@@ -68,7 +68,7 @@ final class Lanes {
         svg.path("tick-ok", quick).path("tick-fail", refused);
     }
 
-    /** One that was given up ended for its caller then. */
+    /** An abandoned call ends when its caller stopped waiting. */
     private static long endOf(Call call) {
         return call.leftNanos() == Call.NEVER ? call.callNanos() : call.leftNanos();
     }

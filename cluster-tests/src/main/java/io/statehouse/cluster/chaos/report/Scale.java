@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * Where moments lie on the page.
+ * Maps times to x coordinates.
  *
- * @param fromNanos the moment at the left edge
- * @param toNanos the moment at the right edge
+ * @param fromNanos the time at the left edge
+ * @param toNanos the time at the right edge
  */
 record Scale(long fromNanos, long toNanos) {
     /** The drawing's size and the margins of its time axis, in pixels. */
@@ -34,7 +34,7 @@ record Scale(long fromNanos, long toNanos) {
         return seconds(toNanos);
     }
 
-    /** The full seconds that are worth a line. */
+    /** Returns the whole seconds that get a grid line. */
     List<Long> ticks() {
         double total = totalSeconds();
         long step = STEPS.stream()

@@ -2,11 +2,11 @@ package io.statehouse.cluster.chaos.report;
 
 import java.util.Locale;
 
-/** Collects the elements of a drawing. Numbers are pixels from the upper left. */
+/** Builds an SVG drawing. Coordinates are pixels from the upper left. */
 public final class Svg {
     private final StringBuilder elements = new StringBuilder();
 
-    /** A rectangle with rounded corners; {@code tip} shows when the mouse rests on it. */
+    /** Adds a rounded rectangle with a tooltip. */
     public Svg rect(String style, Box box, String tip) {
         elements.append(String.format(
                 Locale.ROOT,
@@ -33,7 +33,7 @@ public final class Svg {
         return this;
     }
 
-    /** A path of SVG's own notation; nothing if it is empty. */
+    /** Adds a path in SVG notation, unless it is empty. */
     public Svg path(String style, CharSequence data) {
         if (!data.isEmpty()) {
             elements.append(String.format(Locale.ROOT, "<path class=\"%s\" d=\"%s\"/>%n", style, data));
@@ -41,12 +41,12 @@ public final class Svg {
         return this;
     }
 
-    /** A text that begins at a point. */
+    /** Adds left-aligned text. */
     public Svg text(String style, double x, double y, String text) {
         return text(style, "start", x, y, text);
     }
 
-    /** A text that begins, is centred or ends at a point: {@code start}, {@code middle}, {@code end}. */
+    /** Adds text with the anchor {@code start}, {@code middle} or {@code end}. */
     public Svg text(String style, String anchor, double x, double y, String text) {
         elements.append(String.format(
                 Locale.ROOT,
@@ -59,10 +59,10 @@ public final class Svg {
         return this;
     }
 
-    /** A rectangle's place and size. */
+    /** A rectangle's position and size. */
     public record Box(double x, double y, double width, double height) {}
 
-    /** A text that means itself in HTML. */
+    /** Escapes text for HTML. */
     public static String escaped(String text) {
         return text.replace("&", "&amp;")
                 .replace("<", "&lt;")

@@ -1,4 +1,4 @@
-/** A run on one page: drawn from its history, with no need of anything beside the file. */
+/** Renders a run's history as a self-contained HTML page. */
 @NullMarked
 package io.statehouse.cluster.chaos.report;
 

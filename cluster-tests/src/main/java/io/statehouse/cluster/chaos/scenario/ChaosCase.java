@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * A case: a cluster of some shape, callers at work, a plan of faults, and what must hold afterwards beside what always must.
+ * A chaos case: a cluster configuration, workloads, a fault plan, and any requirements beyond the standard ones.
  *
  * @param id such as {@code F01}
- * @param title one line for the list
- * @param workloads made anew for every run; the set is always among them
- * @param faultTime how long faults are struck, if the run does not say otherwise
- * @param acceptances what this case demands beyond the standard
- * @param isEachNodeAsked whether some callers know one node only, and cannot go on elsewhere while it is away
+ * @param title a one-line description
+ * @param workloads created for each run; they always include the set workload
+ * @param faultTime how long to inject faults, unless the run overrides it
+ * @param acceptances the additional requirements
+ * @param isEachNodeAsked whether some clients are pinned to one node and cannot fail over
  */
 public record ChaosCase(
         String id,
@@ -27,7 +27,7 @@ public record ChaosCase(
         Duration faultTime,
         List<Acceptance> acceptances,
         boolean isEachNodeAsked) {
-    /** A case on plain ground with nothing but the set, to be changed by the methods below. */
+    /** Returns a case with a plain cluster and only the set workload. The methods below extend it. */
     public static ChaosCase of(String id, String title, Plan plan) {
         return new ChaosCase(
                 id, title, Shape.PLAIN, List.of(SetLoad::new), plan, Duration.ofSeconds(10), List.of(), true);
@@ -37,7 +37,7 @@ public record ChaosCase(
         return new ChaosCase(id, title, other, workloads, plan, faultTime, acceptances, isEachNodeAsked);
     }
 
-    /** With these workloads beside those it has. */
+    /** Adds workloads. */
     @SafeVarargs
     public final ChaosCase under(Supplier<Workload>... more) {
         var all = new ArrayList<>(workloads);
@@ -51,14 +51,14 @@ public record ChaosCase(
         return new ChaosCase(id, title, shape, workloads, plan, time, acceptances, isEachNodeAsked);
     }
 
-    /** With these demands beside those it has. */
+    /** Adds requirements. */
     public ChaosCase demanding(Acceptance... more) {
         var all = new ArrayList<>(acceptances);
         all.addAll(List.of(more));
         return new ChaosCase(id, title, shape, workloads, plan, faultTime, all, isEachNodeAsked);
     }
 
-    /** With callers that know all nodes, as an application's do. */
+    /** Makes all clients know every node, as an application's clients do. */
     public ChaosCase amongCallersOfAll() {
         return new ChaosCase(id, title, shape, workloads, plan, faultTime, acceptances, false);
     }

@@ -3,9 +3,9 @@ package io.statehouse.cluster.chaos.scenario;
 import java.util.function.Function;
 
 /**
- * One kind of fault. Has no state of its own: it may be struck again and again, and several times at once.
+ * A kind of fault. It is stateless, so it can be injected repeatedly and concurrently.
  *
- * @param name what the report calls it, such as {@code kill leader}
- * @param inflict does harm, and returns at once
+ * @param name its name in the report, such as {@code kill leader}
+ * @param inflict injects the fault and returns immediately
  */
 public record Fault(String name, Function<Scene, Harm> inflict) {}

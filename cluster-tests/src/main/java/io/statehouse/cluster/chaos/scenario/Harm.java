@@ -4,11 +4,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fault that is in force.
+ * An active fault.
  *
- * @param target what was hit, such as the id of a node
- * @param evidence by which sign from outside it can be seen to be in force, such as a new leader in a higher term; null while
- *     there is none. Asked again and again until there is one. A fault nobody saw proves nothing, and makes its run invalid.
- * @param heal undoes it; returns when it is undone
+ * @param target the affected component, such as a node id
+ * @param evidence external evidence that the fault took effect, such as a new leader in a higher term. It is polled
+ *     until it is not null. A fault without evidence makes its run invalid.
+ * @param heal undoes the fault, and returns when that is complete
  */
 public record Harm(String target, Supplier<@Nullable String> evidence, Runnable heal) {}

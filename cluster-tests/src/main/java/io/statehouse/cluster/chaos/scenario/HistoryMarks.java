@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Marks what happens beside the calls on the time axis of the history; {@link RunTimeline} reads it back. */
+/** Records events other than calls in the history. {@link RunTimeline} reads them back. */
 public final class HistoryMarks {
     private final HistoryWriter history;
     private final AtomicInteger faults = new AtomicInteger();
@@ -21,7 +21,7 @@ public final class HistoryMarks {
         mark(RunTimeline.PHASE, phase.name());
     }
 
-    /** A fault was struck; returns its number. */
+    /** Records the injection of a fault and returns its number. */
     public int struck(String fault, String target, long nanos) {
         int number = faults.incrementAndGet();
         history.write(new Mark(nanos, RunTimeline.STRUCK, List.of(Integer.toString(number), fault, target)));
@@ -41,7 +41,7 @@ public final class HistoryMarks {
         healedNanos = history.nanos();
     }
 
-    /** How long ago the last fault was undone. */
+    /** Returns the time since the last fault was healed. */
     public Duration sinceHealed() {
         return Duration.ofNanos(history.nanos() - healedNanos);
     }
@@ -50,12 +50,12 @@ public final class HistoryMarks {
         mark(RunTimeline.LEADS, node, Long.toString(term));
     }
 
-    /** A process ended that no fault had ended. */
+    /** Records a process exit that no fault caused. */
     public void died(String node, int status) {
         mark(RunTimeline.DIED, node, Integer.toString(status));
     }
 
-    /** Something a case measured or saw, by a name its acceptance knows. */
+    /** Records a named observation for the case's requirements to check. */
     public void seen(String name, String value) {
         mark(RunTimeline.SEEN, name, value);
     }

@@ -1,8 +1,8 @@
 package io.statehouse.cluster.chaos.scenario;
 
-/** Which faults are struck, when, and how long each lasts. All its chance comes from {@link Scene#random}. */
+/** Decides which faults to inject, when, and for how long. All its randomness comes from {@link Scene#random}. */
 @FunctionalInterface
 public interface Plan {
-    /** Runs until {@link Scene#isOver}, or for as long as its own story takes; heals everything it struck. */
+    /** Runs until {@link Scene#isOver} or until its own sequence ends, and heals every fault that it injected. */
     void run(Scene scene);
 }

@@ -17,12 +17,12 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Where faults happen: a cluster under traffic, what it stands on, and how much time is left. */
+/** The context of a fault plan: a cluster under load, its infrastructure, and the remaining time. */
 public final class Scene {
     /**
-     * The longest wait for the sign of a fault. A busy machine takes its time to start a process that refuses to run, and a
-     * cluster that another fault has stopped shows nothing until it moves again. Well below {@link #READY_MAX}: a fault that
-     * nobody sees may keep a node from getting ready.
+     * The longest wait for evidence of a fault. A loaded machine is slow to start a process that will refuse to run,
+     * and a cluster stalled by another fault shows nothing until it resumes. It is well below {@link #READY_MAX},
+     * because an unobserved fault may keep a node from becoming ready.
      */
     private static final Duration SEEN_MAX = Duration.ofSeconds(40);
 
@@ -33,11 +33,11 @@ public final class Scene {
     private final long endNanos;
     private final Set<String> excused;
 
-    /** What stays the same over the phases of a run. */
+    /** The state shared by all phases of a run. */
     public record Stage(
             ProcessCluster cluster, Site site, HistoryMarks marks, CallTally tally, Supplier<RecordedClient> clients) {}
 
-    /** A scene that is over after {@code time}, counted from now. */
+    /** Creates a scene that ends {@code time} from now. */
     public Scene(Stage stage, RandomGenerator random, Duration time) {
         this(stage, random, System.nanoTime() + time.toNanos(), ConcurrentHashMap.newKeySet());
     }
@@ -49,13 +49,13 @@ public final class Scene {
         this.excused = excused;
     }
 
-    /** The same scene for another thread, with a chance of its own that follows from this one's. */
+    /** Returns a copy for another thread, with its own random generator derived from this one's. */
     public Scene split() {
         var own = RandomGeneratorFactory.of("L64X128MixRandom").create(random.nextLong());
         return new Scene(stage, own, endNanos, excused);
     }
 
-    /** A client of every node for the plan's own calls, which are recorded like all others. The caller closes it. */
+    /** Returns a client of all nodes for the plan's own calls, which are recorded too. The caller must close it. */
     public RecordedClient hireClient() {
         return stage.clients().get();
     }
@@ -80,12 +80,12 @@ public final class Scene {
         return stage.tally();
     }
 
-    /** The chance of the plan, from the seed of the run. */
+    /** Returns the plan's random generator, derived from the run's seed. */
     public RandomGenerator random() {
         return random;
     }
 
-    /** A time between these, by chance. */
+    /** Returns a random duration between the bounds. */
     public Duration between(Duration least, Duration most) {
         return Duration.ofNanos(random.nextLong(least.toNanos(), most.toNanos() + 1));
     }
@@ -94,12 +94,12 @@ public final class Scene {
         return System.nanoTime() >= endNanos;
     }
 
-    /** The number of a node on its site. */
+    /** Returns the node's number on its site. */
     public int numberOf(NodeProcess node) {
         return cluster().numberOf(node);
     }
 
-    /** Strikes a fault, lets it last until it was seen and {@code hold} is over, and undoes it. */
+    /** Injects a fault, waits for its evidence and for {@code hold} to elapse, and heals it. */
     public void strike(Fault fault, Duration hold) {
         strike(fault, began -> {
             long rest = began + hold.toNanos() - System.nanoTime();
@@ -107,7 +107,7 @@ public final class Scene {
         });
     }
 
-    /** Strikes a fault, does something else as soon as it was seen, and undoes it. */
+    /** Injects a fault, runs an action once there is evidence of it, and heals it. */
     public void strikeAround(Fault fault, Runnable meanwhile) {
         strike(fault, began -> meanwhile.run());
     }
@@ -138,12 +138,12 @@ public final class Scene {
         }
     }
 
-    /** Lets time pass between two faults. */
+    /** Pauses between two faults. */
     public void rest(Duration time) {
         Await.pause(time);
     }
 
-    /** Says that a process is meant to end, or to be dead: only other deaths count against the product. */
+    /** Marks a process's exit as expected. Only unexpected exits fail the run. */
     public void excuse(NodeProcess node) {
         excused.add(node.id());
     }
@@ -152,7 +152,7 @@ public final class Scene {
         return excused.contains(node.id());
     }
 
-    /** Kills a process at once, if it runs. */
+    /** Kills a process immediately if it is running. */
     public void kill(NodeProcess node) {
         excuse(node);
         if (node.isAlive()) {
@@ -160,7 +160,7 @@ public final class Scene {
         }
     }
 
-    /** Starts a process if it has ended. It must be ready soon if {@link #awaitReady} is called after it. */
+    /** Starts a process if it has exited. A later {@link #awaitReady} requires it to become ready soon. */
     public void revive(NodeProcess node) {
         if (!node.isAlive()) {
             node.start(false);
@@ -168,24 +168,24 @@ public final class Scene {
         forgive(node);
     }
 
-    /** Starts all that have ended, and waits until all are ready: some may need the others for that. */
+    /** Starts all exited processes before waiting for any, because a node may need the others to become ready. */
     public void reviveAll(List<NodeProcess> nodes) {
         nodes.forEach(this::revive);
         nodes.forEach(this::awaitReady);
     }
 
-    /** Starts a process anew, which is killed if it still runs, and waits until it is ready. */
+    /** Restarts a process, killing it first if necessary, and waits until it is ready. */
     public void restart(NodeProcess node) {
         kill(node);
         reviveAll(List.of(node));
     }
 
-    /** Says that a process which was excused runs as it should: from now on its death counts. */
+    /** Reverses {@code excuse}: from now on, an exit of the process is unexpected. */
     public void forgive(NodeProcess node) {
         excused.remove(node.id());
     }
 
-    /** Kills a node if it still runs, and has it let in again as a new peer on an empty disk. */
+    /** Kills a node if necessary, and has it rejoin as a new peer with an empty disk. */
     public void rebuild(NodeProcess node) {
         kill(node);
         node.wipe();
@@ -199,12 +199,12 @@ public final class Scene {
         Await.until(node + " is ready; see " + node.log(), READY_MAX, node::isReady);
     }
 
-    /** What a node says of itself; null if it does not answer. */
+    /** Returns the node's status, or null if it does not respond. */
     public @Nullable ClusterStatus status(NodeProcess node) {
         return cluster().status(node);
     }
 
-    /** The term a node is in; 0 if it does not answer. */
+    /** Returns the node's term, or 0 if it does not respond. */
     public long termOf(NodeProcess node) {
         var status = status(node);
         return status == null ? 0 : status.term();

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Watches the nodes from outside during a run: who leads, and whether a process ends that nobody had ended. */
+/** Monitors the nodes during a run for leader changes and unexpected process exits. */
 public final class Sentry implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofMillis(200);
 
@@ -29,12 +29,12 @@ public final class Sentry implements AutoCloseable {
         });
     }
 
-    /** Who leads in the highest term that was seen; empty until somebody does. */
+    /** Returns the leader of the highest term observed, or an empty string if there was none yet. */
     public String leader() {
         return leader;
     }
 
-    /** The highest term a leader was seen in. */
+    /** Returns the highest term in which a leader was observed. */
     public long term() {
         return term;
     }

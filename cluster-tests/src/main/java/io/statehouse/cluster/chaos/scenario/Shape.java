@@ -11,37 +11,37 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What a case needs its three nodes to stand on. Start from {@link #PLAIN} and ask for more.
+ * The infrastructure that a case needs for its three nodes. Start from {@link #PLAIN} and add to it.
  *
- * @param tools the means of faults that it has
- * @param diskMegabytes the size of the disk that each node has of its own, if it has one
- * @param settings of every node, by the names of their environment variables
+ * @param tools the fault injection mechanisms
+ * @param diskMegabytes the size of each node's dedicated disk, if it has one
+ * @param settings the settings of every node, by environment variable
  */
 public record Shape(Set<Tool> tools, int diskMegabytes, Map<String, String> settings) {
     /** Processes on loopback, directories on the machine's disk. */
     public static final Shape PLAIN = new Shape(Set.of(), 0, Map.of());
 
-    /** Means of faults that not every machine has. */
+    /** Fault injection mechanisms that not every machine supports. */
     public enum Tool {
-        /** Each node is a host of its own; cables can be cut, each direction for itself. */
+        /** Each node is a separate host, and links can be cut in each direction. */
         CABLES,
-        /** Packets can be lost by chance. */
+        /** Packets can be dropped at random. */
         FILTERS,
-        /** Each node has a disk of its own. */
+        /** Each node has a dedicated disk. */
         DISKS,
-        /** What members say to each other passes a proxy for each direction. */
+        /** Traffic between members passes through a proxy in each direction. */
         PEER_PROXIES,
-        /** What clients say to a node, and nodes forward to each other, passes a proxy. */
+        /** Client requests, including forwarded ones, pass through a proxy. */
         CLIENT_PROXIES,
-        /** System calls can be made to fail, to wait or to kill. */
+        /** System calls can be made to fail, stall or kill the process. */
         CALLS,
-        /** Each node has a wall clock of its own. */
+        /** Each node has its own wall clock. */
         CLOCKS,
-        /** Members know each other by host names, which each node resolves for itself. */
+        /** Members address each other by host names, which each node resolves separately. */
         NAMES
     }
 
-    /** With hosts in network namespaces; see {@link Scene#network}. */
+    /** Puts the hosts in network namespaces; see {@link Scene#network}. */
     public Shape withNetwork() {
         return with(Tool.CABLES);
     }
@@ -50,22 +50,22 @@ public record Shape(Set<Tool> tools, int diskMegabytes, Map<String, String> sett
         return with(Tool.CABLES, Tool.FILTERS);
     }
 
-    /** With a proxy between every two members; see {@link Site#peerProxies}. */
+    /** Adds a proxy between each pair of members; see {@link Site#peerProxies}. */
     public Shape withPeerProxies() {
         return with(Tool.CABLES, Tool.FILTERS, Tool.PEER_PROXIES);
     }
 
-    /** With a proxy before every node's API; see {@link Site#clientProxy}. */
+    /** Adds a proxy in front of each node's API; see {@link Site#clientProxy}. */
     public Shape withClientProxies() {
         return with(Tool.CLIENT_PROXIES);
     }
 
-    /** With an ext4 disk of its own for each node; see {@link Site#disk}. */
+    /** Gives each node a dedicated ext4 disk; see {@link Site#disk}. */
     public Shape withDisks(int megabytes) {
         return new Shape(with(Tool.DISKS).tools, megabytes, settings);
     }
 
-    /** With a setting of {@code statehoused}, such as {@code STATEHOUSE_SNAPSHOT_INTERVAL}. */
+    /** Adds a setting of {@code statehoused}, such as {@code STATEHOUSE_SNAPSHOT_INTERVAL}. */
     public Shape with(String variable, String value) {
         var more = new TreeMap<>(settings);
         more.put(variable, value);
@@ -82,7 +82,7 @@ public record Shape(Set<Tool> tools, int diskMegabytes, Map<String, String> sett
         return tools.contains(tool);
     }
 
-    /** Why it cannot be built on this machine; empty when it can. */
+    /** Returns the reason that this machine cannot provide it, or an empty string. */
     public String obstacle() {
         return tools.stream()
                 .sorted()

@@ -19,7 +19,7 @@ import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link Shape}, built: hosts, disks and proxies. Nodes are counted from 1. */
+/** The hosts, disks and proxies built for a {@link Shape}. Nodes are numbered from 1. */
 public final class Site implements Ground, AutoCloseable {
     private final Shape shape;
     private final IntFunction<RandomGenerator> chance;
@@ -39,10 +39,10 @@ public final class Site implements Ground, AutoCloseable {
     }
 
     /**
-     * Builds it.
+     * Builds the site.
      *
-     * @param directory where disks are kept
-     * @param chance for proxies, by their number
+     * @param directory where the disks are stored
+     * @param chance provides a random generator for each proxy number
      */
     public static Site build(Shape shape, Path directory, IntFunction<RandomGenerator> chance) {
         var network = shape.has(Tool.CABLES) ? NetworkLab.build(ProcessCluster.SIZE) : null;
@@ -101,7 +101,7 @@ public final class Site implements Ground, AutoCloseable {
 
     @Override
     public Path dataDirectory(int node, Path usual) {
-        // Beside lost+found, which is none of a node's business.
+        // A subdirectory, so that the node does not see lost+found.
         return disks.isEmpty() ? usual : disks.get(node - 1).directory().resolve("data");
     }
 
@@ -166,17 +166,17 @@ public final class Site implements Ground, AutoCloseable {
         return Objects.requireNonNull(names, "the shape of this case has no host names");
     }
 
-    /** What stands before the API of a node. */
+    /** Returns the proxy in front of a node's API. */
     public TcpProxy clientProxy(int node) {
         return Objects.requireNonNull(clientProxies.get(node), "the shape of this case has no client proxies");
     }
 
-    /** What all connections between members pass. */
+    /** Returns all proxies between members. */
     public List<TcpProxy> peerProxies() {
         return List.copyOf(peerProxies.values());
     }
 
-    /** Of these what a node's own connections pass, and those of the others to it. */
+    /** Returns the proxies for a node's outgoing and incoming peer connections. */
     public List<TcpProxy> peerProxiesOf(int node) {
         return peerProxies.entrySet().stream()
                 .filter(proxy -> proxy.getKey().from() == node || proxy.getKey().to() == node)

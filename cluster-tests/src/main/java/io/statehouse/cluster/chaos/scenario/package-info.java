@@ -1,9 +1,10 @@
 /**
- * What a case is made of: the shape of its cluster, the plan of its faults, and the scene on which they happen.
+ * The building blocks of a case: its cluster's shape, its fault plan, and the scene in which the plan runs.
  *
- * <p>A {@link io.statehouse.cluster.chaos.scenario.Fault} does harm on a {@link io.statehouse.cluster.chaos.scenario.Scene}; the
- * {@link io.statehouse.cluster.chaos.scenario.Harm} it did tells by which evidence it can be seen to be in force, and undoes
- * itself. A {@link io.statehouse.cluster.chaos.scenario.Plan} strikes faults until the scene is over.
+ * <p>Injecting a {@link io.statehouse.cluster.chaos.scenario.Fault} into a {@link
+ * io.statehouse.cluster.chaos.scenario.Scene} returns a {@link io.statehouse.cluster.chaos.scenario.Harm}, which
+ * provides evidence of the fault and heals it. A {@link io.statehouse.cluster.chaos.scenario.Plan} injects faults until
+ * the scene ends.
  */
 @NullMarked
 package io.statehouse.cluster.chaos.scenario;

@@ -1,6 +1,6 @@
 package io.statehouse.cluster.chaos.verdict;
 
-/** One demand on a run; a pure function of its history, so that it can be asked again years later. */
+/** A requirement on a run. It is a pure function of the history, so it can be evaluated again later. */
 @FunctionalInterface
 public interface Acceptance {
     Ruling judge(Facts facts);

@@ -11,12 +11,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What a node may say that cannot reach a majority: nothing that only a majority can know. */
+/** Requires that a node cut off from the majority gives no response that needs a quorum. */
 public final class CutOff {
-    /** The plan notes a node by this name when nothing passes between it and the others any more. */
+    /** The observation that a plan records once a node is fully partitioned from the others. */
     public static final String BEGINS = "cut off";
 
-    /** And by this one before anything passes again. */
+    /** The observation that a plan records before it heals the partition. */
     public static final String ENDS = "no more cut off";
 
     private CutOff() {}
@@ -27,7 +27,9 @@ public final class CutOff {
         }
     }
 
-    /** No call that began while its node was cut off was answered by it with a new commit or with what is latest. */
+    /**
+     * Requires that no call begun during its node's partition gets a new commit or a linearizable read from that node.
+     */
     public static Acceptance knowsNothing() {
         return facts -> {
             List<Span> spans = spans(facts.timeline().sightings());

@@ -15,13 +15,13 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The demands that cases are made of. */
+/** Requirements that cases can add. */
 public final class Demands {
     private static final double HALF = 0.5;
 
     private Demands() {}
 
-    /** The time without acknowledged commits that a fault causes is at most so long, for half of the faults and for all. */
+    /** Bounds the median and the maximum time without acknowledged commits that a fault causes. */
     public static Acceptance gaps(Duration median, Duration most) {
         return facts -> {
             List<Long> gaps = facts.gapOfEachFault();
@@ -42,7 +42,7 @@ public final class Demands {
         };
     }
 
-    /** Leadership went to another node at most so often. */
+    /** Bounds the number of leader changes. */
     public static Acceptance leaderChangesAtMost(int most) {
         return facts -> {
             int changes = facts.timeline().leaderChanges();
@@ -51,7 +51,7 @@ public final class Demands {
         };
     }
 
-    /** Nothing that began when a fault had been in force for a while was acknowledged before it began to be undone. */
+    /** Requires that no call begun at least {@code after} into the fault is acknowledged before healing starts. */
     public static Acceptance nothingAcknowledgedDuring(String fault, Duration after) {
         return facts -> {
             for (FaultSpan span : facts.timeline().faults()) {
@@ -76,7 +76,7 @@ public final class Demands {
                 .orElse(null);
     }
 
-    /** While faults were struck, at least this share of the baseline was acknowledged. */
+    /** Requires at least this percentage of the baseline throughput during the faults. */
     public static Acceptance goodputAtLeast(int percent) {
         return facts -> {
             double before = facts.baseline();
@@ -88,7 +88,7 @@ public final class Demands {
         };
     }
 
-    /** No call of the patient callers ended without an answer or a refusal that is about what it asked for. */
+    /** Requires that every call with a long timeout gets a result, or a refusal caused by the request itself. */
     public static Acceptance noFailedCalls(Duration patience) {
         return facts -> {
             List<Call> failed = failedThoughPatient(facts).toList();
@@ -101,10 +101,10 @@ public final class Demands {
     }
 
     /**
-     * Reports how many commits of the patient callers failed, and demands nothing: a busy machine fails some, too.
+     * Reports how many commits with a long timeout failed, without a bound, because some also fail on a loaded machine.
      *
-     * <p>For cases where some clients know one node only, since these do not commit. Staged transactions do not count: they go by
-     * the bare stub, which tries no other node.
+     * <p>It suits cases in which some clients are pinned to one node, since those do not commit. Staged transactions
+     * are excluded, because they use the bare stub, which does not fail over.
      */
     public static Acceptance failedCommits() {
         return facts -> {
@@ -121,7 +121,7 @@ public final class Demands {
                 .filter(call -> call.process() % 2 == 0);
     }
 
-    /** At least so many commits were answered with the answer that an earlier try of theirs had not brought home. */
+    /** Requires at least this many retried commits to receive the stored response of an earlier attempt. */
     public static Acceptance repeatedAtLeast(int least) {
         return facts -> {
             long repeated = facts.traffic().stream()
@@ -136,7 +136,7 @@ public final class Demands {
                 && refused.code().equals("UNAVAILABLE");
     }
 
-    /** The plan saw this, with one of these values, at least once, and never with another. */
+    /** Requires that the plan recorded this observation at least once, and only with these values. */
     public static Acceptance saw(String name, String... values) {
         return facts -> {
             var expected = List.of(values);
@@ -150,7 +150,7 @@ public final class Demands {
         };
     }
 
-    /** No commit is stamped with an earlier time than one before it, in the journal of any node. */
+    /** Requires that commit times never decrease in any node's journal. */
     public static Acceptance logTimeNeverTurnsBack() {
         return facts -> {
             for (JournalReplay replay : facts.history().replays()) {

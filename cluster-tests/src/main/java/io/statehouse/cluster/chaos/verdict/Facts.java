@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/** A run as its acceptances look at it: the history, the time axis and what follows from both. */
+/** The data of a run that requirements examine: its history, its timeline, and figures derived from them. */
 public final class Facts {
     private static final double NANOS_PER_SECOND = 1e9;
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -18,7 +18,7 @@ public final class Facts {
     private final History history;
     private final RunTimeline timeline;
 
-    /** The moments at which commits were acknowledged, in order. */
+    /** The times at which commits were acknowledged, in order. */
     private final long[] acknowledgements;
 
     public Facts(History history) {
@@ -31,7 +31,6 @@ public final class Facts {
                 .toArray();
     }
 
-    /** Whether a caller was told that its transaction is committed. */
     public static boolean isAcknowledgedCommit(Call call) {
         return call.isOk() && call.request().isCommit() && call.returnNanos() != Call.NEVER;
     }
@@ -44,14 +43,14 @@ public final class Facts {
         return timeline;
     }
 
-    /** How many commits were acknowledged between two moments. */
+    /** Counts the commits acknowledged between two times. */
     public long acknowledgedBetween(long from, long until) {
         return LongStream.of(acknowledgements)
                 .filter(at -> at >= from && at < until)
                 .count();
     }
 
-    /** Commits acknowledged a second, on average, between the begins of two phases. */
+    /** Returns the average commits per second between the starts of two phases. */
     public double rate(Phase from, Phase before) {
         long begin = timeline.begin(from);
         long end = timeline.begin(before);
@@ -60,12 +59,12 @@ public final class Facts {
                 : acknowledgedBetween(begin, end) * NANOS_PER_SECOND / (end - begin);
     }
 
-    /** Commits acknowledged a second right before the faults. */
+    /** Returns the commits per second just before the faults. */
     public double baseline() {
         return rateBefore(Phase.FAULTS);
     }
 
-    /** Commits acknowledged a second in the last seconds before a phase began. */
+    /** Returns the commits per second in the last seconds before a phase began. */
     public double rateBefore(Phase phase) {
         long end = timeline.begin(phase);
         return end == Long.MAX_VALUE
@@ -73,21 +72,21 @@ public final class Facts {
                 : acknowledgedBetween(end - WINDOW_NANOS, end) * NANOS_PER_SECOND / WINDOW_NANOS;
     }
 
-    /** Calls that the workloads made, without the questions of the audit. */
+    /** Returns the workloads' calls, without those of the audit. */
     public List<Call> traffic() {
         return history.calls().stream()
                 .filter(call -> call.load() != Load.AUDIT)
                 .toList();
     }
 
-    /** A time without any acknowledged commit. */
+    /** A period without an acknowledged commit. */
     public record Gap(long beginNanos, long endNanos) {
         public long millis() {
             return (endNanos - beginNanos) / NANOS_PER_MILLI;
         }
     }
 
-    /** The times between acknowledgements, from the first fault to the end of the traffic, at least so long. */
+    /** Returns the gaps of at least this length between the first fault and the end of the traffic. */
     public List<Gap> gaps(long millisMin) {
         List<Gap> gaps = new ArrayList<>();
         for (int i = 1; i < acknowledgements.length; i++) {
@@ -100,7 +99,7 @@ public final class Facts {
         return gaps;
     }
 
-    /** For each fault the longest time without an acknowledgement that overlaps it, in milliseconds, sorted. */
+    /** Returns the longest gap that overlaps each fault, in milliseconds, sorted. */
     public List<Long> gapOfEachFault() {
         List<Gap> gaps = gaps(0);
         return timeline.faults().stream()
@@ -117,7 +116,7 @@ public final class Facts {
                 .orElse(0);
     }
 
-    /** The smallest of sorted numbers that at least this share of them does not exceed; 0 of none. */
+    /** Returns the nearest-rank percentile of sorted values, or 0 if there are none. */
     public static long percentile(List<Long> sorted, double share) {
         return sorted.isEmpty() ? 0 : sorted.get(Math.max(0, (int) Math.ceil(share * sorted.size()) - 1));
     }

@@ -17,38 +17,38 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * Judges a run by its history alone: the checkers, what every run must show, and what its case demands beyond that.
+ * Judges a run from its history alone, using the checkers, the standard requirements and those of its case.
  *
- * <p>A run that proves nothing is no pass: too little traffic, a fault nobody saw, a checker that could not decide, a node whose
- * journal was never read.
+ * <p>An inconclusive run does not pass: too little traffic, a fault without evidence, an undecided checker, or a node
+ * whose journal was never read.
  */
 public final class Judge {
-    /** The setting that names the nodes a run has. */
+    /** The setting that lists the run's nodes. */
     public static final String NODES = "nodes";
 
-    /** The setting that holds the longest time a call of the client may take, in milliseconds. */
+    /** The setting for the client's call timeout, in milliseconds. */
     public static final String DEADLINE = "deadline.ms";
 
-    /** The setting that holds how many commits there must have been before the faults, and as many since they began. */
+    /** The setting for the minimum number of commits before the faults, and again after they begin. */
     public static final String TRAFFIC = "traffic.min";
 
-    /** The setting that holds why a run was broken off. */
+    /** The setting for the reason that a run was aborted. */
     public static final String BROKEN_OFF = "broken-off";
 
-    /** The harness notes by this name what a node's proof of its own store found wrong. */
+    /** The observation that records damage found when a node verified its store. */
     public static final String DAMAGE = "damage in a store";
 
-    /** What of the baseline must be reached again after all is healed. */
+    /** The fraction of the baseline throughput that must be reached after healing. */
     private static final double RECOVERED_SHARE = 0.9;
 
-    /** Threads of a crowded machine answer their timers late. */
+    /** Timers fire late on a loaded machine. */
     private static final long LATENESS_MILLIS_MAX = 1_500;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private Judge() {}
 
-    /** Judges a history by the demands on every run and these. */
+    /** Judges a history against the standard requirements and the given ones. */
     public static Judgement judge(History history, List<Acceptance> demands) {
         Facts facts = new Facts(history);
         CheckReport checks = new Checks(SearchBudget.standard()).check(history);
@@ -95,7 +95,7 @@ public final class Judge {
         return rulings;
     }
 
-    /** Counted, for a busy machine takes longer for as much. */
+    /** Checks a count instead of a rate, because a loaded machine needs longer for the same traffic. */
     private static Ruling traffic(Facts facts) {
         long faults = facts.timeline().begin(Phase.FAULTS);
         long before = facts.acknowledgedBetween(0, faults);
@@ -141,10 +141,10 @@ public final class Judge {
         for (Call call : facts.traffic()) {
             long left = call.leftNanos() == Call.NEVER ? done : call.leftNanos();
             if (left == Call.NEVER) {
-                // Open when the run broke off, which fails it by itself.
+                // The call was in flight when the run was aborted, which already fails the run.
                 continue;
             }
-            // A transaction over lists is several calls of the client, one for each step and the commit.
+            // A transaction on lists takes one client call per step, plus the commit.
             long calls = call.request() instanceof Request.Append append
                     ? append.steps().size() + 1
                     : 1;
@@ -176,7 +176,10 @@ public final class Judge {
                 "every node was audited", read == asked && asked > 0, read + " of " + asked + " journals read");
     }
 
-    /** Every node has proved its store against its journal, all at one commit, where the checkers compare them. */
+    /**
+     * Requires that every node verified its store against its journal at the same commit, so that the checkers can
+     * compare them.
+     */
     private static Ruling stores(Facts facts) {
         String damage = facts.timeline().sightings().stream()
                 .filter(sighting -> sighting.name().equals(DAMAGE))

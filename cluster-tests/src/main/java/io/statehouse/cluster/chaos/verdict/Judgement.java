@@ -8,8 +8,8 @@ import java.util.List;
 /**
  * The verdict on a run.
  *
- * @param rulings the demands on the run, the case's own last
- * @param checks what the checkers made of its history
+ * @param rulings the results of the requirements, with the case's own last
+ * @param checks the checkers' verdicts on its history
  */
 public record Judgement(List<Ruling> rulings, CheckReport checks) {
     public Grade grade() {
@@ -19,7 +19,7 @@ public record Judgement(List<Ruling> rulings, CheckReport checks) {
                 .orElse(Grade.INVALID);
     }
 
-    /** One line for each ruling, the worst first, then the witnesses of the checkers. */
+    /** Formats one line per ruling, worst first, followed by the checkers' witnesses. */
     public String text() {
         var text = new StringBuilder();
         rulings.stream()

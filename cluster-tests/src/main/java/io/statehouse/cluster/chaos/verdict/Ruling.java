@@ -1,25 +1,24 @@
 package io.statehouse.cluster.chaos.verdict;
 
 /**
- * What became of one demand.
+ * The result of one requirement.
  *
- * @param demand what was asked, in a few words
+ * @param demand a short description of the requirement
  * @param text what was found
  */
 public record Ruling(String demand, Grade grade, String text) {
-    /** From good to bad. */
+    /** Ordered from best to worst. */
     public enum Grade {
-        /** It held. */
+        /** The requirement was met. */
         PASS,
-        /** The run proves nothing about it: too little traffic, an unseen fault, an undecided checker. */
+        /** The run is inconclusive: too little traffic, a fault without evidence, or an undecided checker. */
         INVALID,
-        /** A bound on time was broken, which a machine that is busy with something else does too. */
+        /** A time bound was missed, which can also happen on a loaded machine. */
         SLOW,
-        /** It was broken. */
+        /** The requirement was violated. */
         FAIL
     }
 
-    /** It held. */
     public static Ruling pass(String demand, String text) {
         return new Ruling(demand, Grade.PASS, text);
     }
@@ -28,12 +27,12 @@ public record Ruling(String demand, Grade grade, String text) {
         return new Ruling(demand, holds ? Grade.PASS : Grade.FAIL, text);
     }
 
-    /** It held, or a bound on time was broken. */
+    /** Returns PASS if the time bound holds, and SLOW otherwise. */
     public static Ruling timely(String demand, boolean holds, String text) {
         return new Ruling(demand, holds ? Grade.PASS : Grade.SLOW, text);
     }
 
-    /** The run proved something, or nothing. */
+    /** Returns PASS if the run is conclusive, and INVALID otherwise. */
     public static Ruling valid(String demand, boolean proves, String text) {
         return new Ruling(demand, proves ? Grade.PASS : Grade.INVALID, text);
     }

@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What happened beside the calls, on the clock of the history.
+ * The events of a run other than its calls, on the history's clock.
  *
- * @param phases when each phase that was reached began
- * @param faults in the order they were struck
- * @param leaders in the order they were noticed
- * @param deaths of processes that no fault had ended
- * @param sightings what the plan measured or saw, by name, in order
+ * @param phases the start time of each phase that was reached
+ * @param faults in injection order
+ * @param leaders in the order observed
+ * @param deaths process exits that no fault caused
+ * @param sightings the plan's observations, in order
  */
 public record RunTimeline(
         Map<Phase, Long> phases,
@@ -23,7 +23,7 @@ public record RunTimeline(
         List<Leadership> leaders,
         List<Death> deaths,
         List<Sighting> sightings) {
-    /** Kinds of marks, and the words that follow. */
+    /** The kinds of marks in a history. */
     public static final String PHASE = "phase";
 
     public static final String STRUCK = "struck";
@@ -38,22 +38,22 @@ public record RunTimeline(
     public enum Phase {
         /** Traffic without faults: the baseline. */
         WARM_UP,
-        /** Faults are struck. */
+        /** Faults are injected. */
         FAULTS,
-        /** Everything is healed; traffic goes on until it is as quick as before. */
+        /** All faults are healed, and traffic continues until throughput recovers. */
         RECOVERY,
-        /** No traffic; doubts are resolved and every node is asked for its state and its journal. */
+        /** Traffic has stopped. Unknown outcomes are resolved, and every node's state and journal are read. */
         AUDIT,
-        /** All has been asked. */
+        /** The audit is complete. */
         DONE
     }
 
     /**
-     * One fault from strike to healing.
+     * One fault, from injection to healing.
      *
-     * @param healNanos when it began to be undone: from then on it may be in force or not
-     * @param endNanos when it was undone; {@link Long#MAX_VALUE} if it never was
-     * @param evidence by which it was seen to be in force; empty if it was not
+     * @param healNanos when healing began; from then on the fault may or may not be active
+     * @param endNanos when healing finished, or {@link Long#MAX_VALUE} if it never did
+     * @param evidence the evidence that it took effect, or empty if there was none
      */
     public record FaultSpan(
             int number, String name, String target, long beginNanos, long healNanos, long endNanos, String evidence) {
@@ -62,13 +62,13 @@ public record RunTimeline(
         }
     }
 
-    /** Somebody was seen to lead. */
+    /** An observation of a leader. */
     public record Leadership(long nanos, String node, long term) {}
 
-    /** A process ended by itself. */
+    /** An unexpected process exit. */
     public record Death(long nanos, String node, int status) {}
 
-    /** Something the plan measured or saw. */
+    /** An observation by the plan. */
     public record Sighting(long nanos, String name, String value) {}
 
     public static RunTimeline of(History history) {
@@ -92,7 +92,7 @@ public record RunTimeline(
         return new RunTimeline(phases, List.copyOf(faults.values()), leaders, deaths, sightings);
     }
 
-    /** What one mark knows of its fault; the strike comes first. */
+    /** Returns the part of a fault's span that one mark describes. The injection mark comes first. */
     private static FaultSpan fault(Mark mark) {
         int number = Integer.parseInt(mark.words().get(0));
         long at = mark.nanos();
@@ -118,17 +118,17 @@ public record RunTimeline(
                 later.isObserved() ? later.evidence() : struck.evidence());
     }
 
-    /** When a phase began; the end of time if it was never reached. */
+    /** Returns the start of a phase, or the maximum time if it was never reached. */
     public long begin(Phase phase) {
         return phases.getOrDefault(phase, Long.MAX_VALUE);
     }
 
-    /** Whether this moment lies between the begins of two phases. */
+    /** Returns whether the time lies between the starts of two phases. */
     public boolean isWithin(long nanos, Phase from, Phase before) {
         return nanos >= begin(from) && nanos < begin(before);
     }
 
-    /** How often leadership went to another node while faults were struck. */
+    /** Counts the leader changes during the fault phase. */
     public int leaderChanges() {
         int changes = 0;
         for (int i = 1; i < leaders.size(); i++) {

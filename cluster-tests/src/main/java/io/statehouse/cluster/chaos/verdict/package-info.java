@@ -1,4 +1,4 @@
-/** What a run proved: the time axis read back from its history, what was demanded, and whether it held. */
+/** Judges a run: the timeline read from its history, the requirements, and their results. */
 @NullMarked
 package io.statehouse.cluster.chaos.verdict;
 

@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** W3: transactions that append to lists and read lists. From what they read follows the order in which they can have run. */
+/** W3: transactions that append to and read lists. Their reads constrain the order in which they can have run. */
 public final class AppendLoad extends Workload {
     private static final int LISTS_AT_ONCE = 12;
-    /** Lists are read whole, so what they cost grows with the square of their length. */
+    /** Lists are read whole, so their cost is quadratic in their length. */
     private static final int TRANSACTIONS_PER_LISTS_MAX = 500;
 
     private static final int MORE_STEPS_MAX = 3;
@@ -37,7 +37,7 @@ public final class AppendLoad extends Workload {
                 boolean isRead = desk.chance(READ_PERCENT);
                 steps.add(isRead ? new Step.ReadList(list(generation, desk)) : append(generation, desk));
             }
-            // A read may come first: then it is its moment that the others share.
+            // If a read comes first, it fixes the snapshot for the other steps.
             if (desk.chance(READ_PERCENT)) {
                 steps.addFirst(new Step.ReadList(list(generation, desk)));
             }

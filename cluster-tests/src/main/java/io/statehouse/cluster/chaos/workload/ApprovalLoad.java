@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * W16: callers ask for the same approvals, give, refuse and withdraw them, and race to use each in a commit; some try though it
- * was never given, or is used up.
+ * W16: callers request, grant, deny and withdraw the same approvals, and race to use each in a commit. Some try to use
+ * one that was never granted or is already used.
  */
 public final class ApprovalLoad extends Workload {
     private static final int RECENT = 2;
@@ -21,7 +21,7 @@ public final class ApprovalLoad extends Workload {
     private static final int RASH_PERCENT = 10;
     private static final int REFUSED_PERCENT = 15;
 
-    /** None expires while it is in use. */
+    /** Long enough that no approval expires during a run. */
     private static final long TTL_MILLIS = 3_600_000;
 
     private static final Agent ORDERS = Words.agent("approved-orders");
@@ -67,7 +67,7 @@ public final class ApprovalLoad extends Workload {
         }
     }
 
-    /** What {@code Commit.Builder.use} of the Java client stands for, in the words of the history. */
+    /** Performs the equivalent of the Java client's {@code Commit.Builder.use} with the history's types. */
     private static void use(Desk desk, JsonMembers approval) {
         String id = approval.text("id");
         Key grant = DECISIONS.key("grant/" + id + "/" + approval.text("digest"));

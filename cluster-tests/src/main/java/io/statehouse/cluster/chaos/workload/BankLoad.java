@@ -13,9 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** W4: transfers between accounts under the versions that were seen, and snapshots of all accounts. Money is never made. */
+/**
+ * W4: transfers between accounts, conditional on the versions read, and snapshots of all accounts. The total is
+ * constant.
+ */
 public final class BankLoad extends Workload {
-    /** The agent whose keys the accounts are. */
+    /** The agent that owns the account keys. */
     static final Agent BANK = Words.agent("bank");
 
     private static final Request.Scan ACCOUNTS_NOW = new Request.Scan(BANK, "", RequestedPoint.LATEST);

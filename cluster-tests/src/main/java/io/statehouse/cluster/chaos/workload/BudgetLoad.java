@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * W17: all callers spend the same budget to its end, and then the next one. They settle what they have reserved, release it, or
- * fall silent. When all is over each budget is looked at.
+ * W17: all callers spend one budget until it is exhausted, then the next. They settle, release or abandon their
+ * reservations. Every budget is read at the end of the run.
  */
 public final class BudgetLoad extends Workload {
     private static final long LIMIT = 60;
@@ -21,7 +21,7 @@ public final class BudgetLoad extends Workload {
     private static final int TRIES_MAX = 3;
     private static final int LAST_TRIES_MAX = 20;
 
-    /** No reservation ends by itself. */
+    /** Long enough that no reservation expires during a run. */
     private static final long TTL_MILLIS = 3_600_000;
 
     private final AtomicLong newest = new AtomicLong();
@@ -72,7 +72,7 @@ public final class BudgetLoad extends Workload {
         }
     }
 
-    /** Asks again under the same id while there is no answer. */
+    /** Retries with the same id until there is a response. */
     private static @Nullable Response ask(Desk desk, String method, Map<String, ?> params) {
         TxnId id = desk.client().newId();
         Response answer = null;
@@ -82,7 +82,7 @@ public final class BudgetLoad extends Workload {
         return answer;
     }
 
-    /** The list goes on behind a name that is the beginning of the key of this budget. */
+    /** Lists budgets starting after a name that is a prefix of this budget's key. */
     private static @Nullable Response look(long budget, Desk desk) {
         return desk.anyClient().query("budget.list", Map.of("after", "agent:" + name(budget), "limit", 1));
     }

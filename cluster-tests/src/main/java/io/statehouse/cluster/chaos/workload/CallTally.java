@@ -11,13 +11,13 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** How the calls of a run ended so far. Safe for use by many threads. */
+/** Counts the outcomes of a run's calls. Thread-safe. */
 public final class CallTally {
     private final AtomicLong unknown = new AtomicLong();
     private final AtomicLong commits = new AtomicLong();
     private final AtomicLong repeated = new AtomicLong();
 
-    /** When each commit was acknowledged, the newest last. */
+    /** The time of each acknowledged commit, oldest first. */
     private final ConcurrentLinkedDeque<Long> moments = new ConcurrentLinkedDeque<>();
 
     private final Set<TxnId> doubts = new ConcurrentSkipListSet<>(Comparator.comparing(TxnId::value));
@@ -35,17 +35,17 @@ public final class CallTally {
         }
     }
 
-    /** Transactions that may or may not have been applied, by their names. */
+    /** Returns the ids of the transactions with an unknown outcome. */
     public Set<TxnId> doubts() {
         return doubts;
     }
 
-    /** How many calls ended with an unknown outcome. */
+    /** Returns the number of calls with an unknown outcome. */
     public long unknown() {
         return unknown.get();
     }
 
-    /** How many commits were answered with the answer of an earlier try. */
+    /** Returns the number of commits that received the stored response of an earlier attempt. */
     public long repeated() {
         return repeated.get();
     }
@@ -54,7 +54,7 @@ public final class CallTally {
         return commits.get();
     }
 
-    /** How many commits were acknowledged in the last so much time. */
+    /** Counts the commits acknowledged within the given period before now. */
     public long commitsWithin(Duration last) {
         long since = System.nanoTime() - last.toNanos();
         long count = 0;

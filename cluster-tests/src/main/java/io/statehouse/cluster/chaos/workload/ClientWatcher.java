@@ -16,10 +16,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches through the Java client: one watch outlives its nodes, and what it says it has delivered is where the next begins.
+ * Watches through the Java client. A watch survives node failures, and the next one resumes at its reported position.
  *
- * <p>How the client goes from node to node is its own business, so all of that is one stream here, in which nothing may be
- * missing or twice.
+ * <p>The client fails over internally, so the history records a single stream, which must have no gaps or duplicates.
  */
 final class ClientWatcher implements Workload.Actor {
     private static final Duration TURN = Duration.ofMillis(500);
@@ -32,7 +31,7 @@ final class ClientWatcher implements Workload.Actor {
     private final StatehouseClient client;
     private @Nullable Following following;
 
-    /** What the last watch gave as the place to go on from. */
+    /** The resume position that the last watch reported. */
     private long resumeTs = 1;
 
     private record Following(long stream, Watch watch) {}
@@ -58,7 +57,7 @@ final class ClientWatcher implements Workload.Actor {
         while (resumeTs <= last.value() && System.nanoTime() < deadline) {
             follow(TURN);
         }
-        // Claims all of it even if it is not there in time: then what is missing shows as a gap.
+        // Claims completeness even after a timeout, so that missing commits show as a gap.
         leave("finished", last);
         client.close();
     }
@@ -80,7 +79,7 @@ final class ClientWatcher implements Workload.Actor {
         }
     }
 
-    /** Believes what the watch says of how far it has come; the checker does not. */
+    /** Trusts the position that the watch reports. The checker verifies it. */
     private void pass(Following now, boolean isEvent) {
         long next = now.watch().resumeTs();
         if (next > resumeTs && !isEvent) {

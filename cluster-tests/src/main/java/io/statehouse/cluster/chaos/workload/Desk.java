@@ -20,15 +20,15 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one process works with.
+ * The resources of one workload process.
  *
- * @param client knows every node
- * @param byNode one client for each node that knows this node only
- * @param addresses where the nodes are reached
- * @param channels to the same nodes, for calls that the Java client does not have
- * @param recorder for those calls
- * @param random its own chance
- * @param isOver whether the traffic is to end
+ * @param client a client of all nodes
+ * @param byNode one client pinned to each node
+ * @param addresses the nodes' addresses
+ * @param channels channels to the same nodes, for calls that the Java client lacks
+ * @param recorder records those calls
+ * @param random the process's random generator
+ * @param isOver whether the traffic should stop
  */
 record Desk(
         int process,
@@ -40,7 +40,7 @@ record Desk(
         RandomGenerator random,
         BooleanSupplier isOver)
         implements AutoCloseable {
-    /** Whether something of this chance in a hundred happens. */
+    /** Returns true with the given probability. */
     boolean chance(int percent) {
         return random.nextInt(100) < percent;
     }
@@ -49,7 +49,7 @@ record Desk(
         return byNode.get(random.nextInt(byNode.size()));
     }
 
-    /** The client that knows every node, or that of one. */
+    /** Returns either the client of all nodes or one pinned to a node. */
     RecordedClient anyClient() {
         return chance(50) ? client : anyNode();
     }
@@ -66,13 +66,13 @@ record Desk(
         return anyClient().execute(client.newId(), method, params);
     }
 
-    /** A stub of the published contract on any node. */
+    /** Returns a stub of the published contract for any node. */
     <S extends AbstractStub<S>> S stub(Function<Channel, S> service, Duration callMax) {
         return service.apply(channels.get(random.nextInt(channels.size())))
                 .withDeadlineAfter(callMax.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Records a call by such a stub. */
+    /** Records a call made through such a stub. */
     @Nullable
     Response record(Request request, Supplier<Response> call) {
         return recorder.record(request, () -> AnsweredBy.UNKNOWN, call);
@@ -82,12 +82,12 @@ record Desk(
         recorder.history().write(line);
     }
 
-    /** The time on the clock of the history. */
+    /** Returns the time on the history's clock. */
     long now() {
         return recorder.history().nanos();
     }
 
-    /** A number for a stream of the history. */
+    /** Returns a new stream id for the history. */
     long nextId() {
         return recorder.history().nextId();
     }

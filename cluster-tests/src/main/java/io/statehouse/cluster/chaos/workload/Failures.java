@@ -16,7 +16,7 @@ import io.statehouse.statemachine.command.CommitCondition;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what a failed call says: certainly not applied, or nobody knows. */
+/** Classifies a failed call as certainly not applied or as having an unknown outcome. */
 final class Failures {
     private static final String UNAVAILABLE = "UNAVAILABLE";
 
@@ -35,12 +35,12 @@ final class Failures {
             return new Response.Refused(UNAVAILABLE, message);
         }
         Response conflict = refused.code() == RefusalCode.CONFLICT ? conflictIn(refused, request) : null;
-        // The contract's name of the code.
+        // Use the code's name in the contract.
         String code = refused.code().name().replace("TRANSACTION_", "TXN_");
         return conflict == null ? new Response.Refused(code, message) : conflict;
     }
 
-    /** The key comes as text; which of the request's keys it is, the condition that names it tells. */
+    /** The error gives the key as text, so this finds it among the request's conditions. */
     private static @Nullable Response conflictIn(StatehouseException.Refused refused, Request request) {
         Long version = refused.currentVersion();
         Long commitTs = refused.currentCommitTs();
@@ -110,7 +110,7 @@ final class Failures {
                 try {
                     return detail.unpack(StatehouseError.class);
                 } catch (InvalidProtocolBufferException e) {
-                    // Bytes that are no error of ours say nothing.
+                    // An error detail that cannot be parsed carries no information.
                     return null;
                 }
             }

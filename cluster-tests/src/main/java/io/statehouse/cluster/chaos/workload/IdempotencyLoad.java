@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * W5: several callers send the same transaction under the same id, at once and long after, through different nodes; some send
- * other contents under it. One of them all takes effect, once.
+ * W5: several callers send the same transaction with the same id through different nodes, concurrently and much later.
+ * Some send different contents with that id. Only one of these requests may take effect, once.
  */
 public final class IdempotencyLoad extends Workload {
     private static final int REMEMBERED_MAX = 256;
@@ -27,20 +27,19 @@ public final class IdempotencyLoad extends Workload {
 
     private final AtomicLong orders = new AtomicLong();
 
-    /** Guarded by itself; the newest last. */
+    /** Guarded by itself; oldest first. */
     private final List<Order> known = new ArrayList<>();
 
-    /** With so many callers. */
     public IdempotencyLoad(int processes) {
         super(Load.IDEMPOTENCY, "idempotency", processes);
     }
 
-    /** With as many callers as it takes to have a race. */
+    /** Uses enough callers to cause races. */
     public IdempotencyLoad() {
         this(3);
     }
 
-    /** What somebody once wanted, and may want again. */
+    /** A request that was sent before and may be sent again. */
     private record Order(TxnId id, KeyOperation operation, List<CommitCondition> conditions) {}
 
     @Override

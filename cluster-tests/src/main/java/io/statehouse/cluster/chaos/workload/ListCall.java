@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A transaction over lists in the means of the client: reads of one moment, and one commit that they must still hold for. */
+/** Runs a transaction on lists through the client, as snapshot reads and one commit that is conditional on them. */
 final class ListCall {
     private ListCall() {}
 
@@ -45,7 +45,7 @@ final class ListCall {
         return new Response.Lists(reads, new CommitTs(done.commitTs()));
     }
 
-    /** All reads see the state that the first one saw. */
+    /** Pins all reads to the snapshot of the first. */
     private static final class Moment {
         private final StatehouseClient client;
         private @Nullable Long readTs;

@@ -11,7 +11,7 @@ import io.statehouse.cluster.check.history.Response;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Writes down the calls of one process: before each is sent what it asks, and afterwards how it ended. */
+/** Records one process's calls: each request before it is sent, and then its outcome. */
 public final class Recorder {
     private final HistoryWriter history;
     private final CallTally tally;
@@ -36,8 +36,8 @@ public final class Recorder {
     /**
      * Makes a call and records it.
      *
-     * @param answeredBy who answered, asked when the call has ended
-     * @return the answer or the refusal; null when there was neither
+     * @param answeredBy provides the responding node after the call ends
+     * @return the result or the refusal, or null if there was neither
      */
     public @Nullable Response record(Request request, Supplier<AnsweredBy> answeredBy, Supplier<Response> call) {
         long id = history.called(process, load, request);
@@ -49,7 +49,7 @@ public final class Recorder {
         } catch (StatusRuntimeException e) {
             return ended(id, request, Failures.outcomeOf(e), answeredBy.get(), Failures.answerIn(e));
         } catch (RuntimeException e) {
-            // Not a way for a call to end: the run fails with it, and its history says what is known.
+            // An unexpected exception fails the run. Record the outcome as unknown first.
             var unused = ended(id, request, Outcome.UNKNOWN, AnsweredBy.UNKNOWN, null);
             throw e;
         }

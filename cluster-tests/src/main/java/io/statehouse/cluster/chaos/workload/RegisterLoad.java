@@ -14,9 +14,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * W1: many callers read, overwrite and conditionally write the same few keys, through the leader and through followers.
+ * W1: many callers read, overwrite and conditionally write a few shared keys, through the leader and followers.
  *
- * <p>Keys are used up: the search for a legal order is exponential in what happens to one key at once, and cheap over many keys.
+ * <p>Keys are retired after a while, because the linearizability search is exponential in the concurrency on one key
+ * but cheap across many keys.
  */
 public final class RegisterLoad extends Workload {
     private static final int KEYS_AT_ONCE = 2;
@@ -57,7 +58,7 @@ public final class RegisterLoad extends Workload {
         return questions;
     }
 
-    /** Writes under the version that it saw last, if it writes under one at all. */
+    /** An actor whose conditional writes use the version that it saw last. */
     private final class Register implements Actor {
         private final Desk desk;
         private @Nullable Key seenKey;

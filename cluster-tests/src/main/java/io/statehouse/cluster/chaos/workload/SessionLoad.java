@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * W13: agents append to the same sessions, some of them under leases that they take from each other, and go on appending when
- * they have lost them. When all is over every session is read from its beginning.
+ * W13: agents append to shared sessions. Some use leases, which they take over from each other, and keep appending
+ * after losing them. Every session is read from its start at the end of the run.
  */
 public final class SessionLoad extends Workload {
     private static final int SESSIONS = 2;
@@ -25,7 +25,7 @@ public final class SessionLoad extends Workload {
     private static final int RELEASE_PERCENT = 50;
     private static final int TAIL = 20;
     private static final int TRIES_MAX = 20;
-    /** Some leases outlast a failover, and some end while their holder waits for an answer. */
+    /** Chosen so that some leases outlast a failover and some expire while their holder waits for a response. */
     private static final long TTL_MILLIS = 1_500;
 
     private final AtomicLong events = new AtomicLong();
@@ -49,7 +49,7 @@ public final class SessionLoad extends Workload {
         return "session-" + session;
     }
 
-    /** The answer to a question that can be asked again. */
+    /** Returns the response to a query that is safe to retry. */
     private static JsonMembers answered(Supplier<@Nullable Response> question) {
         for (int attempt = 0; attempt < TRIES_MAX; attempt++) {
             if (question.get() instanceof Response.Answered answered) {
@@ -103,7 +103,7 @@ public final class SessionLoad extends Workload {
         }
     }
 
-    /** The fences of the leases that were granted; empty = none was. */
+    /** Returns the fences of the granted leases, or an empty list if none was granted. */
     private static List<Map<String, Object>> acquire(Desk desk) {
         int first = desk.random().nextInt(RESOURCES);
         List<String> resources = desk.chance(50)

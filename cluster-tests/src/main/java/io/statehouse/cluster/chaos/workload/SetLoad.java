@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** W2: callers add elements, each once, and now and then somebody looks at all of them. What was acknowledged is never lost. */
+/** W2: callers add unique elements and occasionally read all of them. No acknowledged element may be lost. */
 public final class SetLoad extends Workload {
-    /** So that a scan stays small: the cost of the check is scans times elements. */
+    /** Keeps scans small, because the check costs scans times elements. */
     private static final int ELEMENTS_PER_SET_MAX = 400;
 
     private static final int SCAN_PERCENT = 3;
@@ -19,7 +19,7 @@ public final class SetLoad extends Workload {
 
     private final AtomicLong elements = new AtomicLong();
 
-    /** With four processes: it is the only one of many cases, and too few callers prove nothing. */
+    /** Uses four processes, because many cases have no other workload and need enough callers. */
     public SetLoad() {
         super(Load.SET, "set", 4);
     }

@@ -18,9 +18,10 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * W10: transactions staged verb by verb on any node, then committed, through others too and more than once, or aborted.
+ * W10: transactions are staged one operation at a time on any node, then aborted or committed, sometimes repeatedly and
+ * through other nodes.
  *
- * <p>Called through the bare stub of the published contract: this is how its clients work, without our failover.
+ * <p>It uses the bare stub of the published contract, as that contract's clients do, so there is no client failover.
  */
 public final class StagedLoad extends Workload {
     private static final Duration CALL_MAX = Duration.ofMillis(600);
@@ -60,7 +61,7 @@ public final class StagedLoad extends Workload {
         for (int write = 0; write < writes; write++) {
             staged += stage(id, desk) ? 1 : 0;
         }
-        // A commit of nothing is a commit that belongs to no namespace: no journal of one shows it.
+        // An empty commit belongs to no namespace, so no namespace's journal would show it.
         if (staged == 0 || desk.chance(ABORT_PERCENT)) {
             abort(id, desk);
         } else {
@@ -68,7 +69,7 @@ public final class StagedLoad extends Workload {
         }
     }
 
-    /** Whether it is certainly staged. */
+    /** Returns whether the operation was certainly staged. */
     private boolean stage(TxnId id, Desk desk) {
         Key key = AGENT.key("key-" + desk.random().nextInt(KEYS));
         long value = values.incrementAndGet();

@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * W9: questions about the past are asked again later and elsewhere, and have one answer for ever.
+ * W9: historical reads are repeated later and on other nodes, and must always return the same result.
  *
- * <p>Its own one key changes all the time; where a bank runs beside it, the bank's past is looked at too.
+ * <p>It changes one key continuously. If the bank workload is running, it also reads the bank's history.
  */
 public final class TimeTravelLoad extends Workload {
     private static final int REMEMBERED_MAX = 64;

@@ -33,11 +33,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * W15: each process makes a branch, writes on it while all write on its parent, looks at it, compares, merges and deletes it, and
- * begins anew.
+ * W15: each process repeatedly creates a branch, writes to it while all processes write to its parent, and then reads,
+ * compares, merges and deletes it.
  *
- * <p>Written and read through the Java client. What is done to a branch as a whole goes through the bare stub, under ids of our
- * own: by them a call can be repeated, and what became of it can be told.
+ * <p>Reads and writes use the Java client. Operations on a whole branch use the bare stub with explicit ids, so that
+ * they can be retried and their outcomes resolved.
  */
 public final class TimelineLoad extends Workload {
     private static final Duration CALL_MAX = Duration.ofSeconds(2);
@@ -85,14 +85,14 @@ public final class TimelineLoad extends Workload {
     }
 
     /**
-     * A branch at work.
+     * An open branch.
      *
-     * @param there the client on it
-     * @param unwritten keys that are still to be written on it
+     * @param there a client bound to the branch
+     * @param unwritten the keys still to be written on it
      */
     private record Branch(String name, int number, StatehouseClient there, Deque<String> unwritten) {}
 
-    /** One who tries things on branches, one after the other. */
+    /** An actor that works on one branch at a time. */
     private final class Author implements Actor {
         private final Desk desk;
         private @Nullable Branch branch;
@@ -118,7 +118,7 @@ public final class TimelineLoad extends Workload {
             }
         }
 
-        /** A new branch; null where nobody says that there is one. */
+        /** Creates a branch, or returns null if its creation was not confirmed. */
         private @Nullable Branch fork() {
             String name = "branch-" + branches.incrementAndGet();
             TxnId id = desk.client().newId();
@@ -137,7 +137,7 @@ public final class TimelineLoad extends Workload {
             try {
                 return new Branch(name, number, desk.anyClient().plain().onTimeline(name), someKeys());
             } catch (StatehouseException e) {
-                // It stays as it is: no node says in time that it has it.
+                // Abandon the branch, because no node confirmed it in time.
                 return null;
             }
         }
@@ -195,7 +195,7 @@ public final class TimelineLoad extends Workload {
                 boolean isMerged =
                         merge(done, MergeChoice.MERGE_CHOICE_REFUSE) || merge(done, MergeChoice.MERGE_CHOICE_THEIRS);
                 if (isMerged && desk.chance(AGAIN_PERCENT)) {
-                    // There is nothing left to be taken over.
+                    // A second merge must find nothing left to merge.
                     var unused = merge(done, MergeChoice.MERGE_CHOICE_THEIRS);
                 }
             }
@@ -210,7 +210,9 @@ public final class TimelineLoad extends Workload {
             });
         }
 
-        /** Merges, and asks again under the same id while there is no answer; whether it is merged for certain. */
+        /**
+         * Merges, retrying with the same id until there is a response. Returns whether the merge certainly succeeded.
+         */
         private boolean merge(Branch done, MergeChoice conflicts) {
             TxnId id = desk.client().newId();
             var request = MergeTimelineRequest.newBuilder()

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * W14: callers race for the claims of effects, finish what they claimed or fall silent, and others ask for the same effects
- * again, at once and long after. When all is over each effect is asked what became of it.
+ * W14: callers race to claim tool calls, then finish or abandon them, while others claim the same ones concurrently and
+ * much later. The status of every tool call is read at the end of the run.
  */
 public final class ToolLoad extends Workload {
     private static final int RECENT = 3;
@@ -76,7 +76,7 @@ public final class ToolLoad extends Workload {
         }
     }
 
-    /** One that nobody got to claim is refused as not there, and that is an answer. */
+    /** A tool call that was never claimed is refused as not found, which is a valid response. */
     private static void ask(long effect, Desk desk) {
         for (int attempt = 0; attempt < TRIES_MAX; attempt++) {
             Response response = desk.client().query("tools.get", Map.of("key", key(effect)));

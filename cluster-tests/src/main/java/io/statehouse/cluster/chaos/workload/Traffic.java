@@ -15,18 +15,18 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 
-/** All workloads of a run at work, each process in a thread of its own, until they are told to stop. */
+/** Runs all workloads of a run, with one thread per process, until stopped. */
 public final class Traffic {
-    /** The longest any call of the Java client may take. */
+    /** The Java client's call timeout. */
     public static final Duration CALL_MAX = Duration.ofSeconds(4);
 
     /**
-     * The time for each act of all processes together: three nodes share two processors with their callers. More load would only
-     * measure that, and keep nodes that start again from the processors.
+     * The interval between actions, across all processes. Three nodes and their callers share two cores, so more load
+     * would only measure CPU contention and starve restarting nodes.
      */
     private static final Duration BETWEEN_ACTS = Duration.ofMillis(10);
 
-    // So short that a failover outlasts it, and outcomes that are really unknown occur.
+    // A timeout shorter than a failover, so that unknown outcomes really occur.
     private static final Duration HASTY = Duration.ofMillis(500);
     private static final Duration TRY = Duration.ofMillis(400);
     private static final Duration STOP_MAX = Duration.ofSeconds(30);
@@ -46,11 +46,11 @@ public final class Traffic {
     }
 
     /**
-     * Where the traffic goes and who hears of it.
+     * The targets of the traffic and its recorders.
      *
-     * @param nodes the ids of the nodes by the addresses they are reached at, in their order
-     * @param random the chance of each process, by its number
-     * @param isEachNodeAsked whether some clients know one node only
+     * @param nodes node ids by address, in order
+     * @param random provides a random generator for each process number
+     * @param isEachNodeAsked whether some clients are pinned to one node
      */
     public record Setting(
             Map<String, String> nodes,
@@ -58,7 +58,7 @@ public final class Traffic {
             CallTally tally,
             IntFunction<RandomGenerator> random,
             boolean isEachNodeAsked) {
-        /** A client beside the processes, as patient as any. */
+        /** Returns a client outside the workload processes, with the full call timeout. */
         public RecordedClient outsider() {
             var recorder = new Recorder(history, tally, 0, Load.MIXED);
             var options = ClientOptions.of(String.join(",", addresses())).callTimeout(CALL_MAX);
@@ -75,7 +75,7 @@ public final class Traffic {
 
     private record Worker(Workload workload, Workload.Actor actor, Desk desk, Thread thread) {}
 
-    /** Prepares every workload and sets all processes to work. */
+    /** Prepares every workload and starts all processes. */
     public static Traffic start(List<Workload> workloads, Setting setting) {
         var traffic = new Traffic(List.copyOf(workloads), setting);
         int process = 0;
@@ -137,14 +137,14 @@ public final class Traffic {
     }
 
     /**
-     * Until all processes act again, all at the same moment: races are between calls that are under way together, and of so few
-     * calls at moments of their own hardly two would be.
+     * Returns the time until all processes next act together. Races need concurrent calls, and at this low rate
+     * independently timed calls would rarely overlap.
      */
     private Duration untilNextBeat() {
         return Duration.ofNanos(beatNanos - Math.floorMod(System.nanoTime(), beatNanos));
     }
 
-    /** Lets the calls under way end, and makes no more. */
+    /** Stops making calls, and lets those in flight finish. */
     public void stop() {
         isStopping = true;
         for (Worker worker : workers) {
@@ -162,7 +162,7 @@ public final class Traffic {
         }
     }
 
-    /** After {@link #stop}: ends what the processes follow, now that {@code last} is the last commit. */
+    /** Ends the processes' watches after {@link #stop}, given that {@code last} is the final commit. */
     public void finish(CommitTs last) {
         Workload concluded = null;
         for (Worker worker : workers) {

@@ -23,8 +23,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * W8: watchers follow what the other workloads commit, leave whenever they like or have to, and go on at another node from where
- * they were. Together their streams have every commit once. One of them watches through the Java client.
+ * W8: watchers follow the other workloads' commits, disconnect at random or on failure, and resume on another node.
+ * Together, a watcher's streams must contain every commit once. One watcher uses the Java client.
  */
 public final class WatchLoad extends Workload {
     private static final Duration STAY_MIN = Duration.ofMillis(500);
@@ -41,7 +41,7 @@ public final class WatchLoad extends Workload {
     private static final WatchScope REGISTERS = new WatchScope(Agent.DEFAULT_NAMESPACE, "register", NONE);
     private static final WatchScope ELEMENTS = new WatchScope(Agent.DEFAULT_NAMESPACE, NONE, "element-");
 
-    /** What a watcher asks for; by label, all agents are watched and the label does what the agent's name would. */
+    /** A watcher's filter. A watch by label covers all agents, and uses the label in place of the agent's name. */
     private record Wish(WatchScope scope, boolean isByLabel) {}
 
     private static final List<Wish> WISHES = List.of(
@@ -67,7 +67,7 @@ public final class WatchLoad extends Workload {
         private final EventFilter filter;
         private final String agent;
 
-        /** Everything up to here was delivered or does not match. */
+        /** All matching commits up to here were delivered. */
         private long seen;
 
         Watcher(Desk desk, Wish wish) {
@@ -93,13 +93,13 @@ public final class WatchLoad extends Workload {
                 isThere = watch(FINISH_MAX, last);
             }
             if (!isThere) {
-                // A stream that says nothing and claims everything: whatever is missing shows as a gap.
+                // Record an empty stream that claims completeness, so that missing commits show as a gap.
                 long stream = open("nobody");
                 desk.write(new WatchEnded(stream, desk.now(), "not there in time", last));
             }
         }
 
-        /** Follows one stream for a time, or until it has come so far; answers whether it has. */
+        /** Follows one stream until the time elapses or it reaches {@code until}, and returns whether it reached it. */
         private boolean watch(Duration time, @Nullable CommitTs until) {
             int node = desk.random().nextInt(desk.channels().size());
             long stream = open(desk.addresses().get(node));
@@ -123,7 +123,10 @@ public final class WatchLoad extends Workload {
             return true;
         }
 
-        /** Until it has come so far, or as long as there is traffic; progress is told so often that it leaves at once. */
+        /**
+         * Continues until the position is reached, or while there is traffic. Frequent progress messages make it stop
+         * promptly.
+         */
         private boolean isWatching(@Nullable CommitTs until) {
             return until == null ? !desk.isOver().getAsBoolean() : seen < until.value();
         }

@@ -20,9 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The words of the history in the words of the client and of the wire, and back. */
+/** Converts between the history's types and those of the client and the wire protocol. */
 final class Words {
-    /** The label that names the load of a commit. */
+    /** The label that names a commit's workload. */
     static final String LOAD_LABEL = "load";
 
     private Words() {}
@@ -65,7 +65,9 @@ final class Words {
         };
     }
 
-    /** @param load whose commit it is; its label says so, for those who watch by labels */
+    /**
+     * @param load the commit's workload, which is added as a label for watches by label
+     */
     static io.statehouse.client.Commit client(
             Load load, TxnId id, List<KeyOperation> operations, List<CommitCondition> conditions) {
         var commit = io.statehouse.client.Commit.builder().id(id.value()).label(LOAD_LABEL, load.name());
@@ -113,7 +115,7 @@ final class Words {
     static ReplayedCommit commit(ReplayEvent event) {
         List<KeyEvent> events = new ArrayList<>();
         for (io.statehouse.proto.v1.Operation operation : event.getOperationsList()) {
-            // Named only where a stream spans agents.
+            // An operation names its namespace only in a stream that spans agents.
             String namespace = operation.getNamespace().isEmpty() ? event.getNamespace() : operation.getNamespace();
             String agent = operation.getAgentId().isEmpty() ? event.getAgentId() : operation.getAgentId();
             Key key = new Agent(namespace, agent).key(operation.getKey());

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One kind of traffic, made so that a checker can tell from it whether a promise was broken.
+ * A kind of traffic, designed so that a checker can detect violations of a guarantee.
  *
- * <p>An instance serves one run. What its processes share is kept here and is safe for use by all of them; what a process knows
- * alone is kept in its {@link Actor}. The order in which these draw from their chance stays: runs are cited by their seeds.
+ * <p>An instance serves one run. It holds the state that its processes share, and is thread-safe; per-process state is
+ * in an {@link Actor}. Keep the order of random draws unchanged, because runs are identified by their seeds.
  */
 public abstract class Workload {
     final Load load;
@@ -18,9 +18,9 @@ public abstract class Workload {
     private final String checker;
 
     /**
-     * @param load what its calls are recorded as
-     * @param checker the one that must come to a verdict about it, by its name
-     * @param processes how many it takes
+     * @param load the workload under which its calls are recorded
+     * @param checker the name of the checker that must reach a verdict on it
+     * @param processes the number of processes
      */
     Workload(Load load, String checker, int processes) {
         this.load = load;
@@ -28,36 +28,35 @@ public abstract class Workload {
         this.processes = processes;
     }
 
-    /** The checker that must come to a verdict about it, by its name. */
     public String checker() {
         return checker;
     }
 
-    /** What the checkers must know beside the calls. */
+    /** Returns the settings that the checkers need in addition to the calls. */
     public Map<String, String> settings() {
         return Map.of();
     }
 
-    /** Done once, before any process begins. */
+    /** Runs once before any process starts. */
     void prepare(Desk desk) {}
 
-    /** A process that is about to begin. */
+    /** Creates the actor for a process that is about to start. */
     abstract Actor hire(Desk desk);
 
-    /** Done once, by the first process, when all have ended. */
+    /** Runs once, on the first process, after all have stopped. */
     void conclude(Desk desk) {}
 
-    /** What every node is asked when all is quiet: reads and scans of the present. */
+    /** Returns the reads and scans to send to every node after the traffic stops. */
     public List<Request.Question> lastQuestions() {
         return List.of();
     }
 
-    /** One process at work. Used by one thread at a time. */
+    /** The state and behavior of one process. Used by one thread at a time. */
     interface Actor {
         /** Makes a few calls, one after another. */
         void act();
 
-        /** Ends what it follows, now that nothing comes after {@code last}. */
+        /** Ends its watches, given that {@code last} is the final commit. */
         default void finish(CommitTs last) {}
     }
 }

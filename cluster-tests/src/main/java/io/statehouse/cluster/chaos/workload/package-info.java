@@ -1,4 +1,4 @@
-/** Callers of the cluster, each kind with a purpose of its own, and the record of every call they make. */
+/** The workloads that call the cluster, and the recording of their calls. */
 @NullMarked
 package io.statehouse.cluster.chaos.workload;
 
