@@ -16,13 +16,13 @@ import net.bytebuddy.utility.JavaModule;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Java agents of this module: a jar with nothing in it but where to find one, and what they change classes by. */
+/** Builds this module's Java agents: a jar that contains only a manifest, and the builder that instruments classes. */
 public final class AgentJar {
     private static final int EXIT_CANNOT_CHANGE = 97;
 
     private AgentJar() {}
 
-    /** Writes it into a directory, and returns the JVM flag that starts the agent with an argument. */
+    /** Writes the jar to a directory, and returns the JVM flag that starts the agent with an argument. */
     public static String flag(Path directory, Class<?> agent, String argument) {
         Path jar = directory.resolve(agent.getSimpleName() + ".jar").toAbsolutePath();
         var manifest = new Manifest();
@@ -43,10 +43,10 @@ public final class AgentJar {
     }
 
     /**
-     * What changes classes as they are loaded, and ends the process where it cannot: its run would say something about a change
-     * that was never made.
+     * Returns a builder that instruments classes as they load. It exits the process on failure, because the run would
+     * otherwise report on a change that was never made.
      *
-     * @param act what is done to classes, for the message
+     * @param act a description of the change, for the error message
      */
     public static AgentBuilder changer(String act) {
         return new AgentBuilder.Default().with(new AgentBuilder.Listener.Adapter() {

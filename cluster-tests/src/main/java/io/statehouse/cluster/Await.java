@@ -6,22 +6,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Waits for conditions, each with a deadline. */
+/** Waits for conditions with a deadline. */
 public final class Await {
     private static final long POLL_MILLIS_MIN = 20;
     private static final long POLL_MILLIS_MAX = 100;
 
-    /** Each pause is so small a part of the time that was waited already. */
+    /** Each pause is the elapsed time divided by this. */
     private static final int POLL_PARTS = 10;
 
     private Await() {}
 
-    /** Waits until the condition holds; says what was waited for when it does not in time. */
+    /** Waits until the condition holds. On timeout, the error names the condition. */
     public static void until(String what, Duration atMost, Supplier<Boolean> condition) {
         value(what, atMost, () -> condition.get() ? Boolean.TRUE : null);
     }
 
-    /** Waits for the first answer that is not null. */
+    /** Polls until the result is not null. */
     public static <T> T value(String what, Duration atMost, Supplier<? extends @Nullable T> question) {
         long begin = System.nanoTime();
         while (true) {
@@ -33,13 +33,12 @@ public final class Await {
             if (waited.compareTo(atMost) >= 0) {
                 throw new AssertionError("not within " + atMost.toMillis() + " ms: " + what);
             }
-            // A node that starts is asked whether it is ready, and answers with the processor time that it needs to get
-            // there.
+            // Back off, because polling a starting node takes CPU time that it needs to become ready.
             pause(Duration.ofMillis(Math.clamp(waited.toMillis() / POLL_PARTS, POLL_MILLIS_MIN, POLL_MILLIS_MAX)));
         }
     }
 
-    /** Lets time pass where time itself is the condition, such as between two faults. */
+    /** Sleeps where elapsed time is itself the condition, such as between two faults. */
     public static void pause(Duration time) {
         try {
             new CountDownLatch(1).await(time.toNanos(), TimeUnit.NANOSECONDS);

@@ -7,7 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
-/** Certificates of one authority, made by {@code scripts/certs}. */
+/** Certificates from one CA, created by {@code scripts/certs}. */
 public final class Certificates {
     private static final Duration MAKING_MAX = Duration.ofMinutes(1);
 
@@ -17,29 +17,29 @@ public final class Certificates {
         this.directory = directory;
     }
 
-    /** In a directory, with an authority of its own unless there is one already. */
+    /** Uses the CA in the directory, or creates one. */
     public static Certificates in(Path directory) {
         return new Certificates(directory);
     }
 
-    /** Makes the certificate of a node on this machine, or replaces it. */
+    /** Creates or replaces the certificate of a node on this machine. */
     public Certificates node(String id) {
         return make("node", id);
     }
 
-    /** Makes the certificate of a node that is reached at these hosts only. */
+    /** Creates a node certificate that is valid only for these hosts. */
     public Certificates node(String id, String... hosts) {
         var words = new ArrayList<>(List.of("node", id));
         Collections.addAll(words, hosts);
         return make(words.toArray(String[]::new));
     }
 
-    /** Makes the certificate of a caller, or replaces it. */
+    /** Creates or replaces a client certificate. */
     public Certificates client(String name) {
         return make("client", name);
     }
 
-    /** Makes the certificate of a node on this machine that has expired by now. */
+    /** Creates an expired certificate for a node on this machine. */
     public Certificates expired(String id) {
         return make("--days", "0", "node", id);
     }
@@ -64,12 +64,12 @@ public final class Certificates {
         return directory.resolve(name + "-key.pem");
     }
 
-    /** The settings by which a node, or a client, shows a certificate on the API and HTTP. */
+    /** Returns the settings with which a node or client presents a certificate on the gRPC and HTTP APIs. */
     public Map<String, String> api(String name) {
         return settings("STATEHOUSE_TLS_", name);
     }
 
-    /** The settings by which a node shows a certificate to other members. */
+    /** Returns the settings with which a node presents a certificate to other members. */
     public Map<String, String> raft(String name) {
         return settings("STATEHOUSE_RAFT_TLS_", name);
     }

@@ -6,14 +6,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The programs as a user runs them: the scripts, and the jars that Maven packaged last, in a directory of the tests' own
- * so that a cluster somebody runs from the same clone is never disturbed.
+ * The scripts and the most recently packaged jars, as a user runs them. They are assembled in a directory for tests, so
+ * that a cluster running from the same clone is not disturbed.
  */
 public final class Distribution {
     private static final Duration ASSEMBLE_MAX = Duration.ofMinutes(5);
     private static final Duration BUILD_MAX = Duration.ofMinutes(20);
 
-    /** Nothing is packaged while tests run. */
+    /** Cached, because nothing is packaged while tests run. */
     private static @Nullable Distribution assembled;
 
     private final Path root;
@@ -24,7 +24,7 @@ public final class Distribution {
         this.jars = jars;
     }
 
-    /** Collects what was packaged last, once in the life of a JVM. */
+    /** Assembles the most recently packaged jars, once per JVM. */
     public static synchronized Distribution assemble() {
         Distribution known = assembled;
         if (known == null) {
@@ -45,24 +45,24 @@ public final class Distribution {
     }
 
     private void collect() {
-        // The archives pay where many nodes are started, as in a run of all tests.
+        // Startup archives pay off only when many nodes are started, as in the longer test layers.
         var builder = Boolean.getBoolean("statehouse.warm")
                 ? command("build", "--assemble", "--warm")
                 : command("build", "--assemble");
         Shell.run(builder, ASSEMBLE_MAX);
     }
 
-    /** The directory of the jars, for a program that has them on its class path. */
+    /** Returns the directory of the jars, for building a class path. */
     public Path jars() {
         return jars.resolve("lib");
     }
 
-    /** A script of {@code scripts/}. */
+    /** Returns the path of a script in {@code scripts/}. */
     public Path script(String name) {
         return root.resolve("scripts").resolve(name);
     }
 
-    /** A process that will run a script on these jars. The caller says where its output goes. */
+    /** Returns a process builder that runs a script with these jars. The caller redirects its output. */
     public ProcessBuilder command(String name, String... arguments) {
         var builder = new ProcessBuilder();
         builder.command().add(script(name).toString());

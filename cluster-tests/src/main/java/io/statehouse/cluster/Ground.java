@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a cluster stands on: for each node, counted from 1, a host with free ports, a way to run a process there, a directory
- * for its data, and what others are told to reach it by. Each answer stays the same for as long as the cluster lives.
+ * The environment of a cluster. For each node, numbered from 1, it provides a host with free ports, a way to run a
+ * process there, a data directory and an advertised address. These stay constant for the life of the cluster.
  */
 public interface Ground {
-    /** This machine as it is. */
+    /** This machine, without isolation. */
     Ground PLAIN = new Ground() {};
 
     /** The address its processes listen on. */
@@ -17,39 +17,39 @@ public interface Ground {
         return "127.0.0.1";
     }
 
-    /** The host by which members know each other. */
+    /** The host name that other members use for the node. */
     default String raftHost(int node) {
         return host(node);
     }
 
-    /** What to put before a command so that it runs there. */
+    /** The prefix that runs a command on the node's host. */
     default List<String> commandPrefix(int node) {
         return List.of();
     }
 
-    /** What its process has in its environment beside the settings of all. */
+    /** Environment variables for this node, in addition to the common settings. */
     default Map<String, String> environment(int node) {
         return Map.of();
     }
 
     /**
-     * Where its data lies.
+     * The node's data directory.
      *
-     * @param usual where it lies on plain ground
+     * @param usual the default location
      */
     default Path dataDirectory(int node, Path usual) {
         return usual;
     }
 
     /**
-     * Where clients and members are told to reach its API.
+     * The API address advertised to clients and members.
      *
-     * @param api where it listens, {@code host:port}
+     * @param api the listen address, {@code host:port}
      */
     default String reachedAt(int node, String api) {
         return api;
     }
 
-    /** Hears where the members talk to each other, before any node starts: node i+1 listens at the i-th address. */
+    /** Receives the Raft addresses before any node starts. Node i+1 listens on the address at index i. */
     default void raftAddresses(List<String> addresses) {}
 }

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Objects;
 
-/** Input and output that nobody could go on without: what fails there fails the run. */
+/** Performs I/O whose failure fails the run. */
 public final class Io {
     private Io() {}
 
@@ -38,7 +38,7 @@ public final class Io {
         }
     }
 
-    /** Gives a file another text; who reads it at that moment never finds half of it. */
+    /** Replaces a file's contents atomically. */
     public static void replace(Path file, String text) {
         write(() -> {
             Path written = Files.writeString(file.resolveSibling(file.getFileName() + ".tmp"), text);
@@ -46,7 +46,7 @@ public final class Io {
         });
     }
 
-    /** The text of a file that stands beside a class. */
+    /** Reads a text resource in the package of a class. */
     public static String beside(Class<?> type, String name) {
         return read(() -> {
             try (var in = Objects.requireNonNull(type.getResourceAsStream(name), name)) {

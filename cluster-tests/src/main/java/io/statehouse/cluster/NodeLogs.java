@@ -5,7 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Where the nodes log that this JVM has started since it last forgot, so that a failed test can be explained. */
+/** Tracks the log files of the nodes that this JVM has started since the last reset, to help diagnose a failed test. */
 public final class NodeLogs {
     private static final Set<Path> LOGS = new LinkedHashSet<>();
 
@@ -15,12 +15,12 @@ public final class NodeLogs {
         LOGS.add(log);
     }
 
-    /** The files in the order in which the nodes were started first. */
+    /** Returns the files in the order in which their nodes were first started. */
     public static synchronized List<Path> all() {
         return List.copyOf(LOGS);
     }
 
-    /** Their nodes are of no more interest. */
+    /** Clears the list. */
     public static synchronized void forget() {
         LOGS.clear();
     }

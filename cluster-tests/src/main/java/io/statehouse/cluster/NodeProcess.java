@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One {@code statehoused} process with its ports, its data directory and its log. */
 public final class NodeProcess {
-    /** The exit status of a process that a JVM ends in good order after SIGTERM. */
+    /** The exit status of a JVM that shuts down cleanly after SIGTERM. */
     public static final int STOPPED_BY_REQUEST = 128 + 15;
 
     private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+)(?:-\\d+)?");
@@ -46,12 +46,12 @@ public final class NodeProcess {
     }
 
     /**
-     * What a node keeps over its processes: its name, its addresses and where its data lies.
+     * The parts of a node that survive restarts: its id, addresses and data directory.
      *
-     * @param api where clients and members are told to reach it; not always where it listens
-     * @param log what its processes printed
-     * @param members all members, as the node is told them
-     * @param commandPrefix what to put before its command
+     * @param api the advertised API address, which may differ from the listen address
+     * @param log the file with its processes' output
+     * @param members the member list that the node is given
+     * @param commandPrefix the prefix of its command
      */
     public record Seat(
             String id,
@@ -62,9 +62,9 @@ public final class NodeProcess {
             String members,
             List<String> commandPrefix) {
         /**
-         * On free ports of a host, with its data and its log in a directory.
+         * Allocates free ports on a host, and keeps the data and the log in a directory.
          *
-         * @param others the members beside it, each with a comma behind it
+         * @param others the other members, each followed by a comma
          */
         static Seat in(Path directory, String id, String host, String others, List<String> commandPrefix) {
             int port = Ports.freeRun(3);
@@ -77,9 +77,9 @@ public final class NodeProcess {
     }
 
     /**
-     * The hosts and the ports a node listens on.
+     * The hosts and ports that a node listens on.
      *
-     * @param raftHost as members know it
+     * @param raftHost the host name that other members use
      */
     public record Listening(String host, String raftHost, int apiPort, int raftPort, int httpPort) {
         String api() {
@@ -95,7 +95,10 @@ public final class NodeProcess {
         }
     }
 
-    /** Another node beside it on free ports, which is told its members and itself. It does not run yet; the caller ends it. */
+    /**
+     * Returns a new, unstarted node on free ports, configured with this node's members and itself. The caller must stop
+     * it.
+     */
     public NodeProcess newcomer(String id) {
         Path directory = Objects.requireNonNull(seat.log().getParent());
         var other = Seat.in(directory, id, seat.listening().host(), seat.members() + ",", seat.commandPrefix());
@@ -106,12 +109,12 @@ public final class NodeProcess {
         return seat.id();
     }
 
-    /** Where clients reach it, {@code host:port}. */
+    /** Returns the address that clients use, {@code host:port}. */
     public String api() {
         return seat.api();
     }
 
-    /** Where its API listens, with nothing in between. */
+    /** Returns the API's listen address, bypassing any proxy. */
     public String directApi() {
         return seat.listening().api();
     }
@@ -124,17 +127,16 @@ public final class NodeProcess {
         return seat.listening().raftPort();
     }
 
-    /** Where members reach it, {@code host:port}. */
+    /** Returns the address that other members use, {@code host:port}. */
     public String raftAddress() {
         return seat.listening().raft();
     }
 
-    /** The port of health and metrics. */
+    /** Returns the port for health checks and metrics. */
     public int httpPort() {
         return seat.listening().httpPort();
     }
 
-    /** The id of its process, for tools that act on processes. */
     public long pid() {
         return running().pid();
     }
@@ -143,7 +145,7 @@ public final class NodeProcess {
         return seat.dataDirectory();
     }
 
-    /** How many lines of its log have a text. */
+    /** Counts the log lines that contain the text. */
     public long logged(String text) {
         try (Stream<String> lines = Files.lines(log())) {
             return lines.filter(line -> line.contains(text)).count();
@@ -152,7 +154,7 @@ public final class NodeProcess {
         }
     }
 
-    /** Where each segment of its Raft log begins. */
+    /** Returns the first index of each Raft log segment. */
     public List<Long> segments() {
         try (var groups = Files.list(dataDirectory().resolve("raft"));
                 var files = Files.list(groups.filter(Files::isDirectory)
@@ -168,12 +170,12 @@ public final class NodeProcess {
         }
     }
 
-    /** What its processes printed. */
+    /** Returns the file with its processes' output. */
     public Path log() {
         return seat.log();
     }
 
-    /** Starts it. An empty data directory may become a member of a new cluster only when {@code mayInitialize}. */
+    /** Starts the node. With an empty data directory, it founds a new cluster only if {@code mayInitialize} is set. */
     public void start(boolean mayInitialize) {
         startWith(mayInitialize ? List.of("--init") : List.of());
     }
@@ -184,12 +186,12 @@ public final class NodeProcess {
         start(false);
     }
 
-    /** Starts it with an empty data directory, to be let into the running cluster. */
+    /** Starts the node with an empty data directory, to join the running cluster. */
     public void startJoining() {
         startWith(List.of("--join"));
     }
 
-    /** Waits until its API listens: who lets it in asks it first, and takes no answer for a refusal. */
+    /** Waits until the API is listening. Adding a member contacts it first, and treats no response as a refusal. */
     public void awaitListening() {
         Await.until(this + " listens; see " + log(), LISTENING_MAX, this::isListening);
     }
@@ -225,34 +227,34 @@ public final class NodeProcess {
         return process != null && process.isAlive();
     }
 
-    /** Its exit status; null while it runs, or when it never ran. */
+    /** Returns the exit status, or null if the node is running or never ran. */
     public synchronized @Nullable Integer exitStatus() {
         return process == null || process.isAlive() ? null : process.exitValue();
     }
 
-    /** Ends it as a crash would, and waits until it is gone. */
+    /** Kills the process as a crash would, and waits for it to exit. */
     public void kill() {
         signal("KILL");
         awaitExit(DEATH_MAX);
     }
 
-    /** Asks it to stop, and returns its exit status. */
+    /** Stops the process gracefully and returns its exit status. */
     public int terminate() {
         signal("TERM");
         return awaitExit(STOP_MAX);
     }
 
-    /** Freezes it: to the others it looks dead, and it does not know. */
+    /** Suspends the process. It appears dead to the others, and is unaware of the pause. */
     public void pause() {
         signal("STOP");
     }
 
-    /** Lets a frozen process go on. */
+    /** Resumes a suspended process. */
     public void resume() {
         signal("CONT");
     }
 
-    /** Waits until it ends by itself, and returns its exit status. */
+    /** Waits for the process to exit by itself, and returns its exit status. */
     public int awaitExit(Duration atMost) {
         var running = running();
         try {
@@ -287,7 +289,7 @@ public final class NodeProcess {
         Shell.delete(seat.dataDirectory());
     }
 
-    /** Waits until it says that it can serve; that it ends meanwhile is an error. */
+    /** Waits until the node reports that it is ready. Fails if it exits first. */
     public void awaitReady() {
         Await.until(this + " is ready; see " + log(), READY_MAX, () -> {
             var status = exitStatus();
@@ -298,12 +300,11 @@ public final class NodeProcess {
         });
     }
 
-    /** Whether it says that it can serve. */
     public boolean isReady() {
         return isAlive() && httpStatus() == HttpURLConnection.HTTP_OK;
     }
 
-    /** By TLS where the node has it; 0 if nobody answers. */
+    /** Returns the status of the readiness probe, using TLS if configured, or 0 if there is no response. */
     private int httpStatus() {
         try {
             String scheme = environment.containsKey("STATEHOUSE_TLS_CERT") ? "https://" : "http://";
@@ -326,7 +327,7 @@ public final class NodeProcess {
         }
     }
 
-    /** Its own certificate is one that it believes. */
+    /** The node trusts its own certificate, so the harness can use it. */
     private LiveCertificates ownCertificates() {
         return LiveCertificates.of(new TlsFiles(
                 Path.of(environment.getOrDefault("STATEHOUSE_TLS_CERT", "")),
@@ -334,7 +335,7 @@ public final class NodeProcess {
                 Path.of(environment.getOrDefault("STATEHOUSE_TLS_CA", ""))));
     }
 
-    /** How clients reach it, who show its own certificate. */
+    /** Returns client credentials that present the node's own certificate. */
     Access access() {
         return Access.fromEnvironment(environment);
     }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** Finds ports that nobody listens on, below the range that the system gives to outgoing connections. */
+/** Finds free ports below the system's ephemeral range. */
 public final class Ports {
     private static final int FIRST = 16_000;
     private static final int LAST = 32_000;
@@ -21,7 +21,7 @@ public final class Ports {
 
     private Ports() {}
 
-    /** So many free ports in a row that no earlier caller of this process got; returns the first. */
+    /** Reserves consecutive free ports that this process has not handed out before, and returns the first. */
     public static synchronized int freeRun(int count) {
         var random = RandomGenerator.getDefault();
         for (int tried = 0; tried < TRIES_MAX; tried++) {

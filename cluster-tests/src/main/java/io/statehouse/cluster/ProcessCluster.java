@@ -32,7 +32,7 @@ public final class ProcessCluster implements AutoCloseable {
     private static final Duration CHANGE_TRY_MAX = Duration.ofSeconds(20);
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
 
-    // Small heaps and a quick compiler: four JVMs share two cores here, and a node lives for a minute.
+    // Small heaps and only the C1 compiler, because four JVMs share two cores and a node lives for about a minute.
     private static final String JVM_OPTIONS = "-Xmx384m -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
 
     private final List<NodeProcess> nodes;
@@ -49,7 +49,7 @@ public final class ProcessCluster implements AutoCloseable {
         return start(name, Map.of());
     }
 
-    /** The same with settings of {@code statehoused}, by the names of their environment variables. */
+    /** Starts a new cluster with settings of {@code statehoused}, keyed by environment variable. */
     public static ProcessCluster start(String name, Map<String, String> settings) {
         return start(emptyDirectory(name), settings, Ground.PLAIN);
     }
@@ -59,7 +59,7 @@ public final class ProcessCluster implements AutoCloseable {
         return start(emptyDirectory(name), Map.of(), Ground.PLAIN, distribution);
     }
 
-    /** The same in a directory of its own, on any ground. */
+    /** Starts a new cluster in the given directory and environment. */
     public static ProcessCluster start(Path directory, Map<String, String> settings, Ground ground) {
         return start(directory, settings, ground, Distribution.assemble());
     }
@@ -134,22 +134,22 @@ public final class ProcessCluster implements AutoCloseable {
                 .orElseThrow(() -> new IllegalArgumentException("no node " + id));
     }
 
-    /** Where clients reach the cluster: all nodes, separated by commas. */
+    /** Returns the addresses of all nodes, separated by commas. */
     public String endpoints() {
         return nodes.stream().map(NodeProcess::api).collect(Collectors.joining(","));
     }
 
-    /** A client that knows every node. The caller closes it. */
+    /** Returns a client of all nodes. The caller must close it. */
     public StatehouseClient client() {
         return StatehouseClient.connect(options(endpoints()));
     }
 
-    /** The number of a node on its ground, counted from 1. */
+    /** Returns the node's number, starting at 1. */
     public int numberOf(NodeProcess node) {
         return nodes.indexOf(node) + 1;
     }
 
-    /** A client that knows one node only. The caller closes it. */
+    /** Returns a client pinned to one node. The caller must close it. */
     public StatehouseClient clientOf(NodeProcess node) {
         return StatehouseClient.connect(options(node.api()).memberDiscovery(false));
     }
@@ -158,7 +158,7 @@ public final class ProcessCluster implements AutoCloseable {
         return ClientOptions.of(endpoints).access(nodes.get(0).access());
     }
 
-    /** Waits until every node that runs says it is ready; a node that ended meanwhile is an error. */
+    /** Waits until every running node is ready. Fails if one exits first. */
     public void awaitReady() {
         nodes.forEach(NodeProcess::awaitReady);
     }
@@ -183,13 +183,13 @@ public final class ProcessCluster implements AutoCloseable {
         return Await.value("a leader of " + endpoints(), LEADER_MAX, this::leader);
     }
 
-    /** The node that leads in the highest term anybody knows; null if there is none. */
+    /** Returns the leader of the highest known term, or null if there is none. */
     public @Nullable NodeProcess leader() {
         ClusterStatus status = leaderStatus();
         return status == null ? null : node(status.nodeId());
     }
 
-    /** What it says of itself. */
+    /** Returns the status that the leader reports. */
     public @Nullable ClusterStatus leaderStatus() {
         return nodes.stream()
                 .filter(NodeProcess::isAlive)
@@ -200,7 +200,7 @@ public final class ProcessCluster implements AutoCloseable {
                 .orElse(null);
     }
 
-    /** A node that runs and does not lead. */
+    /** Waits for a running node that is not the leader. */
     public NodeProcess awaitFollower() {
         var leader = awaitLeader();
         return nodes.stream()
@@ -209,7 +209,7 @@ public final class ProcessCluster implements AutoCloseable {
                 .orElseThrow(() -> new AssertionError("no follower runs"));
     }
 
-    /** The cluster as one node sees it; null if it does not answer. */
+    /** Returns the cluster status as one node sees it, or null if it does not respond. */
     public @Nullable ClusterStatus status(NodeProcess node) {
         try {
             return operator.admin().clusterStatusOf(node.directApi());
@@ -218,7 +218,7 @@ public final class ProcessCluster implements AutoCloseable {
         }
     }
 
-    /** Asks for a change of the members until it is made, as an operator does; every change may be asked for again. */
+    /** Retries a membership change until it succeeds, as an operator would. Every change is safe to retry. */
     public void change(Consumer<AdminClient> change) {
         try (var client = client()) {
             var admin = client.withTimeout(CHANGE_TRY_MAX).admin();
@@ -227,14 +227,15 @@ public final class ProcessCluster implements AutoCloseable {
                     change.accept(admin);
                     return true;
                 } catch (StatehouseException e) {
-                    // Such as: the newcomer does not listen yet, the leader has just died, the last call goes on.
+                    // For example, the new node is not listening yet, the leader just died, or the previous call is
+                    // still running.
                     return false;
                 }
             });
         }
     }
 
-    /** Ends all processes at the same moment, as a power cut of the whole machine room would. */
+    /** Kills all processes simultaneously, as a data center power failure would. */
     public void killAll() {
         nodes.stream().filter(NodeProcess::isAlive).parallel().forEach(NodeProcess::kill);
     }
@@ -243,7 +244,7 @@ public final class ProcessCluster implements AutoCloseable {
         nodes.stream().filter(node -> !node.isAlive()).forEach(node -> node.start(false));
     }
 
-    /** Ends everything at once; nothing is stopped gracefully. */
+    /** Kills all nodes without a graceful shutdown. */
     @Override
     public void close() {
         operator.close();

@@ -4,11 +4,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the directory of this project from wherever a test was started in it. */
+/** Finds the project's root from any working directory inside it. */
 public final class ProjectRoot {
     private ProjectRoot() {}
 
-    /** The nearest directory upward that holds the Maven wrapper. */
+    /** Returns the nearest ancestor directory that contains the Maven wrapper. */
     public static Path find() {
         var start = Path.of("").toAbsolutePath();
         for (@Nullable Path at = start; at != null; at = at.getParent()) {

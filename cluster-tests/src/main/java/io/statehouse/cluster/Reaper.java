@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /**
- * Kills what this JVM started when this JVM ends, however it ends: a shell that reads process ids from a pipe and, when the
- * pipe closes, kills those that still run under the words they were registered with.
+ * Kills this JVM's child processes when it exits, for whatever reason. A shell reads process ids from a pipe and, when
+ * the pipe closes, kills those whose command line still matches the registered one.
  */
 public final class Reaper {
     private static final String SCRIPT = """
@@ -36,9 +36,9 @@ public final class Reaper {
     }
 
     /**
-     * Starts a process that writes to a log, and that is killed when this JVM ends.
+     * Starts a process that writes to a log and is killed when this JVM exits.
      *
-     * @param words of its command line
+     * @param words text that identifies its command line
      */
     public static Process start(ProcessBuilder builder, Path log, String words) {
         builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
@@ -51,9 +51,9 @@ public final class Reaper {
     }
 
     /**
-     * Kills this process, too, when this JVM ends.
+     * Registers a process to be killed when this JVM exits.
      *
-     * @param words of its command line: a process id alone may be somebody else's by then
+     * @param words text that identifies its command line, because the process id may have been reused by then
      */
     static void register(long pid, String words) {
         synchronized (INSTANCE) {

@@ -3,7 +3,10 @@ package io.statehouse.cluster;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
-/** The number that makes a random run repeatable: taken from {@code -Dstatehouse.seed}, else drawn; always printed. */
+/**
+ * The seed that makes a random run reproducible. It comes from {@code -Dstatehouse.seed} or is generated, and is always
+ * printed.
+ */
 public final class Seed {
     private static final String PROPERTY = "statehouse.seed";
 
@@ -30,7 +33,7 @@ public final class Seed {
         return value;
     }
 
-    /** A generator of its own for each part of a run, so that the parts do not disturb each other. */
+    /** Returns a separate generator for each part of a run, so that the parts do not affect each other. */
     public RandomGenerator random(int part) {
         return RandomGeneratorFactory.of("L64X128MixRandom").create(value + part * 0x9E3779B97F4A7C15L);
     }

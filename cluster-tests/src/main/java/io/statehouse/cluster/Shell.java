@@ -8,21 +8,21 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Runs a command of the system to its end and fails with what it said when it did not succeed. */
+/** Runs system commands, and fails with their output if they do not succeed. */
 public final class Shell {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private Shell() {}
 
-    /** What the command printed, within half a minute. */
+    /** Runs a command with a 30-second timeout and returns its output. */
     public static String run(String... command) {
         return run(new ProcessBuilder(command), PATIENCE);
     }
 
-    /** What the command printed, with as much time as it is given. */
+    /** Runs a command with the given timeout and returns its output. */
     public static String run(ProcessBuilder command, Duration patience) {
         try {
-            // No pipe: what the command leaves running may hold it open.
+            // Use a file, because a process that the command leaves running could hold a pipe open.
             Path output = Files.createTempFile("command", ".out");
             try {
                 Process process = command.redirectErrorStream(true)
@@ -31,7 +31,7 @@ public final class Shell {
                 process.getOutputStream().close();
                 boolean isOver = process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS);
                 if (!isOver) {
-                    // What it has started would go on, and be in the way of the next attempt.
+                    // Its descendants would keep running and interfere with the next attempt.
                     process.descendants().forEach(ProcessHandle::destroyForcibly);
                     process.destroyForcibly();
                 }
@@ -52,12 +52,12 @@ public final class Shell {
         }
     }
 
-    /** The same of a command as it is typed; none of its words has a space in it. */
+    /** Runs a command line whose arguments contain no spaces, and returns its output. */
     public static String type(String command) {
         return run(command.split(" ", -1));
     }
 
-    /** Whether the command can be run and ends well. */
+    /** Returns whether the command can be run and succeeds. */
     public static boolean succeeds(String... command) {
         try {
             run(command);
@@ -67,12 +67,12 @@ public final class Shell {
         }
     }
 
-    /** A directory, made if it is not there. */
+    /** Creates the directory if necessary, and returns it. */
     public static Path directory(Path directory) {
         return Io.read(() -> Files.createDirectories(directory));
     }
 
-    /** Deletes a file, or a directory with all that is in it; nothing if it is not there. */
+    /** Deletes a file or a directory tree, if it exists. */
     public static void delete(Path path) {
         run("rm", "-rf", "--", path.toString());
     }

@@ -8,9 +8,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A cluster of one real process: the cheapest thing that has a Raft log, a database and a disk to lose them on. */
+/** A cluster of one real process: the cheapest setup with a Raft log and a database on disk. */
 public final class SingleNode implements AutoCloseable {
-    /** System property: flags for the JVMs of nodes, beside those of the harness. */
+    /** The system property for additional JVM flags of nodes. */
     public static final String JVM_OPTIONS_PROPERTY = "statehouse.node.jvm.opts";
 
     private static final String JVM_OPTIONS = "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 ";
@@ -23,9 +23,9 @@ public final class SingleNode implements AutoCloseable {
     }
 
     /**
-     * A node that does not run yet, on an empty data directory.
+     * Returns an unstarted node with an empty data directory.
      *
-     * @param settings by the names of their environment variables
+     * @param settings keyed by environment variable
      */
     public static SingleNode in(Path directory, Map<String, String> settings) {
         var environment = new HashMap<>(settings);
@@ -37,13 +37,13 @@ public final class SingleNode implements AutoCloseable {
         return new SingleNode(new NodeProcess(Distribution.assemble(), seat, environment));
     }
 
-    /** Founds it: the first start, up to when it is ready. */
+    /** Starts the node for the first time and waits until it is ready. */
     public SingleNode found() {
         node.start(true);
         return awaitReady();
     }
 
-    /** Starts it again on the data it has, without waiting. */
+    /** Restarts the node on its existing data, without waiting. */
     public SingleNode restart() {
         node.start(false);
         return this;
@@ -58,12 +58,12 @@ public final class SingleNode implements AutoCloseable {
         return node;
     }
 
-    /** A client of it that waits long, since this machine may be busy. The caller closes it. */
+    /** Returns a client with a long timeout, since the machine may be loaded. The caller must close it. */
     public StatehouseClient client() {
         return client(PATIENCE);
     }
 
-    /** A client that waits for the node no longer than this. */
+    /** Returns a client with the given timeout. */
     public StatehouseClient client(Duration patience) {
         return StatehouseClient.connect(ClientOptions.of(node.api())
                 .access(node.access())

@@ -1,4 +1,4 @@
-/** The harness that starts, breaks and judges real clusters. */
+/** The harness that starts real clusters, injects faults and checks the results. */
 @NullMarked
 package io.statehouse.cluster;
 

@@ -11,31 +11,31 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** What a disk does to the files of a node that does not run: bits flip, ends are torn, files vanish. */
+/** Damages the files of a stopped node by flipping bits, tearing their ends or deleting them. */
 public final class DiskDamage {
     private static final String TEXT_OF_ROCKSDB = "LOG";
 
     private final Path data;
 
-    /** The kinds of files that a node cannot do without. */
+    /** The kinds of files that a node needs. */
     public enum Kind {
         /** Segments of the Raft log, in their order. */
         RAFT_LOG("raft/*/current/log_*"),
-        /** What this member voted. */
+        /** This member's vote. */
         VOTE("raft/*/current/raft-meta"),
-        /** Whom Ratis takes for the members. */
+        /** Ratis's record of the membership. */
         CONFIGURATION("raft/*/current/raft-meta.conf"),
-        /** Whose directory it is. */
+        /** The identity of the directory's owner. */
         IDENTITY("identity"),
-        /** How far the log is known to reach. */
+        /** The index that the log is known to have reached. */
         MARKS("marks"),
-        /** Which database lives. */
+        /** The name of the current database. */
         POINTER("state/CURRENT"),
         /** Tables of RocksDB. */
         SST("state/db-*/*.sst"),
-        /** Which tables RocksDB has. */
+        /** RocksDB's list of tables. */
         MANIFEST("state/db-*/MANIFEST-*"),
-        /** Which manifest of RocksDB is valid. */
+        /** The name of RocksDB's current manifest. */
         CURRENT("state/db-*/CURRENT"),
         /** The settings RocksDB was opened with. */
         OPTIONS("state/db-*/OPTIONS-*");
@@ -55,7 +55,7 @@ public final class DiskDamage {
         return new DiskDamage(data);
     }
 
-    /** The files of a kind, by name; there may be none. */
+    /** Returns the files of a kind, sorted by name. There may be none. */
     public List<Path> files(Kind kind) {
         var matcher = data.getFileSystem().getPathMatcher("glob:" + data + "/" + kind.pattern);
         try (Stream<Path> all = Files.walk(data)) {
@@ -89,14 +89,14 @@ public final class DiskDamage {
         }
     }
 
-    /** Flips one bit among the bytes that hold something, and returns the offset of its byte. */
+    /** Flips a random bit in the used part of a file, and returns the offset of its byte. */
     public static long flipAny(Path file, RandomGenerator random) {
         long offset = random.nextLong(usedBytes(file));
         flip(file, offset, random.nextInt(Byte.SIZE));
         return offset;
     }
 
-    /** How long a file is without the zeros at its end. */
+    /** Returns a file's length without its trailing zeros. */
     public static long usedBytes(Path file) {
         byte[] bytes = Io.read(() -> Files.readAllBytes(file));
         int end = bytes.length;
@@ -106,7 +106,7 @@ public final class DiskDamage {
         return end;
     }
 
-    /** Overwrites the last bytes that hold something with zeros, as a write that was cut short. */
+    /** Zeroes the last used bytes of a file, as a torn write would. */
     public static void tear(Path file, long bytes) {
         byte[] all = Io.read(() -> Files.readAllBytes(file));
         int end = (int) usedBytes(file);
@@ -114,7 +114,7 @@ public final class DiskDamage {
         Io.write(() -> Files.write(file, all));
     }
 
-    /** Cuts the last bytes off. */
+    /** Removes the last bytes of a file. */
     public static void truncate(Path file, long bytes) {
         try (var open = new RandomAccessFile(file.toFile(), "rw")) {
             open.setLength(Math.max(0, open.length() - bytes));

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The wall clock of one process, by libfaketime: it can be put forward and back while the process runs. */
+/** Controls one process's wall clock through libfaketime. The clock can be moved while the process runs. */
 public final class FakeClock {
     private static final String LIBRARY = "faketime/libfaketimeMT.so.1";
 
@@ -21,15 +21,15 @@ public final class FakeClock {
         this.environment = environment;
     }
 
-    /** Why clocks cannot be faked here; empty when they can. */
+    /** Returns the reason that clocks cannot be faked here, or an empty string. */
     public static String obstacle() {
         return library().isEmpty() ? "libfaketime is missing: apt-get install faketime" : "";
     }
 
     /**
-     * A clock that is right until it is told otherwise. The time that timeouts are measured by stays true.
+     * Returns a clock that is correct until it is moved. The monotonic clock used for timeouts is unaffected.
      *
-     * @param file where the process will look up what its clock says
+     * @param file the file from which the process reads its offset
      */
     public static FakeClock at(Path file) {
         var environment = Map.ofEntries(
@@ -37,8 +37,8 @@ public final class FakeClock {
                 Map.entry("FAKETIME_TIMESTAMP_FILE", file.toString()),
                 Map.entry("FAKETIME_NO_CACHE", "1"),
                 Map.entry("FAKETIME_DONT_FAKE_MONOTONIC", "1"),
-                // The library believes that timed waits need its help. Where the clock of timeouts is true they
-                // do not, and with it they end at once, so that the threads of a JVM turn in circles.
+                // By default libfaketime adjusts timed waits. With an unmodified monotonic clock that makes them return
+                // immediately, so JVM threads spin.
                 Map.entry("FAKETIME_FORCE_MONOTONIC_FIX", "0"));
         var clock = new FakeClock(file, environment);
         clock.jump(Duration.ZERO);
@@ -49,12 +49,12 @@ public final class FakeClock {
         return environment;
     }
 
-    /** From now on the clock is so much ahead of the true time, or behind it. */
+    /** Sets the clock's offset from the real time, which may be negative. */
     public void jump(Duration fromTrueTime) {
         Io.replace(file, (fromTrueTime.isNegative() ? "" : "+") + fromTrueTime.toSeconds() + "\n");
     }
 
-    /** Empty when it is not installed. */
+    /** Returns the library's path, or an empty string if it is not installed. */
     private static String library() {
         Path libraries = Path.of("/usr/lib");
         if (!Files.isDirectory(libraries)) {

@@ -8,17 +8,17 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A disk of its own for one node: an ext4 file system in a file, whose power can be cut and whose space can be used up.
+ * A dedicated disk for one node: an ext4 file system in a file, which can lose power or fill up.
  *
- * <p>A power cut is ext4's own emergency shutdown without flushing the journal: what was not forced to the disk by then is
- * gone after the next mount, what was forced is there. Needs root, {@code mount}, {@code mkfs.ext4} and {@code perl}.
+ * <p>Power loss uses ext4's emergency shutdown without a journal flush, so only fsynced data survives the next mount.
+ * Needs root, {@code mount}, {@code mkfs.ext4} and {@code perl}.
  */
 public final class LoopDisk implements AutoCloseable {
-    /** EXT4_IOC_SHUTDOWN of linux/fs.h, and its flag that leaves the journal as it is. */
+    /** EXT4_IOC_SHUTDOWN from linux/fs.h, and its flag that skips the journal flush. */
     private static final String SHUTDOWN = "0x8004587d";
 
     private static final String NO_LOG_FLUSH = "2";
-    /** Root may not use more than anybody else. */
+    /** Reserves no blocks for root. */
     private static final String NO_RESERVE = "0";
 
     private static final String FILLER = "filler";
@@ -33,7 +33,7 @@ public final class LoopDisk implements AutoCloseable {
         this.directory = directory;
     }
 
-    /** Why a disk cannot be made here; empty when it can. */
+    /** Returns the reason that a disk cannot be created here, or an empty string. */
     public static String obstacle() {
         if (!"root".equals(System.getProperty("user.name"))) {
             return "loop mounts need root";
@@ -46,7 +46,7 @@ public final class LoopDisk implements AutoCloseable {
         return "";
     }
 
-    /** Makes a disk of a size under a directory and mounts it there. */
+    /** Creates a disk of the given size and mounts it under a directory. */
     public static LoopDisk make(Path parent, String name, int megabytes) {
         Path image = parent.resolve(name + ".img");
         Path directory = Shell.directory(parent.resolve(name));
@@ -61,27 +61,29 @@ public final class LoopDisk implements AutoCloseable {
         return directory;
     }
 
-    /** Cuts the power: from now on every access fails. Kill the processes that use it, then {@link #powerOn}. */
+    /**
+     * Cuts the power, after which every access fails. Kill the processes that use the disk, then call {@link #powerOn}.
+     */
     public void cutPower() {
         String shutdown = "open(my $disk, '<', $ARGV[0]) or die $!; my $flags = pack('L', " + NO_LOG_FLUSH + "); "
                 + "ioctl($disk, " + SHUTDOWN + ", $flags) or die $!";
         Shell.run("perl", "-e", shutdown, directory.toString());
     }
 
-    /** Mounts it again as a boot would; nobody may have a file open on it. */
+    /** Remounts the disk as a reboot would. No process may have a file open on it. */
     public void powerOn() {
         Shell.run("umount", directory.toString());
         mount();
     }
 
-    /** Leaves at most so much space; 0 = until a write is refused. */
+    /** Fills the disk until at most this much space is left. With 0, fills it until a write fails. */
     public void fillUpTo(long bytesLeft) {
         Path filler = directory.resolve(FILLER);
         long most = directory.toFile().getUsableSpace() - bytesLeft - MARGIN_BYTES;
         if (most > 0) {
             Shell.run("fallocate", "-l", String.valueOf(most), filler.toString());
         }
-        // What the file system needs for itself, and what others take meanwhile, is only known at the end.
+        // File system overhead and concurrent writes are unknown in advance, so finish block by block.
         byte[] block = new byte[BLOCK_BYTES];
         try (var rest = Files.newOutputStream(filler, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
             while (directory.toFile().getUsableSpace() > bytesLeft) {
@@ -94,7 +96,7 @@ public final class LoopDisk implements AutoCloseable {
         }
     }
 
-    /** Gives back the space that {@link #fillUpTo} took. */
+    /** Releases the space that {@link #fillUpTo} took. */
     public void freeSpace() {
         Shell.delete(directory.resolve(FILLER));
     }

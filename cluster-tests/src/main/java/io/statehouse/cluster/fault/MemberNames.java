@@ -7,20 +7,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** The host names of the nodes, which each node's process resolves by a file of its own. Nodes are counted from 1. */
+/** The nodes' host names, which each node resolves through its own hosts file. Nodes are numbered from 1. */
 public final class MemberNames {
     private static final int MOVES_MAX = 200;
 
     private final Path directory;
 
-    /** By node: the number of its loopback address. */
+    /** The number of each node's loopback address. */
     private final List<Integer> addresses = new ArrayList<>();
 
     private MemberNames(Path directory) {
         this.directory = directory;
     }
 
-    /** Names that all nodes resolve, in files in a directory. */
+    /** Creates the hosts files in a directory, with all names resolvable. */
     public static MemberNames in(Path directory, int nodes) {
         var names = new MemberNames(directory);
         for (int node = 1; node <= nodes; node++) {
@@ -38,18 +38,18 @@ public final class MemberNames {
         return Map.of("JAVA_TOOL_OPTIONS", "-Djdk.net.hosts.file=" + fileOf(node));
     }
 
-    /** From now on, a node resolves no name but its own. */
+    /** Makes a node resolve only its own name. */
     public synchronized void hideFrom(int node) {
         write(node, List.of(node));
     }
 
-    /** From now on, every node resolves all names. */
+    /** Makes every node resolve all names. */
     public synchronized void showToAll() {
         var all = IntStream.rangeClosed(1, addresses.size()).boxed().toList();
         all.forEach(node -> write(node, all));
     }
 
-    /** Gives a node that does not run another address, and returns it. */
+    /** Gives a stopped node a new address, and returns it. */
     public synchronized String move(int node) {
         int next = addresses.get(node - 1) + addresses.size();
         if (next > MOVES_MAX) {

@@ -9,11 +9,11 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * A network of hosts on this machine, each in a namespace of its own, whose cables can be cut one direction at a time.
+ * A simulated network of hosts, each in its own namespace, whose links can be cut in either direction.
  *
- * <p>The hosts hang on a bridge that stands in a namespace of its own too, so that no firewall of this machine meddles; this
- * process reaches them from an address beside theirs. A cut direction loses packets silently, as a broken cable does: the
- * sender's neighbour entry points at a station that does not exist. Needs root and the {@code ip} command.
+ * <p>The hosts attach to a bridge in a separate namespace, so that this machine's firewall does not interfere. This
+ * process reaches them from an address on the same subnet. A cut drops packets silently, as a broken cable does, by
+ * pointing the sender's neighbor entry at a nonexistent MAC address. Needs root and the {@code ip} command.
  */
 public final class NetworkLab implements AutoCloseable {
     private static final String NOBODY = "02:00:00:00:00:fe";
@@ -32,7 +32,7 @@ public final class NetworkLab implements AutoCloseable {
         this.lab = lab;
     }
 
-    /** Why a lab cannot be built here; empty when it can. */
+    /** Returns the reason that a lab cannot be built here, or an empty string. */
     public static String obstacle() {
         if (!"root".equals(System.getProperty("user.name"))) {
             return "network namespaces need root";
@@ -42,7 +42,7 @@ public final class NetworkLab implements AutoCloseable {
                 : "the command ip (iproute2) is missing or cannot list namespaces";
     }
 
-    /** Why {@link #lose} and {@link #divert} cannot work here; empty when they can. */
+    /** Returns the reason that {@link #lose} and {@link #divert} cannot work here, or an empty string. */
     public static String filterObstacle() {
         return Shell.succeeds("iptables", "--version")
                 ? ""
@@ -72,17 +72,17 @@ public final class NetworkLab implements AutoCloseable {
         return "10.211." + lab + "." + host;
     }
 
-    /** The address of this process beside the hosts. */
+    /** Returns this process's address on the hosts' network. */
     public String harnessAddress() {
         return address(HARNESS_HOST);
     }
 
-    /** What to put before a command so that it runs on a host. */
+    /** Returns the prefix that runs a command on a host. */
     public List<String> commandPrefix(int host) {
         return List.of("ip", "netns", "exec", namespace(host));
     }
 
-    /** From now on nothing that one host sends reaches another; the way back stays open. */
+    /** Drops all packets from one host to another. The reverse direction is unaffected. */
     public void cut(int from, int to) {
         neighbour(from, to, NOBODY);
     }
@@ -116,7 +116,7 @@ public final class NetworkLab implements AutoCloseable {
         }
     }
 
-    /** From now on so many of a hundred packets that one host sends to another are lost; 0 = none any more. */
+    /** Drops this percentage of the packets from one host to another; 0 stops the loss. */
     public void lose(int from, int to, int percent) {
         Integer before = losses.remove(new Direction(from, to));
         if (before != null) {
@@ -128,7 +128,7 @@ public final class NetworkLab implements AutoCloseable {
         }
     }
 
-    /** The same between any two hosts. */
+    /** Drops this percentage of the packets between all hosts. */
     public void loseEverywhere(int percent) {
         for (int from = 1; from <= macs.size(); from++) {
             for (int to = 1; to <= macs.size(); to++) {
@@ -150,7 +150,7 @@ public final class NetworkLab implements AutoCloseable {
                 percent);
     }
 
-    /** How many packets {@link #lose} has taken from what arrives at a host, since the rules in force began. */
+    /** Counts the packets to a host that {@link #lose} has dropped under the current rules. */
     public long lostAt(int host) {
         return filter(host, "-nvxL INPUT")
                 .lines()
@@ -159,7 +159,7 @@ public final class NetworkLab implements AutoCloseable {
                 .sum();
     }
 
-    /** From now on new connections of a host to an address go to another one instead. */
+    /** Redirects a host's new connections from one address to another. */
     public void divert(int host, InetSocketAddress from, InetSocketAddress to) {
         String rule = "-t nat -A OUTPUT -p tcp -d %s --dport %s -j DNAT --to-destination %s:%s"
                 .formatted(from.getHostString(), from.getPort(), to.getAddress().getHostAddress(), to.getPort());
@@ -170,7 +170,7 @@ public final class NetworkLab implements AutoCloseable {
         return Shell.type("ip netns exec " + namespace(host) + " iptables -w " + rule);
     }
 
-    /** Takes the lab apart. Processes that still run on a host keep its namespace until they end. */
+    /** Removes the lab. A host's namespace remains until the processes in it exit. */
     @Override
     public void close() {
         Shell.succeeds("ip", "link", "del", harnessLink());
@@ -180,7 +180,7 @@ public final class NetworkLab implements AutoCloseable {
         Shell.succeeds("ip", "netns", "del", switchNamespace());
     }
 
-    /** The namespace of the switch is the claim: only one process can make it. */
+    /** Claims a lab number by creating the switch's namespace, which only one process can do. */
     private static int claimNumber() {
         for (int lab = 1; lab <= LABS_MAX; lab++) {
             if (Shell.succeeds("ip", "netns", "add", new NetworkLab(lab).switchNamespace())) {

@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Makes system calls of a running process fail, wait or kill it, by strace; ends when it is closed.
+ * Uses strace to make a running process's system calls fail, stall or kill it, until closed.
  *
- * <p>Needs strace and the right to trace the process. Every traced call costs a stop of its thread, so it is attached only
- * while a fault lasts.
+ * <p>Needs strace and permission to trace the process. Every traced call stops its thread, so it is attached only
+ * during a fault.
  */
 public final class SyscallInjector implements AutoCloseable {
     private static final Duration ATTACH_MAX = Duration.ofSeconds(20);
@@ -33,7 +33,7 @@ public final class SyscallInjector implements AutoCloseable {
         this.calls = calls;
     }
 
-    /** Why calls cannot be injected here; empty when they can. */
+    /** Returns the reason that system call faults cannot be injected here, or an empty string. */
     public static String obstacle() {
         if (!Shell.succeeds("sh", "-c", "command -v strace")) {
             return "the command strace is missing: apt-get install strace";
@@ -44,15 +44,15 @@ public final class SyscallInjector implements AutoCloseable {
     }
 
     /**
-     * What to put before a command so that it runs with an injection from its first call on.
+     * Returns the prefix that runs a command with the injection active from the start.
      *
-     * @param calls a file that will list the calls that were hit
+     * @param calls the file that will list the affected calls
      */
     public static List<String> commandPrefix(Path calls, Injection injection) {
         return strace(calls, injection);
     }
 
-    /** Attaches to a process and all its threads; returns when the injection holds. */
+    /** Attaches to all threads of a process, and returns once the injection is active. */
     public static SyscallInjector attach(long pid, Injection injection) {
         try {
             Path calls = Files.createTempFile("statehouse-strace", ".calls");
@@ -95,12 +95,12 @@ public final class SyscallInjector implements AutoCloseable {
                 injection.argument());
     }
 
-    /** How many calls were hit so far. */
+    /** Returns the number of calls affected so far. */
     public long hits() {
         return hitsIn(calls);
     }
 
-    /** How many calls a list of {@link #commandPrefix} says were hit; being killed counts as one. */
+    /** Counts the affected calls in a file from {@link #commandPrefix}. A kill counts as one. */
     public static long hitsIn(Path calls) {
         var lines = Io.read(() -> Files.readAllLines(calls));
         long hits = lines.stream()
@@ -109,7 +109,7 @@ public final class SyscallInjector implements AutoCloseable {
         return hits + (lines.stream().anyMatch(line -> line.contains(KILLED)) ? 1 : 0);
     }
 
-    /** Detaches; the process goes on as before, if it still runs. */
+    /** Detaches. The process continues normally if it is still running. */
     @Override
     public void close() {
         strace.destroy();

@@ -19,10 +19,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.random.RandomGenerator;
 
 /**
- * Stands between two processes and makes their TCP connections slow, silent or broken.
+ * A proxy that slows, stalls or resets the TCP connections between two processes.
  *
- * <p>Each direction of each connection has a thread that reads, waits as the present {@link Weather} says, and writes. A
- * change of weather takes effect at once, also for bytes that are waiting.
+ * <p>Each direction of each connection has a thread that reads, waits as the current {@link Weather} requires, and
+ * writes. A change of weather takes effect immediately, even for bytes that are waiting.
  */
 public final class TcpProxy implements AutoCloseable {
     private static final int CHUNK_BYTES = 64 << 10;
@@ -38,20 +38,21 @@ public final class TcpProxy implements AutoCloseable {
     private final AtomicLong connected = new AtomicLong();
     private final Set<Closeable> open = ConcurrentHashMap.newKeySet();
 
-    /** Guards weather: a pump that waits for better weather is woken when it changes. */
+    /** Guards the weather. A change wakes the threads that are waiting. */
     private final ReentrantLock lock = new ReentrantLock();
 
     private final Condition changed = lock.newCondition();
     private Weather weather = Weather.FAIR;
 
     /**
-     * What happens to bytes that pass.
+     * The conditions applied to proxied bytes.
      *
-     * @param delay how long each chunk waits
-     * @param jitter at most so much longer, by chance
-     * @param chunkBytesMax how much is passed on at once; 1 with a delay is a slow drip
-     * @param isForwardSilent nothing passes from the caller to the target; connections stay open
-     * @param isBackwardSilent nothing passes from the target to the caller: answers of calls that were carried out are lost
+     * @param delay the delay of each chunk
+     * @param jitter the maximum random addition to the delay
+     * @param chunkBytesMax the most bytes forwarded at once; 1 with a delay makes a trickle
+     * @param isForwardSilent whether to block bytes from the caller to the target, while connections stay open
+     * @param isBackwardSilent whether to block bytes from the target to the caller, which loses the responses of
+     *     executed calls
      */
     public record Weather(
             Duration delay, Duration jitter, int chunkBytesMax, boolean isForwardSilent, boolean isBackwardSilent) {
@@ -61,12 +62,12 @@ public final class TcpProxy implements AutoCloseable {
             return new Weather(delay, jitter, CHUNK_BYTES, false, false);
         }
 
-        /** Connections open and nothing ever comes. */
+        /** Accepts connections but forwards nothing. */
         public static Weather silent() {
             return new Weather(Duration.ZERO, Duration.ZERO, CHUNK_BYTES, true, true);
         }
 
-        /** Requests arrive, answers do not. */
+        /** Forwards requests but not responses. */
         public static Weather deafCaller() {
             return new Weather(Duration.ZERO, Duration.ZERO, CHUNK_BYTES, false, true);
         }
@@ -78,12 +79,12 @@ public final class TcpProxy implements AutoCloseable {
         this.random = random;
     }
 
-    /** Listens on a free loopback port and passes on to the target. */
+    /** Listens on a free loopback port and forwards to the target. */
     public static TcpProxy to(InetSocketAddress target, RandomGenerator random) {
         return on(InetAddress.getLoopbackAddress().getHostAddress(), target, random);
     }
 
-    /** The same on a free port of another address of this machine. */
+    /** Listens on a free port of the given local address and forwards to the target. */
     public static TcpProxy on(String host, InetSocketAddress target, RandomGenerator random) {
         try {
             var listener = new ServerSocket(0, 0, InetAddress.getByName(host));
@@ -95,12 +96,11 @@ public final class TcpProxy implements AutoCloseable {
         }
     }
 
-    /** Where callers connect to instead of the target. */
+    /** Returns the address that callers use instead of the target's. */
     public InetSocketAddress address() {
         return (InetSocketAddress) listener.getLocalSocketAddress();
     }
 
-    /** Changes what happens from now on. */
     public void setWeather(Weather next) {
         lock.lock();
         try {
@@ -111,27 +111,27 @@ public final class TcpProxy implements AutoCloseable {
         }
     }
 
-    /** How often bytes were passed on; grows with every read of a connection. */
+    /** Counts the forwarded chunks, one for each read from a connection. */
     public long passed() {
         return passed.get();
     }
 
-    /** How long the bytes that were passed on had to wait, all together. */
+    /** Returns the total delay of the forwarded chunks. */
     public Duration held() {
         return Duration.ofNanos(heldNanos.get());
     }
 
-    /** How often bytes came to a direction in which nothing passed. */
+    /** Counts the chunks that arrived in a blocked direction. */
     public long withheld() {
         return withheld.get();
     }
 
-    /** How many connections were opened through it. */
+    /** Counts the connections opened through the proxy. */
     public long connected() {
         return connected.get();
     }
 
-    /** Breaks every open connection with a reset; new ones are accepted. Returns how many ends there were. */
+    /** Resets every open connection, and returns the number of sockets. New connections are still accepted. */
     public int resetConnections() {
         int broken = 0;
         for (Closeable connection : open) {
@@ -155,7 +155,8 @@ public final class TcpProxy implements AutoCloseable {
                 Socket caller = listener.accept();
                 threads.execute(() -> connect(caller));
             } catch (IOException e) {
-                // The listener was closed, or a caller was gone before it was accepted; the loop's condition tells.
+                // The listener was closed, or a caller left before it was accepted. The loop condition distinguishes
+                // them.
             }
         }
     }
@@ -197,7 +198,7 @@ public final class TcpProxy implements AutoCloseable {
             }
             to.shutdownOutput();
         } catch (IOException e) {
-            // One side is gone; the other learns it below.
+            // One side has disconnected, so close the other too.
             close(from);
             close(to);
         } catch (InterruptedException e) {
@@ -207,7 +208,7 @@ public final class TcpProxy implements AutoCloseable {
         }
     }
 
-    /** Waits until bytes may pass in a direction and says how many. */
+    /** Waits until bytes may be forwarded in a direction, and returns how many. */
     private int awaitPassage(boolean isForward) throws InterruptedException {
         lock.lock();
         try {

@@ -1,4 +1,4 @@
-/** Ways to break a cluster from outside: its network, its disks, its clocks. */
+/** Injects network, disk and clock faults into a cluster from outside. */
 @NullMarked
 package io.statehouse.cluster.fault;
 

@@ -2,13 +2,13 @@ package io.statehouse.cluster.mutant;
 
 import org.jspecify.annotations.Nullable;
 
-/** What happens instead of a method of the product. */
+/** A replacement for a method of the product. */
 @FunctionalInterface
 public interface Break {
     /**
-     * Answers in place of the method.
+     * Runs in place of the method.
      *
-     * @param self whose method it is; null when it is static
+     * @param self the receiver, or null for a static method
      */
     @Nullable
     Object instead(@Nullable Object self, @Nullable Object[] arguments, Original original) throws Throwable;

@@ -1,6 +1,9 @@
 package io.statehouse.cluster.mutant;
 
-/** One method of the product and what happens instead of it. Named by text: the class must not be loaded before it is changed. */
+/**
+ * A method of the product and its replacement. The class is given by name, because it must not be loaded before it is
+ * instrumented.
+ */
 public record Change(String className, String method, Break instead) {
     String place() {
         return className.substring(className.lastIndexOf('.') + 1) + "." + method;

@@ -25,7 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Breaks of the core: what apply does with an entry, and what it keeps. */
+/** Mutations of the state machine: how it applies entries and what it stores. */
 final class CoreMutations {
     private static final String CORE = "io.statehouse.statemachine.";
     private static final String LEDGER = CORE + "ledger.ReplyLedger";
@@ -37,7 +37,7 @@ final class CoreMutations {
             Map.of("statehouse.simulation.seeds", "40"),
             Trap.Layer.TEST);
 
-    /** The ids each ledger has seen since it was made, by the ledger's identity. */
+    /** The ids that each ledger has seen since its creation, keyed by identity. */
     private static final Map<Object, Set<TxnId>> SEEN = Collections.synchronizedMap(new IdentityHashMap<>());
 
     /** The position row that each state machine has not written yet. */
@@ -75,7 +75,7 @@ final class CoreMutations {
                             "org.rocksdb.DBOptions",
                             "setAtomicFlush",
                             (self, arguments, original) -> original.call(false))),
-                    // All calls in turn: few of them lie between the tables of one flush.
+                    // Tries every system call in turn, because few fall between the tables of one flush.
                     new Trap(
                             "io.statehouse.cluster.simulation.KilledStoreTest",
                             "aStoreKilledAtAnyCallThatChangesItsDiskHoldsExactlyAPrefixOfTheLog",

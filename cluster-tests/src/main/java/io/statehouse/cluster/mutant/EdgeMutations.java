@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Breaks of what stands between the core and a caller: watches and the client. */
+/** Mutations of the layers between the state machine and a caller: watches and the client. */
 final class EdgeMutations {
     private static final Map<Object, Boolean> SENT = Collections.synchronizedMap(new IdentityHashMap<>());
 

@@ -10,7 +10,7 @@ import net.bytebuddy.implementation.bind.annotation.RuntimeType;
 import net.bytebuddy.implementation.bind.annotation.This;
 import org.jspecify.annotations.Nullable;
 
-/** Stands where a changed method stood. Public because the changed class calls it. */
+/** Intercepts calls to a mutated method. Public because the instrumented class calls it. */
 public final class Interceptor {
     private final Change change;
     private final Path witness;
@@ -21,7 +21,7 @@ public final class Interceptor {
         this.witness = witness;
     }
 
-    /** Does what the change says, and says so the first time: a break that nobody meets proves nothing. */
+    /** Runs the replacement and records its first use, because a mutation that is never reached proves nothing. */
     @RuntimeType
     public @Nullable Object intercept(
             @This(optional = true) @Nullable Object self,

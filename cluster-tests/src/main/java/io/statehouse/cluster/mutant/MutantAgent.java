@@ -12,21 +12,24 @@ import java.nio.file.Path;
 import net.bytebuddy.implementation.MethodDelegation;
 import net.bytebuddy.implementation.bind.annotation.Morph;
 
-/** The Java agent that breaks the product while it is loaded: {@code -javaagent:FILE=M4,WITNESS}. The product has no switch. */
+/**
+ * The Java agent that mutates the product's classes as they load: {@code -javaagent:FILE=M4,WITNESS}. The product
+ * itself has no switch for this.
+ */
 public final class MutantAgent {
     private MutantAgent() {}
 
-    /** The JVM flag that loads a mutant; writes the agent's jar into the directory. */
+    /** Writes the agent's jar to the directory, and returns the JVM flag that loads a mutant. */
     public static String flag(Path directory, String mutant) {
         return AgentJar.flag(directory, MutantAgent.class, mutant + "," + witness(directory, mutant));
     }
 
-    /** The file that a break makes when it is met for the first time, wherever it is met. */
+    /** Returns the file that a mutation creates when it is first reached, in any process. */
     static Path witness(Path directory, String mutant) {
         return directory.resolve(mutant + ".acted").toAbsolutePath();
     }
 
-    /** Called by the JVM before the program's main method; the argument is the id of a mutant and its witness. */
+    /** Called by the JVM before the main method. The argument is a mutant's id and its witness file. */
     public static void premain(String argument, Instrumentation instrumentation) {
         int comma = argument.indexOf(',');
         Path witness = Path.of(argument.substring(comma + 1));

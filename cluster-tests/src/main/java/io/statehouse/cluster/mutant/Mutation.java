@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * One way to break the product as real systems were broken.
+ * An injected bug, modeled on one found in real systems.
  *
  * @param id M1 to M21
- * @param sentence what is wrong then
+ * @param sentence a description of the bug
  */
 public record Mutation(String id, String sentence, List<Change> changes, Trap trap) {
     @Override
@@ -16,7 +16,7 @@ public record Mutation(String id, String sentence, List<Change> changes, Trap tr
         return id;
     }
 
-    /** All of them, in the order of their numbers. */
+    /** Returns all mutations in numeric order. */
     public static List<Mutation> all() {
         return Stream.of(RaftMutations.ALL, CoreMutations.ALL, EdgeMutations.ALL)
                 .flatMap(List::stream)

@@ -6,7 +6,7 @@ import java.lang.reflect.Method;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Reaches what the product keeps to itself; only a break may. */
+/** Accesses the product's private members by reflection. Only mutations may use it. */
 final class Private {
     private Private() {}
 
@@ -24,7 +24,7 @@ final class Private {
         return field;
     }
 
-    /** Calls a method by its name, wherever in the type's ancestry it is declared. */
+    /** Calls a method by name, whether the type or a supertype declares it. */
     static @Nullable Object call(Class<?> type, Object owner, String name, @Nullable Object... arguments)
             throws ReflectiveOperationException {
         Method method = Arrays.stream(type.getMethods())

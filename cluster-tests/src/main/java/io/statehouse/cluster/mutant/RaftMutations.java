@@ -16,8 +16,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Breaks of the Raft module: reads, the log's durability, what a start must prove. */
-// A break answers as the method it stands for, some of which answer with futures.
+/** Mutations of the Raft module: reads, log durability and startup checks. */
+// A replacement has the return type of its method, which is sometimes a future.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class RaftMutations {
     private static final String RAFT = "io.statehouse.raft.";
@@ -26,7 +26,7 @@ final class RaftMutations {
     private static final Trap CUT_OFF_LEADER = Trap.inTest(RAFT + "server.StaleReadTest", "");
     private static final double LEASE_OF_TIMEOUT = 0.9;
 
-    /** The last round each barrier has proved. */
+    /** The last round that each barrier confirmed. */
     private static final Map<Object, Lease> LEASES = Collections.synchronizedMap(new WeakHashMap<>());
 
     /** The first index each route has learned. */
@@ -148,7 +148,7 @@ final class RaftMutations {
         return Private.call(properties.getClass(), properties, "set", key, value);
     }
 
-    /** As the original, but for the flush. */
+    /** Behaves like the original, but skips the flush. */
     private static @Nullable Object claim(@Nullable Object self, @Nullable Object[] arguments, Original original)
             throws Throwable {
         var replica = requireNonNull(self);

@@ -3,14 +3,14 @@ package io.statehouse.cluster.mutant;
 import java.util.Map;
 
 /**
- * The test that must fail when the product is broken.
+ * The test that must fail under a mutation.
  *
- * @param method empty = all tests of the class
- * @param properties system properties of the run
- * @param layer where the break is put: in the JVM of the test, or in the nodes that the test starts
+ * @param method empty for all tests of the class
+ * @param properties the system properties of the run
+ * @param layer whether the mutation is in the test's JVM or in the nodes that it starts
  */
 public record Trap(String testClass, String method, Map<String, String> properties, Layer layer) {
-    /** Where a break is put. */
+    /** The process in which a mutation is installed. */
     public enum Layer {
         /** In the JVM of the test. */
         TEST,

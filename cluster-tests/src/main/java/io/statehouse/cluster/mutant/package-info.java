@@ -1,4 +1,4 @@
-/** The product broken on purpose, class by class as it is loaded, to show that the tests would notice. */
+/** Injects bugs into the product's classes as they load, to show that the tests detect them. */
 @NullMarked
 package io.statehouse.cluster.mutant;
 

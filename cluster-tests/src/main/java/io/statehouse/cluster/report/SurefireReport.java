@@ -15,7 +15,7 @@ import org.xml.sax.SAXException;
 final class SurefireReport {
     private SurefireReport() {}
 
-    /** The tests of a file in the order they ended. */
+    /** Returns a file's tests in completion order. */
     static List<TestResult> read(Path file) throws IOException {
         try {
             var factory = DocumentBuilderFactory.newInstance();

@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Ends the output of {@code scripts/test}: the slowest classes, what was skipped, and of each failure the assertion, the seed and the
- * warnings that were logged meanwhile.
+ * Prints the summary of {@code scripts/test}: the slowest classes, the skipped tests and, for each failure, the
+ * assertion, the seed and the warnings logged during the test.
  */
 public final class TestReport {
     private static final int SLOWEST_SHOWN = 15;
@@ -35,7 +35,7 @@ public final class TestReport {
         this.out = out;
     }
 
-    /** Reports what lies below a directory; the exit status is 1 unless every test ran and passed. */
+    /** Summarizes the reports under a directory. The exit status is 1 unless every test ran and passed. */
     public static void main(String[] arguments) throws IOException {
         System.exit(print(Path.of(arguments[0]), System.out) ? 0 : 1);
     }
@@ -113,7 +113,7 @@ public final class TestReport {
             return "./scripts/check-typescript --all '" + failure.name() + "'";
         }
         if (suite.contains("/")) {
-            // A test of Python: the folder of its package, then its module, and behind its name what it was given.
+            // A Python test's suite is its package folder and module, and its parameters follow its name.
             return "./scripts/check-python --tests %s -- -m '' -k %s"
                     .formatted(suite.replaceFirst("\\..*", ""), failure.name().replaceFirst("\\[.*", ""));
         }

@@ -1,13 +1,13 @@
 package io.statehouse.cluster.report;
 
 /**
- * How one test ended.
+ * The result of one test.
  *
- * @param suite the class, as it was run
- * @param name the method; empty where the class itself failed
- * @param seconds how long it took
- * @param message why it failed or was skipped; empty where it passed
- * @param output what it and its nodes printed, where it failed
+ * @param suite the class that was run
+ * @param name the method, or empty if the class itself failed
+ * @param seconds its duration
+ * @param message the reason that it failed or was skipped, or empty
+ * @param output the output of a failed test and its nodes
  */
 record TestResult(String suite, String name, double seconds, Outcome outcome, String message, String output) {
     enum Outcome {

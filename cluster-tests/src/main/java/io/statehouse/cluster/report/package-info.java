@@ -1,4 +1,4 @@
-/** What a run of the tests came to. */
+/** Summarizes the results of a test run. */
 @NullMarked
 package io.statehouse.cluster.report;
 
