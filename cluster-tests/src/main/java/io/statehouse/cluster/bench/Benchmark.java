@@ -23,7 +23,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** What the commands have in common: a directory to work in, the conditions beside the figures, a file of JSON. */
+/** The base of all benchmark commands: a working directory, the reported conditions, and JSON output. */
 abstract class Benchmark implements Callable<Integer> {
     static final int ROUNDS_MAX = 1_000;
     static final int SECONDS_MAX = 3_600;
@@ -40,26 +40,26 @@ abstract class Benchmark implements Callable<Integer> {
     Path json;
 
     /**
-     * What was measured.
+     * The results of a benchmark.
      *
-     * @param lines for people
-     * @param figures for programs
+     * @param lines the text output
+     * @param figures the JSON output
      */
     record Report(List<String> lines, Object figures) {}
 
-    /** Says what is wrong with the arguments by an {@link IllegalArgumentException}. */
+    /** Validates the arguments, and throws {@link IllegalArgumentException} if they are invalid. */
     abstract void check();
 
-    /** Whether all that it needs is installed. */
+    /** Returns whether the required programs are installed. */
     boolean isReady() {
         return true;
     }
 
     /**
-     * Does it.
+     * Runs the benchmark.
      *
-     * @param directory empty, and deleted afterwards
-     * @param conditions may be added to
+     * @param directory an empty directory, deleted afterward
+     * @param conditions the reported conditions, which the benchmark may extend
      */
     abstract Report measure(Path directory, Map<String, String> conditions) throws Exception;
 
@@ -93,12 +93,12 @@ abstract class Benchmark implements Callable<Integer> {
         return BenchMain.MEASURED;
     }
 
-    /** Tells whoever waits how far it is. */
+    /** Prints a progress message. */
     void progress(String text) {
         Objects.requireNonNull(spec).commandLine().getErr().println(text);
     }
 
-    /** Has callers commit small values, each to a key of its own. */
+    /** Measures commits of small values, with a separate key for each caller. */
     static Sample commits(StatehouseClient client, Schedule schedule) {
         return ClosedLoop.run(schedule, number -> () -> {
             var unused = client.commitAsync(Commit.builder()
@@ -113,7 +113,7 @@ abstract class Benchmark implements Callable<Integer> {
         Io.write(() -> Files.writeString(file, text));
     }
 
-    /** The parts of a list that is separated by commas. */
+    /** Parses a comma-separated list. */
     static <T> List<T> list(String text, String option, Function<String, T> part) {
         List<T> parts = Arrays.stream(text.split(",", -1))
                 .map(String::strip)

@@ -16,7 +16,6 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code builds}. */
 @Command(
         name = "builds",
         mixinStandardHelpOptions = true,

@@ -21,7 +21,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code cleanup}. */
 @Command(
         name = "cleanup",
         mixinStandardHelpOptions = true,

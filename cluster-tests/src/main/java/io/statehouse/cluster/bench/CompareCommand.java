@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code compare}. */
 @Command(
         name = "compare",
         mixinStandardHelpOptions = true,

@@ -16,11 +16,11 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Measures all systems side by side: in each round every one has its turn, alone under load, and another one begins. So what
- * else happens on the machine meanwhile happens to all of them.
+ * Measures all systems in alternating rounds. Only one system is under load at a time, and their order rotates, so that
+ * background noise affects all of them alike.
  */
 final class ComparisonRun {
-    /** The other servers compile nothing; only the driver does. */
+    /** The other servers have no JIT compiler, so only the driver needs to warm up. */
     static final Duration OTHERS_PRIMING_MAX = Duration.ofSeconds(30);
 
     private final Map<PeerKind, Peer> peers;
@@ -28,10 +28,9 @@ final class ComparisonRun {
     private final Consumer<String> progress;
 
     /**
-     * What is measured: each workload with each number of callers, so many rounds.
+     * The workloads, numbers of callers and rounds to measure.
      *
-     * @param priming how long each system does each workload before it is measured, divided among the numbers of callers: a JVM
-     *     compiles what is hot
+     * @param priming how long each system runs each workload to warm up the JVM, divided among the numbers of callers
      */
     record Plan(
             List<PeerWorkload> workloads,
@@ -49,7 +48,7 @@ final class ComparisonRun {
 
     List<Figure> run() {
         List<Figure> figures = new ArrayList<>();
-        // Histories come first: they are read while the stores hold little else.
+        // Histories are read first, while the stores contain little else.
         for (PeerWorkload workload : plan.workloads().stream().sorted().toList()) {
             List<Integer> steps = workload.isForOne() ? List.of(1) : plan.callers();
             peers.keySet().forEach(kind -> prime(kind, workload, steps));

@@ -24,7 +24,6 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code core}. */
 @Command(
         name = "core",
         mixinStandardHelpOptions = true,

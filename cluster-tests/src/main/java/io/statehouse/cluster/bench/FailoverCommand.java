@@ -17,7 +17,6 @@ import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code failover}. */
 @Command(
         name = "failover",
         mixinStandardHelpOptions = true,

@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code greedy}. */
 @Command(
         name = "greedy",
         mixinStandardHelpOptions = true,
@@ -33,13 +32,13 @@ import picocli.CommandLine.Option;
             "Each limit in turn: before it is reached, and while it is; ratios are taken round by round."
         })
 final class GreedyCommand extends Benchmark {
-    /** As long as a node waits for a request, half of which was sent. */
+    /** The time that a node waits for the rest of a partially sent request. */
     static final int READ_SECONDS_MAX = 8;
 
     private static final Duration CALL_MAX = Duration.ofSeconds(30);
     private static final Duration WARMUP = Duration.ofSeconds(1);
 
-    /** What nodes that have just started compile, they compile before anything is measured. */
+    /** Lets the new nodes' JIT compilation finish before measuring. */
     private static final Duration PRIMING = Duration.ofSeconds(30);
 
     private static final String BOOTSTRAP = "0123456789abcdef0123456789abcdef";
@@ -62,10 +61,10 @@ final class GreedyCommand extends Benchmark {
     @Option(names = "--node-flags", paramLabel = "FLAGS", description = "For the JVM of each node. Default: -Xmx1g.")
     String nodeFlags = "-Xmx1g";
 
-    /** Each null = none. */
+    /** The callers' tokens, or null for none. */
     private record Tokens(@Nullable String greedy, @Nullable String others) {}
 
-    /** Of the writers, one of each round. */
+    /** The writers' samples, one per round. */
     private record Samples(List<Sample> before, List<Sample> during) {}
 
     @Override

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code growth}. */
 @Command(
         name = "growth",
         mixinStandardHelpOptions = true,

@@ -17,7 +17,6 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code large}. */
 @Command(
         name = "large",
         mixinStandardHelpOptions = true,
@@ -28,7 +27,7 @@ final class LargeCommand extends Benchmark {
     private static final Duration CALL_MAX = Duration.ofSeconds(60);
     private static final Duration WARMUP = Duration.ofSeconds(1);
 
-    /** What nodes that have just started compile, they compile before anything is measured. */
+    /** Lets the new nodes' JIT compilation finish before measuring. */
     private static final Duration PRIMING = Duration.ofSeconds(20);
 
     @Option(names = "--mib", paramLabel = "N", description = "Size of the large values. Default: 64.")

@@ -6,11 +6,11 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** The machine that something is measured on, for the reader of the figures. */
+/** Describes the machine on which a benchmark runs. */
 final class MachineInfo {
     private MachineInfo() {}
 
-    /** By name, in the order they are told. */
+    /** Returns the machine's properties in display order. */
     static Map<String, String> describe() {
         OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
         Map<String, String> told = new LinkedHashMap<>();
@@ -22,7 +22,7 @@ final class MachineInfo {
         return told;
     }
 
-    /** The load average of the last minute: what else was going on. */
+    /** Returns the one-minute load average, which indicates other activity. */
     static String load() {
         double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
         return load < 0 ? "not told" : String.format(Locale.ROOT, "%.2f", load);

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
-/** A benchmark of other systems beside Statehouse. */
+/** A benchmark that compares Statehouse with other systems. */
 abstract class PeerBenchmark extends Benchmark {
     @Option(names = "--node-flags", paramLabel = "FLAGS", description = "For the JVM of each node. Default: -Xmx1g.")
     String nodeFlags = "-Xmx1g";

@@ -19,7 +19,6 @@ import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code session}. */
 @Command(
         name = "session",
         mixinStandardHelpOptions = true,

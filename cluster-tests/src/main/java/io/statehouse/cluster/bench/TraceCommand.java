@@ -25,7 +25,6 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code trace}. */
 @Command(
         name = "trace",
         mixinStandardHelpOptions = true,
@@ -34,12 +33,12 @@ import picocli.CommandLine.Option;
             "thread takes of the processor. Medians of many commits on three nodes; of the followers the one that answers first."
         })
 final class TraceCommand extends Benchmark {
-    /** The marks of so many fit into what is kept of them. */
+    /** The marks of this many seconds fit in the trace buffer. */
     static final int TRACED_SECONDS_MAX = 60;
 
     private static final double NANOS_PER_MICRO = 1e3;
 
-    /** A thread that takes less of a commit is left out. */
+    /** Threads that use less CPU time per commit are omitted. */
     private static final long NANOS_MIN = 1_000;
 
     @Option(names = "--seconds", paramLabel = "N", description = "How long the caller commits. Default: 5.")
@@ -82,7 +81,7 @@ final class TraceCommand extends Benchmark {
         }
     }
 
-    /** One of the processes, and what it had taken before. */
+    /** A traced process and its thread times before the measurement. */
     private record Traced(ProcessRole role, String name, ThreadTimes before) {}
 
     private static List<Traced> processes(ProcessCluster cluster, LoneCaller caller) {
@@ -97,7 +96,7 @@ final class TraceCommand extends Benchmark {
         return processes;
     }
 
-    /** With the follower that answers first, for whom the commit waits. */
+    /** Builds the trace with the follower that responds first, because the commit waits for that one. */
     private static CommitTrace trace(Path directory, List<Traced> processes, long sinceNanos) {
         Map<ProcessRole, List<Mark>> marks = new EnumMap<>(ProcessRole.class);
         List<CommitTrace> traces = new ArrayList<>();

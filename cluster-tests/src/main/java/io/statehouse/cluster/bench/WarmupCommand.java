@@ -16,7 +16,6 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code warmup}. */
 @Command(
         name = "warmup",
         mixinStandardHelpOptions = true,
@@ -54,7 +53,7 @@ final class WarmupCommand extends Benchmark {
         return new Report(table.lines(), table.figures());
     }
 
-    /** Each minute of nodes that begin with it. */
+    /** Returns one sample per minute, starting with new nodes. */
     private List<Sample> load(Path directory, int count) {
         List<Sample> samples = new ArrayList<>();
         try (var cluster = ProcessCluster.start(directory, Map.of("STATEHOUSE_JVM_OPTS", nodeFlags), Ground.PLAIN);

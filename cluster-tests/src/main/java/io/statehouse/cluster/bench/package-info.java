@@ -1,4 +1,4 @@
-/** The benchmarks: Statehouse beside what people would use instead, and the figures that its time travel promises. */
+/** Benchmarks that compare Statehouse with alternatives and measure the cost of its history. */
 @NullMarked
 package io.statehouse.cluster.bench;
 

@@ -14,24 +14,24 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** How many transactions one thread applies in a second: decide, project, journal, ledger, write. */
+/** Measures the transactions per second that one thread applies: decide, project, journal, ledger and write. */
 @State(Scope.Thread)
 public class ApplyBenchmark {
     private static final int TRANSACTIONS = 256;
-    // What bounds the memory that the trees take.
+    // Bounds the memory that the trees use.
     private static final long COMMITS_MAX = 250_000;
 
     @Param
     public Engine engine = Engine.MEMORY;
 
-    /** Transactions of an entry; divides {@value #TRANSACTIONS}. */
+    /** Transactions per entry. Must divide {@value #TRANSACTIONS}. */
     @Param({"1", "64", "256"})
     public int batch = 1;
 
     private @Nullable Workbench bench;
     private List<LoggedBatch> entries = List.of();
 
-    /** Makes what is applied next; a state that has become large gives way to an empty one. */
+    /** Prepares the next entries, and replaces a state that has grown large with an empty one. */
     @Setup(Level.Invocation)
     public void make() {
         if (bench != null && bench.made() >= COMMITS_MAX) {

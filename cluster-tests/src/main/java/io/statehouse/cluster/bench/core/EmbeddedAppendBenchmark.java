@@ -11,7 +11,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** How fast an agent writes to a node in its own JVM that keeps everything in memory, through its client as ever. */
+/** Measures an agent's writes through the regular client to an in-memory node in the same JVM. */
 @State(Scope.Thread)
 public class EmbeddedAppendBenchmark {
     private static final int UNDER_WAY = 64;
@@ -19,26 +19,26 @@ public class EmbeddedAppendBenchmark {
 
     private @Nullable EmbeddedSession session;
 
-    /** Begins with an empty node: what is appended stays in memory. */
+    /** Starts with an empty node, because appended events stay in memory. */
     @Setup(Level.Iteration)
     public void start() {
         session = new EmbeddedSession();
     }
 
-    /** Events of one session, each awaited before the next. */
+    /** Appends events to one session sequentially. */
     @Benchmark
     public Json append() {
         return Objects.requireNonNull(session).append().join();
     }
 
-    /** Events of one session, 64 under way. */
+    /** Appends events to one session, with 64 in flight. */
     @Benchmark
     @OperationsPerInvocation(UNDER_WAY)
     public int appendPipelined() {
         return Objects.requireNonNull(session).appendAtOnce(UNDER_WAY);
     }
 
-    /** Items of one list, 100 to a transaction, each transaction awaited before the next. */
+    /** Appends items to one list in sequential transactions of 100. */
     @Benchmark
     @OperationsPerInvocation(TOGETHER)
     public long appendTogether() {

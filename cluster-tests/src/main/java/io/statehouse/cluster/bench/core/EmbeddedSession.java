@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/** A node in this JVM that keeps everything in memory, a client of it, and a session of events. */
+/** An in-memory node in this JVM, with a client and one session. */
 final class EmbeddedSession implements AutoCloseable {
     private static final String ID = "session";
     private static final String CONTENT = "x".repeat(200);
@@ -43,7 +43,7 @@ final class EmbeddedSession implements AutoCloseable {
         return client.agentLayer().executeAsync(id, "events.append", event);
     }
 
-    /** Appends so many items to one list, in one transaction. */
+    /** Appends this many items to one list in one transaction. */
     long appendTogether(int items) {
         var commit = Commit.builder();
         for (int i = 0; i < items; i++) {
@@ -52,7 +52,7 @@ final class EmbeddedSession implements AutoCloseable {
         return client.commit(commit.build()).commitTs();
     }
 
-    /** Appends so many events, all of them under way at once. */
+    /** Appends this many events concurrently. */
     int appendAtOnce(int events) {
         CompletableFuture.allOf(
                         IntStream.range(0, events).mapToObj(unused -> append()).toArray(CompletableFuture<?>[]::new))
@@ -60,7 +60,7 @@ final class EmbeddedSession implements AutoCloseable {
         return events;
     }
 
-    /** What the session has come to by the usual reducer. */
+    /** Returns the session's state under the default reducer. */
     Json state() {
         return client.agentLayer().query("events.state", Map.of("id", ID));
     }

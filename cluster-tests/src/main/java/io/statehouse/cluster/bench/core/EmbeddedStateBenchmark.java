@@ -10,7 +10,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** How fast an agent reads what its session has come to, from a node in its own JVM. */
+/** Measures an agent's reads of its session's state from a node in the same JVM. */
 @State(Scope.Thread)
 public class EmbeddedStateBenchmark {
     private static final int AT_ONCE = 100;
@@ -29,7 +29,7 @@ public class EmbeddedStateBenchmark {
         }
     }
 
-    /** Reads of the state that the node keeps of the session. */
+    /** Reads the session state that the node maintains. */
     @Benchmark
     public Json readState() {
         return Objects.requireNonNull(session).state();

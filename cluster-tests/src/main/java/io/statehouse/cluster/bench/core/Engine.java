@@ -7,12 +7,12 @@ import io.statehouse.statemachine.storage.RocksStore;
 import io.statehouse.statemachine.storage.TreeStore;
 import java.nio.file.Files;
 
-/** What keeps the rows of the core. */
+/** The storage engine under the state machine. */
 public enum Engine {
     MEMORY,
     ROCKS;
 
-    /** Opens an empty state, on a fresh directory of the JVM's temporary one where it has files. */
+    /** Opens an empty state, in a new temporary directory if the engine uses files. */
     StateMachine open() {
         var store = switch (this) {
             case MEMORY -> new TreeStore();

@@ -15,7 +15,7 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.stream.IntStream;
 
-/** Makes entries of a log that never was: transactions of one put each, as clients and leaders would have made them. */
+/** Generates synthetic log entries with single-put transactions, as clients and leaders would create them. */
 public final class LoggedPuts {
     public static final int VALUE_BYTES = 256;
 
@@ -25,12 +25,14 @@ public final class LoggedPuts {
 
     private final SplittableRandom random;
 
-    /** The chance that ids and salts come from. */
+    /** Creates a generator that takes its ids and salts from {@code random}. */
     public LoggedPuts(SplittableRandom random) {
         this.random = random;
     }
 
-    /** A JSON object of {@value #VALUE_BYTES} bytes, another one for each seed, none of which compresses to nothing. */
+    /**
+     * Returns a JSON object of {@value #VALUE_BYTES} bytes that differs for each seed and does not compress trivially.
+     */
     public static String value(int seed) {
         var text = new StringBuilder(BEFORE);
         new SplittableRandom(seed)
@@ -39,7 +41,7 @@ public final class LoggedPuts {
         return text.append(AFTER).toString();
     }
 
-    /** So many of them, as they are stored. */
+    /** Returns this many values in their stored form. */
     public static List<JsonBytes> values(int count) {
         return IntStream.range(0, count)
                 .mapToObj(seed -> JsonBytes.ofTrusted(value(seed).getBytes(StandardCharsets.UTF_8)))
@@ -47,10 +49,10 @@ public final class LoggedPuts {
     }
 
     /**
-     * One entry.
+     * Returns one log entry.
      *
-     * @param millis when all of it was asked for and stamped
-     * @param number its number in the order in which its leader made entries
+     * @param millis the time of its requests and of its stamp
+     * @param number the leader's sequence number for it
      */
     public LoggedBatch batch(long millis, long number, List<KeyOperation.Put> puts) {
         List<Command> commands = new ArrayList<>();
@@ -62,7 +64,7 @@ public final class LoggedPuts {
         return new LoggedBatch(new Stamp(millis, salt), 1, number, commands);
     }
 
-    /** A UUID of version 7, as clients make them. */
+    /** Returns a version 7 UUID, as clients generate. */
     TxnId id(long millis) {
         long high = millis << 16 | 0x7000 | random.nextInt(1 << 12);
         return new TxnId(new UUID(high, Long.MIN_VALUE | random.nextLong() >>> 16).toString());

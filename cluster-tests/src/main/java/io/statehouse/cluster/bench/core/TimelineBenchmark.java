@@ -20,13 +20,13 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** What a timeline costs whose namespace has so many events, on RocksDB. */
+/** Measures the cost of timelines on RocksDB, by the number of events in their namespace. */
 @State(Scope.Thread)
 public class TimelineBenchmark {
     private static final int DEPTH = 3;
     private static final int KEYS_READ_MAX = 1_000;
 
-    /** Of the namespace before it is forked. */
+    /** The number of events in the namespace before the fork. */
     @Param({"10", "100000"})
     public int events = 10;
 
@@ -34,7 +34,7 @@ public class TimelineBenchmark {
     private List<Key> onMain = List.of();
     private TimelineId deepest = TimelineId.MAIN;
 
-    /** Makes the store, and a timeline of a timeline of a timeline on which nothing is written. */
+    /** Creates the store and three nested timelines without writes. */
     @Setup
     public void fill() {
         Workbench open = new Workbench(Engine.ROCKS);
@@ -63,7 +63,7 @@ public class TimelineBenchmark {
         return new TimelineId(((Reply.Committed) made).versions().getFirst().intValue());
     }
 
-    /** Timelines that are made from main and deleted again: two commits each. */
+    /** Forks a timeline from main and deletes it, which takes two commits. */
     @Benchmark
     public Reply forkAndDelete() {
         Workbench open = Objects.requireNonNull(bench);

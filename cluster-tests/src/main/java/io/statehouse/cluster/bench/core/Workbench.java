@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
-/** A state to work on, and the log that it is made of: puts of 256 bytes, by ten agents in turn, to 400 keys of each. */
+/** A state machine and a generator of its log: puts of 256 bytes by ten agents in turn, with 400 keys each. */
 final class Workbench implements AutoCloseable {
     static final int AGENTS = 10;
     static final int KEYS_PER_AGENT = 400;
@@ -52,12 +52,12 @@ final class Workbench implements AutoCloseable {
         return random;
     }
 
-    /** How many transactions {@link #next} has made. */
+    /** Returns the number of transactions that {@link #next} has generated. */
     long made() {
         return made;
     }
 
-    /** The next entry of the log with so many transactions, as a replica gets it: decoded from its bytes. */
+    /** Returns the next log entry with this many transactions, decoded from bytes as on a replica. */
     LoggedBatch next(int transactions) {
         List<KeyOperation.Put> operations = IntStream.range(0, transactions)
                 .mapToObj(unused -> new KeyOperation.Put(
@@ -67,12 +67,12 @@ final class Workbench implements AutoCloseable {
         return LogCodec.decode(ByteBuffer.wrap(LogCodec.encode(batch)));
     }
 
-    /** Applies an entry; returns how many replies it came to. */
+    /** Applies an entry and returns the number of replies. */
     int apply(LoggedBatch batch) {
         return state.execute(new LogPosition(1, ++entries), batch).size();
     }
 
-    /** Has one command applied, in an entry of its own. */
+    /** Applies one command in its own entry. */
     Reply execute(Command command) {
         made++;
         byte[] salt = new byte[Long.BYTES];
@@ -86,7 +86,7 @@ final class Workbench implements AutoCloseable {
         return puts.id(FIRST_MILLIS + made);
     }
 
-    /** Makes the state hold so many commits. */
+    /** Fills the state with this many commits. */
     void fill(long commits) {
         while (made < commits) {
             int unused = apply(next((int) Math.min(FILL_BATCH, commits - made)));

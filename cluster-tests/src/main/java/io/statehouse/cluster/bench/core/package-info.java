@@ -1,4 +1,4 @@
-/** Benchmarks of the core alone, on one thread: no cluster, and no network but the loopback of an embedded node. */
+/** Single-threaded benchmarks of the state machine, without a cluster. An embedded node uses only loopback. */
 @NullMarked
 package io.statehouse.cluster.bench.core;
 

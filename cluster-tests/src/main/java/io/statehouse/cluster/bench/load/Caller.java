@@ -1,15 +1,15 @@
 package io.statehouse.cluster.bench.load;
 
-/** One of the callers of a load: does one operation after another. */
+/** One caller of a load, which performs operations sequentially. */
 public interface Caller extends AutoCloseable {
     /**
-     * Does one operation and waits for its answer.
+     * Performs one operation and waits for its response.
      *
-     * @return how many things were done: 1, or the events of a replay
+     * @return the units of work done: 1, or the number of events replayed
      */
     long call() throws Exception;
 
-    /** Lets its connection go, if it has one of its own. */
+    /** Closes the caller's own connection, if it has one. */
     @Override
     default void close() {}
 }

@@ -1,11 +1,11 @@
 package io.statehouse.cluster.bench.load;
 
-/** Makes callers. */
+/** Creates callers. */
 public interface Callers {
     /**
-     * The caller of a number.
+     * Creates the caller with this number.
      *
-     * @param number counted from 0
+     * @param number starts at 0
      */
     Caller caller(int number) throws Exception;
 }

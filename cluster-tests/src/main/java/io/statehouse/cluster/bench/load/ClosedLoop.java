@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
-/** Measures what callers do who each begin their next operation when their last one was answered. */
+/** Measures a closed-loop load, in which each caller starts its next operation when the previous one completes. */
 public final class ClosedLoop {
-    /** How long the last operations may take after their time. */
+    /** The time that operations in flight get to finish after the measurement. */
     private static final long DRAIN_SECONDS_MAX = 60;
 
     private ClosedLoop() {}

@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Reads whose processor time a stretch of time was, from {@code /proc}. */
+/** Measures CPU usage over an interval, from {@code /proc}. */
 public final class CpuClock {
-    // What Linux counts in, on every architecture.
+    // Linux's USER_HZ.
     private static final double TICKS_PER_SECOND = 100;
     private static final int CHILD_USER = 13;
     private static final int CHILD_SYSTEM = 14;
@@ -22,7 +22,7 @@ public final class CpuClock {
     private final double driver = driverSeconds();
     private final double machine = machineSeconds();
 
-    /** Since this was made. */
+    /** Returns the usage since this clock was created. */
     public CpuShare elapsed() {
         double capacity =
                 (System.nanoTime() - nanos) / 1e9 * Runtime.getRuntime().availableProcessors();
@@ -34,7 +34,7 @@ public final class CpuClock {
         return system.getProcessCpuTime() / 1e9 + childSeconds();
     }
 
-    // Of children that have ended and were waited for.
+    // Returns the CPU time of child processes that have exited and been waited for.
     private static double childSeconds() {
         try {
             String stat = Files.readString(Path.of("/proc/self/stat"));

@@ -1,9 +1,9 @@
 package io.statehouse.cluster.bench.load;
 
 /**
- * Shares of all the processor time the machine has, 0 to 1; NaN where the system does not tell.
+ * Fractions of the machine's total CPU time, from 0 to 1, or NaN if unavailable.
  *
- * @param driver of the process that makes the load, a child that makes it included
- * @param machine of everything that runs, the driver included
+ * @param driver the share of the load generator, including its child processes
+ * @param machine the share of all processes, including the driver
  */
 public record CpuShare(double driver, double machine) {}

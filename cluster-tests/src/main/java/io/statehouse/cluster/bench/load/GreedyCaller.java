@@ -28,9 +28,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** A caller on one connection that takes as much of one of a node's limits as it gets, and keeps it. */
+/** A caller on one connection that uses as much of one of a node's limits as it can, and holds on to it. */
 public final class GreedyCaller implements AutoCloseable {
-    /** Where it reads, watches and writes. */
     public static final String NAMESPACE = "greedy";
 
     private static final Duration REFUSED_WITHIN = Duration.ofSeconds(60);
@@ -38,7 +37,7 @@ public final class GreedyCaller implements AutoCloseable {
     private static final int LARGE = 1_000_000;
     private static final int AT_ONCE = 100;
 
-    /** Staged transactions end with it, since nobody aborts them. */
+    /** Its staged transactions expire after this time, because nothing aborts them. */
     private static final long KEPT_SECONDS = 20;
 
     private final ManagedChannel connection;
@@ -46,15 +45,15 @@ public final class GreedyCaller implements AutoCloseable {
     private final AtomicInteger refusals = new AtomicInteger();
     private final AtomicInteger begun = new AtomicInteger();
 
-    /** What there is to be taken. */
+    /** The limits that it can exhaust. */
     public enum Limit {
-        /** Reads of what will never be there. */
+        /** Reads that wait for a state that never arrives. */
         CALLS,
-        /** Watches where nothing happens. */
+        /** Idle watches. */
         WATCHES,
-        /** Transactions that are begun and not ended. */
+        /** Transactions that are begun and never finished. */
         STAGED_TRANSACTIONS,
-        /** Commits of large values that are not sent to their end. */
+        /** Large commits that are never sent completely. */
         REQUEST_BYTES
     }
 
@@ -68,13 +67,13 @@ public final class GreedyCaller implements AutoCloseable {
     }
 
     /**
-     * Returns when the node has refused to give more.
+     * Returns once the node refuses further requests.
      *
-     * @param token of a writer in {@link #NAMESPACE}; null = the cluster asks for none
+     * @param token a writer's token for {@link #NAMESPACE}, or null if the cluster requires none
      */
     public static GreedyCaller atLimit(String address, @Nullable String token, Limit limit) {
         var caller = new GreedyCaller(address, token);
-        // Large requests wait in the memory of this process until the node takes them.
+        // Large requests are buffered in this process until the node reads them.
         int atOnce = limit == Limit.REQUEST_BYTES ? 1 : AT_ONCE;
         Await.until("a greedy caller is refused", REFUSED_WITHIN, () -> {
             for (int i = 0; i < atOnce; i++) {
@@ -108,7 +107,7 @@ public final class GreedyCaller implements AutoCloseable {
                         BeginTransactionRequest.newBuilder()
                                 .setTimeoutMs(TimeUnit.SECONDS.toMillis(KEPT_SECONDS))
                                 .build());
-            // As a stream the request needs no end.
+            // Sent as a stream, so that the request can stay incomplete.
             case REQUEST_BYTES ->
                 begin(
                         StatehouseServiceGrpc.getCommitMethod().toBuilder()

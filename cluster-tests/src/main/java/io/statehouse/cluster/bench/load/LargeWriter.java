@@ -5,7 +5,7 @@ import io.statehouse.client.StatehouseClient;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Puts one large value after another, each another one, until it is closed. */
+/** Writes distinct large values sequentially until it is closed. */
 public final class LargeWriter implements AutoCloseable {
     private static final int MIB = 1 << 20;
     private static final int NUMBER_CHARS = 16;
@@ -24,12 +24,12 @@ public final class LargeWriter implements AutoCloseable {
         this.thread = Thread.ofPlatform().name("large-writer").start(this::write);
     }
 
-    /** Begins to write values of a size. */
+    /** Starts writing values of the given size. */
     public static LargeWriter start(StatehouseClient client, int mib) {
         return new LargeWriter(client, mib);
     }
 
-    /** A string of exactly so many bytes; no two of its parts are the same, nor the same as those of another number. */
+    /** Returns a string of exactly this size whose parts differ from each other and from those of other numbers. */
     public static Json value(int bytes, long number) {
         StringBuilder text = new StringBuilder(bytes).append('"');
         for (long word = number << Integer.SIZE; text.length() + NUMBER_CHARS < bytes; word++) {
@@ -55,12 +55,12 @@ public final class LargeWriter implements AutoCloseable {
         return written.get();
     }
 
-    /** How much it has written in a second since it began. */
+    /** Returns the average write rate since the start. */
     public double mibPerSecond() {
         return written.get() * mib * 1e9 / (System.nanoTime() - startNanos);
     }
 
-    /** Ends with the value that is under way; throws what it failed with. */
+    /** Stops after the write in flight, and rethrows any failure. */
     @Override
     public void close() {
         isOver = true;

@@ -4,26 +4,25 @@ import io.statehouse.cli.load.Tally;
 import java.util.List;
 
 /**
- * What one run of a load came to.
+ * The results of one run of a load.
  *
- * @param perSecond things done in a second
- * @param p50Millis half of the operations took at most this long
- * @param p99Millis 99 of 100 operations took at most this long
- * @param failures operations that failed
- * @param cpu whose processor time it was
+ * @param perSecond the throughput
+ * @param p50Millis the median latency
+ * @param p99Millis the 99th percentile latency
+ * @param failures the number of failed operations
+ * @param cpu the CPU usage
  */
 public record Sample(double perSecond, double p50Millis, double p99Millis, long failures, CpuShare cpu) {
     private static final double NANOS_PER_MILLI = 1e6;
 
-    /** How many operations failed in all of these. */
     public static long failuresOf(List<Sample> samples) {
         return samples.stream().mapToLong(Sample::failures).sum();
     }
 
     /**
-     * Of a run with so many callers that wait for each answer.
+     * Summarizes a closed-loop run with this many callers.
      *
-     * @throws IllegalStateException if nothing succeeded; a figure of zero would say something about speed
+     * @throws IllegalStateException if nothing succeeded, because zero would be mistaken for a measured throughput
      */
     public static Sample of(Tally tally, int callers, CpuShare cpu) {
         return of(tally, callers == 1 ? tally.perSecondOfOneCaller() : tally.perSecond(), cpu);

@@ -5,11 +5,11 @@ import io.statehouse.cluster.Await;
 import java.time.Duration;
 
 /**
- * How a load is run once.
+ * The parameters of one run of a load.
  *
- * @param callers operations under way all the time
- * @param warmup how long it runs before anything counts
- * @param measured how long what begins is counted
+ * @param callers the number of concurrent operations
+ * @param warmup the time before measuring starts
+ * @param measured the period in which started operations are counted
  */
 public record Schedule(int callers, Duration warmup, Duration measured) {
     public Schedule {
@@ -18,12 +18,12 @@ public record Schedule(int callers, Duration warmup, Duration measured) {
         }
     }
 
-    /** The window of a run that begins now. */
+    /** Returns the measurement window of a run that starts now. */
     Window window() {
         return Window.after(warmup, measured);
     }
 
-    /** Waits until a window has passed, and returns whose processor time it was. */
+    /** Waits until the window ends, and returns its CPU usage. */
     static CpuShare awaitEnd(Window window) {
         Await.pause(Duration.ofNanos(Math.max(0, window.start() - System.nanoTime())));
         var cpu = new CpuClock();

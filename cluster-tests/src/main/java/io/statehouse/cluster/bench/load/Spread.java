@@ -3,13 +3,9 @@ package io.statehouse.cluster.bench.load;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The middle of several measurements, and how far they lie apart. */
+/** The median and range of several measurements. */
 public record Spread(double median, double min, double max) {
-    /**
-     * Of these; not finite ones are left out.
-     *
-     * @return NaN in all parts if none is left
-     */
+    /** Summarizes the finite values. @return NaN in every component if there are none */
     public static Spread of(List<Double> values) {
         List<Double> sorted = values.stream().filter(Double::isFinite).sorted().toList();
         if (sorted.isEmpty()) {
@@ -20,7 +16,7 @@ public record Spread(double median, double min, double max) {
         return new Spread(median, sorted.getFirst(), sorted.getLast());
     }
 
-    /** Of the ratios of measurements that were taken side by side: the i-th to the i-th. */
+    /** Summarizes the pairwise ratios of two series of measurements. */
     public static Spread ofRatios(List<Double> values, List<Double> to) {
         List<Double> ratios = new ArrayList<>();
         for (int i = 0; i < Math.min(values.size(), to.size()); i++) {

@@ -11,12 +11,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
-/** Measures how long no write is acknowledged around a fault, under the load of callers that try again and again. */
+/** Measures the longest time without an acknowledged write around a fault, while callers keep retrying. */
 public final class WriteGap {
     private static final long FLOWING = 200;
     private static final Duration FLOWING_MAX = Duration.ofSeconds(30);
     private static final Duration RECOVERY_MAX = Duration.ofSeconds(60);
-    /** How long traffic is watched after the first new write: a second gap right after it belongs to the same fault. */
+    /**
+     * How long to keep measuring after the first new write, because a second gap right after it belongs to the same
+     * fault.
+     */
     private static final Duration AFTERWARDS = Duration.ofSeconds(2);
 
     private static final Duration RUN_MAX = Duration.ofHours(1);
@@ -29,7 +32,9 @@ public final class WriteGap {
 
     private WriteGap() {}
 
-    /** Runs the load, causes the fault once writes flow, and returns the longest time between two acknowledgements from then on. */
+    /**
+     * Runs the load, injects the fault once writes succeed, and returns the longest later gap between acknowledgments.
+     */
     public static Duration around(List<Caller> callers, Runnable fault) {
         return new WriteGap().measure(callers, fault);
     }
@@ -44,8 +49,7 @@ public final class WriteGap {
             Await.until("writes flow", FLOWING_MAX, () -> acknowledged.get() >= FLOWING);
             gap = new LongestGap(Window.after(Duration.ZERO, RUN_MAX));
             fault.run();
-            // Only from now on a write is one after the fault: the node to kill is looked up first, while writes still
-            // flow.
+            // The fault counts from here, because writes still succeed while the node to kill is being looked up.
             struck = System.nanoTime();
             Await.until("a write that began after the fault is acknowledged", RECOVERY_MAX, () -> hasRecovered);
             Await.pause(AFTERWARDS);
@@ -65,7 +69,7 @@ public final class WriteGap {
                 hasRecovered = true;
             }
         } catch (Exception e) {
-            // A write that failed or whose outcome is unknown: the caller goes on with another one.
+            // The write failed or has an unknown outcome, so continue with a new one.
             Thread.onSpinWait();
         }
     }

@@ -1,4 +1,4 @@
-/** Callers that each wait for their answer, and what is said of many rounds of them. */
+/** Closed-loop load generation and statistics across rounds. */
 @NullMarked
 package io.statehouse.cluster.bench.load;
 

@@ -7,7 +7,7 @@ import io.statehouse.cluster.bench.load.Schedule;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Does the workloads on a system that this process calls, the same way for each such system. */
+/** Runs the workloads identically on every system that this process connects to. */
 abstract class ConnectedPeer implements Peer {
     private final AtomicInteger runs = new AtomicInteger();
 
@@ -20,7 +20,7 @@ abstract class ConnectedPeer implements Peer {
     @Override
     public void fill() {
         try (PeerConnection connection = connect()) {
-            // Alone, so that it is the first of the history.
+            // Written before the others, so that it is the first event of the history.
             connection.put(Dataset.HISTORY_AGENT, Dataset.historyKey(0), Dataset.value(0));
         } catch (Exception e) {
             throw new IllegalStateException("the store cannot be filled", e);
@@ -46,7 +46,7 @@ abstract class ConnectedPeer implements Peer {
         return ClosedLoop.run(schedule, number -> new PeerCaller(connect(), workload, run, number));
     }
 
-    /** Does one workload over one connection. */
+    /** Runs one workload over one connection. */
     private static final class PeerCaller implements Caller {
         private final PeerConnection connection;
         private final PeerWorkload workload;
@@ -85,7 +85,7 @@ abstract class ConnectedPeer implements Peer {
             return events;
         }
 
-        /** Each caller has two keys of its own, so the version is always the one it left. */
+        /** Each caller owns its two keys, so the version is always that of its own last write. */
         private void putBoth(String value) throws Exception {
             long last = version;
             version = 0;
@@ -93,7 +93,7 @@ abstract class ConnectedPeer implements Peer {
                 version = connection.putBoth(name + generation, last, value);
             } finally {
                 if (version == 0) {
-                    // It is not known whether the failed call was applied, so these keys are of no more use.
+                    // The failed call has an unknown outcome, so switch to new keys.
                     generation++;
                 }
             }

@@ -46,12 +46,12 @@ final class Dataset {
         return key(event % HISTORY_KEYS);
     }
 
-    /** Writes something for a number. */
+    /** Performs the write for one number. */
     interface Writing {
         void write(PeerConnection connection, int number) throws Exception;
     }
 
-    /** Writes something for every number below a count, over several connections at once. */
+    /** Performs the write for every number below the count, over several concurrent connections. */
     static void forEach(int count, Callable<PeerConnection> connections, Writing writing) {
         var next = new AtomicInteger();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {

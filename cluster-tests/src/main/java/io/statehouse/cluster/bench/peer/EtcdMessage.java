@@ -9,11 +9,13 @@ import io.statehouse.cluster.Io;
 import java.io.InputStream;
 import java.util.List;
 
-/** Messages of etcd by the numbers of their fields in its {@code rpc.proto}, so that no client of etcd is needed. */
+/**
+ * Builds and reads etcd messages by the field numbers in its {@code rpc.proto}, which avoids an etcd client dependency.
+ */
 final class EtcdMessage {
     private EtcdMessage() {}
 
-    /** A message of pairs: the number of a field and its value, which is a text, a number or a message. */
+    /** Builds a message from pairs of a field number and a string, number or message. */
     static UnknownFieldSet of(Object... numbersAndValues) {
         var message = UnknownFieldSet.newBuilder();
         for (int i = 0; i < numbersAndValues.length; i += 2) {
@@ -29,18 +31,18 @@ final class EtcdMessage {
         return message.build();
     }
 
-    /** A number in a message; 0 where it has none. */
+    /** Returns a numeric field, or 0 if it is absent. */
     static long number(UnknownFieldSet message, int field) {
         List<Long> numbers = message.getField(field).getVarintList();
         return numbers.isEmpty() ? 0 : numbers.getFirst();
     }
 
-    /** How many values a repeated field has. */
+    /** Counts the values of a repeated field. */
     static int count(UnknownFieldSet message, int field) {
         return message.getField(field).getLengthDelimitedList().size();
     }
 
-    /** The messages that lie at the end of a path of fields, the last of them a repeated one. */
+    /** Returns the messages at a path of fields, the last of which is repeated. */
     static List<UnknownFieldSet> messages(UnknownFieldSet message, int... path) {
         List<UnknownFieldSet> found = List.of(message);
         for (int field : path) {
@@ -60,7 +62,7 @@ final class EtcdMessage {
         }
     }
 
-    /** How gRPC sends and reads the messages. */
+    /** Serializes the messages for gRPC. */
     static final class OnTheWire implements MethodDescriptor.Marshaller<UnknownFieldSet> {
         @Override
         public InputStream stream(UnknownFieldSet message) {

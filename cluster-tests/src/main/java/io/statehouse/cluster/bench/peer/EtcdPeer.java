@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Three nodes of etcd with its defaults, asked at their leader, which spares it the forwarding of requests. */
+/** A three-node etcd cluster with default settings. Requests go directly to the leader, which avoids forwarding. */
 final class EtcdPeer extends ConnectedPeer implements Peer.Replicated {
     private static final int SIZE = 3;
     private static final Duration READY_MAX = Duration.ofSeconds(30);
@@ -40,7 +40,7 @@ final class EtcdPeer extends ConnectedPeer implements Peer.Replicated {
     private static final int HEARTBEATS_PER_ELECTION = 10;
     private static final int ANSWER_BYTES_MAX = 64 << 20;
     private static final int ANSWERS_AHEAD = 16;
-    // The most etcd recommends; with its default of 2 GiB a long run would end in refusals.
+    // The maximum that etcd recommends. A long run would exceed the default of 2 GiB.
     private static final long BACKEND_BYTES_MAX = 8L << 30;
 
     private static final MethodDescriptor<UnknownFieldSet, UnknownFieldSet> PUT = method("KV/Put", MethodType.UNARY);
@@ -66,7 +66,7 @@ final class EtcdPeer extends ConnectedPeer implements Peer.Replicated {
             channels.add(Grpc.newChannelBuilderForAddress("127.0.0.1", first + i, InsecureChannelCredentials.create())
                     .maxInboundMessageSize(ANSWER_BYTES_MAX)
                     .disableRetry()
-                    // What the benchmarks do with an answer never blocks.
+                    // The benchmarks' response callbacks never block.
                     .executor(Runnable::run)
                     .build());
         }
@@ -127,7 +127,7 @@ final class EtcdPeer extends ConnectedPeer implements Peer.Replicated {
         return ClientCalls.blockingUnaryCall(channel(member), method, options, request);
     }
 
-    /** Ready to be tried now, as Statehouse's client does, not waiting out gRPC's own pause. */
+    /** Returns a channel that reconnects immediately, as Statehouse's client does, without gRPC's backoff. */
     private ManagedChannel channel(int member) {
         ManagedChannel channel = channels.get(member);
         if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
@@ -143,7 +143,7 @@ final class EtcdPeer extends ConnectedPeer implements Peer.Replicated {
                 () -> IntStream.range(0, SIZE)
                         .filter(member -> {
                             UnknownFieldSet status = status(member);
-                            // The member that leads, and the one that answers.
+                            // Compare the leader's id with that of the responding member.
                             return status != null
                                     && number(status, 4)
                                             == number(messages(status, 1).getFirst(), 2);
@@ -217,7 +217,7 @@ final class EtcdPeer extends ConnectedPeer implements Peer.Replicated {
         @Override
         public long putBoth(String agent, long version, String value) {
             String first = key(agent, "a");
-            // The comparison of a revision: target MOD, the key, the revision.
+            // Compares the key's modification revision: target MOD, the key and the revision.
             var request = EtcdMessage.of(
                     1,
                     EtcdMessage.of(2, 2, 3, first, 6, version),
@@ -241,7 +241,9 @@ final class EtcdPeer extends ConnectedPeer implements Peer.Replicated {
         private @Nullable ClientCallStreamObserver<UnknownFieldSet> stream;
         private volatile @Nullable Throwable failure;
 
-        /** @param revision of the first event */
+        /**
+         * @param revision the revision of the first event
+         */
         Watch(String agent, long revision) throws InterruptedException {
             String prefix = key(agent, "");
             byte[] end = prefix.getBytes(StandardCharsets.UTF_8);
@@ -249,7 +251,7 @@ final class EtcdPeer extends ConnectedPeer implements Peer.Replicated {
             var create = EtcdMessage.of(1, prefix, 2, new String(end, StandardCharsets.UTF_8), 3, revision);
             ClientCalls.asyncBidiStreamingCall(channel(leader).newCall(WATCH, CallOptions.DEFAULT), this)
                     .onNext(EtcdMessage.of(1, create));
-            // The first answer says that the watch has begun.
+            // The first response confirms that the watch has started.
             UnknownFieldSet unused = next(callMax);
         }
 
@@ -293,7 +295,7 @@ final class EtcdPeer extends ConnectedPeer implements Peer.Replicated {
         }
     }
 
-    /** Goes to the next node when one does not answer, since etcd does not say who leads. */
+    /** Fails over to the next node when one does not respond, since etcd does not report the leader. */
     @Override
     public Caller writer(int number) {
         var request = EtcdMessage.of(1, key("writer-" + number, "key"), 2, Dataset.value(0));

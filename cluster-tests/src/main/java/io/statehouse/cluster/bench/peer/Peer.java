@@ -9,17 +9,16 @@ import java.time.Duration;
 /** A running system under comparison. Closing it ends its processes. */
 public interface Peer extends AutoCloseable {
     /**
-     * How a system is started.
+     * The parameters for starting a system.
      *
-     * @param directory empty; each system has a directory of its own in it
-     * @param nodeFlags flags for the JVM of each Statehouse node
-     * @param callMax how long a call to one node may take
-     * @param electionMillis the shortest wait for a leader before an election, the longest being twice that; 0 = the default of the
-     *     system
+     * @param directory an empty directory, with a subdirectory for each system
+     * @param nodeFlags JVM flags for each Statehouse node
+     * @param callMax the timeout of a call to one node
+     * @param electionMillis the minimum election timeout, which is half the maximum; 0 for the system's default
      */
     record Setup(Path directory, String nodeFlags, Duration callMax, int electionMillis) {}
 
-    /** What it calls itself, with its version. */
+    /** Returns the system's name and version. */
     String version();
 
     /** Writes what the workloads read. Called once. */
@@ -30,15 +29,15 @@ public interface Peer extends AutoCloseable {
     @Override
     void close();
 
-    /** One of three nodes that elect a leader. */
+    /** A system of three nodes that elect a leader. */
     interface Replicated extends Peer {
-        /** A caller that writes, and that tries another node when one does not answer. */
+        /** Returns a writer that fails over when a node does not respond. */
         Caller writer(int number);
 
-        /** Ends the process that leads, as a crash would. */
+        /** Kills the leader as a crash would. */
         void killLeader();
 
-        /** Starts what was killed, and waits until all nodes serve. */
+        /** Restarts the killed node and waits until all nodes are serving. */
         void restart();
     }
 }

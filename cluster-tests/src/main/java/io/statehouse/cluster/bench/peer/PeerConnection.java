@@ -1,20 +1,22 @@
 package io.statehouse.cluster.bench.peer;
 
-/** What one caller asks a system under comparison. Each method returns when the answer is there, and fails if it is a wrong one. */
+/**
+ * One caller's connection to a system under comparison. Each method waits for the response, and fails if it is wrong.
+ */
 interface PeerConnection extends AutoCloseable {
-    /** Writes a value, kept with its event. */
+    /** Writes a value and its event. */
     void put(String agent, String key, String value) throws Exception;
 
-    /** Reads a value that is there. */
+    /** Reads an existing value. */
     void get(String agent, String key) throws Exception;
 
-    /** Reads all events of an agent, from the first on; returns how many there are. */
+    /** Reads all of an agent's events from the start, and returns their number. */
     long replay(String agent) throws Exception;
 
     /**
-     * Writes two keys of an agent if the first one has a version.
+     * Writes two keys of an agent if the first has the given version.
      *
-     * @param version as this method returned it; 0 = the key does not exist
+     * @param version the previous result of this method, or 0 if the key does not exist
      * @return the new version
      */
     long putBoth(String agent, long version, String value) throws Exception;

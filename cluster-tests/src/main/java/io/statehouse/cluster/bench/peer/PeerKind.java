@@ -17,7 +17,7 @@ public enum PeerKind {
         };
     }
 
-    /** Where a program of it is that is installed. */
+    /** Returns the path of one of the system's installed programs. */
     String program(String name) {
         return programs().stream()
                 .filter(program -> program.name().equals(name))
@@ -39,7 +39,7 @@ public enum PeerKind {
                         + Arrays.stream(values()).map(PeerKind::word).collect(Collectors.joining(", "))));
     }
 
-    /** Starts it on fresh directories and waits until it serves. */
+    /** Starts the system with empty directories and waits until it is serving. */
     public Peer start(Peer.Setup setup) {
         return switch (this) {
             case STATEHOUSE -> new StatehousePeer(setup);

@@ -5,8 +5,8 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * What the systems are asked to do. The order matters: histories are read while the stores hold little else, since etcd reads
- * everything from the revision on that a watch begins with.
+ * The workloads of a comparison. The order matters: histories are read while the stores contain little else, because an
+ * etcd watch scans everything from its start revision.
  */
 public enum PeerWorkload {
     HISTORY("events/s", "all 10,000 events of an agent, read from the first on, by one caller"),
@@ -44,7 +44,7 @@ public enum PeerWorkload {
                         + Arrays.stream(values()).map(PeerWorkload::word).collect(Collectors.joining(", "))));
     }
 
-    /** Whether only one caller does it, whatever concurrency is asked for. */
+    /** Returns whether it always uses one caller, regardless of the requested concurrency. */
     public boolean isForOne() {
         return this == HISTORY;
     }

@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A program of a system under comparison.
  *
- * @param name what is run
- * @param debianPackage what brings it
+ * @param name the executable
+ * @param debianPackage the package that provides it
  */
 public record Program(String name, String debianPackage) {
     private static final Duration INSTALL_MAX = Duration.ofMinutes(10);
 
-    /** Where it is; null if it is not installed. */
+    /** Returns its path, or null if it is not installed. */
     public @Nullable Path find() {
         return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(":", -1))
                 .filter(directory -> !directory.isEmpty())
@@ -28,7 +28,7 @@ public record Program(String name, String debianPackage) {
                 .orElse(null);
     }
 
-    /** Where it is, when that was made sure before. */
+    /** Returns the path of a program that is known to be installed. */
     Path require() {
         Path found = find();
         if (found == null) {
@@ -37,7 +37,7 @@ public record Program(String name, String debianPackage) {
         return found;
     }
 
-    /** Those of the systems that are not installed. */
+    /** Returns the programs of these systems that are not installed. */
     public static List<Program> missing(List<PeerKind> kinds) {
         return kinds.stream()
                 .flatMap(kind -> kind.programs().stream())
@@ -45,7 +45,7 @@ public record Program(String name, String debianPackage) {
                 .toList();
     }
 
-    /** Installs the packages of these with {@code apt-get}. */
+    /** Installs the programs' packages with {@code apt-get}. */
     public static void install(List<Program> programs) {
         List<String> packages =
                 programs.stream().map(Program::debianPackage).distinct().toList();

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A server of another system: a directory, a command that names it, and the process that runs it now. */
+/** A server of another system: its directory, its command, and its current process. */
 final class ServerProcess {
     private static final long DEATH_SECONDS_MAX = 20;
     private static final Duration READY_MAX = Duration.ofSeconds(30);
@@ -20,13 +20,13 @@ final class ServerProcess {
     private final List<String> command;
     private @Nullable Process process;
 
-    /** Its directory must be named by its command. */
+    /** The command must refer to the directory. */
     ServerProcess(Path directory, List<String> command) {
         this.directory = directory;
         this.command = List.copyOf(command);
     }
 
-    /** The words of a command; {@code DATA} stands for the directory. */
+    /** Splits a command into arguments, and replaces {@code DATA} with the directory. */
     static List<String> words(String command, Path directory) {
         return Arrays.stream(command.split(" ", -1))
                 .map(word -> word.equals("DATA") ? directory.toString() : word)
@@ -42,7 +42,7 @@ final class ServerProcess {
                 new ProcessBuilder(command), log(), Shell.directory(directory).toString());
     }
 
-    /** Starts it and waits until it serves; ends it if it does not. */
+    /** Starts the server and waits until it is ready, or kills it if that fails. */
     void startUntil(Supplier<Boolean> isReady) {
         start();
         try {
@@ -56,7 +56,7 @@ final class ServerProcess {
         }
     }
 
-    /** Fails if it has ended by itself. */
+    /** Fails if the process has exited. */
     void requireAlive() {
         if (process == null || !process.isAlive()) {
             throw new IllegalStateException(command.getFirst() + " has ended; see " + log());

@@ -21,11 +21,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Three nodes of Statehouse and one client for all callers, which finds a new leader by itself. */
+/** A three-node Statehouse cluster. All callers share one client, which finds a new leader automatically. */
 final class StatehousePeer extends ConnectedPeer implements Peer.Replicated {
     private static final Duration CALL_MAX = Duration.ofSeconds(30);
 
-    /** Read once, as a program that writes JSON has it. */
+    /** Parsed in advance, because an application would already have its JSON values. */
     private static final Map<String, Json> VALUES = IntStream.range(0, Dataset.VALUES)
             .mapToObj(Dataset::value)
             .collect(Collectors.toUnmodifiableMap(text -> text, Json::parse));
@@ -41,7 +41,7 @@ final class StatehousePeer extends ConnectedPeer implements Peer.Replicated {
             settings.put("STATEHOUSE_ELECTION_TIMEOUT_MAX_MS", Integer.toString(2 * setup.electionMillis()));
         }
         cluster = ProcessCluster.start(setup.directory().resolve("statehouse"), settings, Ground.PLAIN);
-        // What the benchmarks do with an answer never blocks.
+        // The benchmarks' response callbacks never block.
         client = StatehouseClient.connect(
                 ClientOptions.of(cluster.endpoints()).callTimeout(CALL_MAX).tryTimeout(setup.callMax()), Runnable::run);
     }

@@ -4,7 +4,7 @@ import io.statehouse.cluster.chaos.report.Svg;
 import io.statehouse.cluster.chaos.report.Svg.Box;
 import java.util.List;
 
-/** Draws what was measured with one number of callers: a bar for the median, a line from the least to the most of the rounds. */
+/** Draws the results for one number of callers: a bar for the median, and a line for the range across rounds. */
 final class Bars {
     private static final double WIDTH = 620;
     private static final double LEFT = 96;

@@ -5,7 +5,7 @@ import io.statehouse.cluster.bench.peer.PeerWorkload;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** All that was measured, in the order in which it was. */
+/** All results, in measurement order. */
 public record Comparison(List<Figure> figures) {
     List<PeerWorkload> workloads() {
         return figures.stream().map(Figure::workload).distinct().toList();
@@ -23,7 +23,7 @@ public record Comparison(List<Figure> figures) {
         return of(workload).stream().filter(figure -> figure.kind() == kind).toList();
     }
 
-    /** The figure of another system beside this one; null if it has none. */
+    /** Returns another system's corresponding figure, or null if it has none. */
     @Nullable
     Figure beside(Figure figure, PeerKind kind) {
         return of(figure.workload(), kind).stream()

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A comparison for programs: every sample of every round. */
+/** Converts a comparison to JSON, with every sample of every round. */
 public final class ComparisonJson {
     private ComparisonJson() {}
 
-    /** What {@code Json.of} takes. */
+    /** Returns a value that {@code Json.of} accepts. */
     public static List<?> of(Comparison comparison) {
         return comparison.figures().stream()
                 .map(figure -> Map.of(
@@ -36,7 +36,7 @@ public final class ComparisonJson {
         return fields;
     }
 
-    // JSON has no word for what was not told.
+    // Returns null for a missing measurement, which JSON cannot represent as a number.
     private static @Nullable Double number(double value) {
         return Double.isFinite(value) ? value : null;
     }

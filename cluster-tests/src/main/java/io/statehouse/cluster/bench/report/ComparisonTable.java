@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
 
-/** A comparison as lines with straight columns. */
+/** Formats a comparison as a text table. */
 public final class ComparisonTable {
     private final Comparison comparison;
     private final List<String> lines = new ArrayList<>();
@@ -29,7 +29,7 @@ public final class ComparisonTable {
         lines.addAll(columns(rows(comparison, workload)));
     }
 
-    /** The cells of a workload, headings first. */
+    /** Returns a workload's table rows, headings first. */
     static List<List<String>> rows(Comparison comparison, PeerWorkload workload) {
         List<List<String>> rows = new ArrayList<>();
         List<String> headings = new ArrayList<>(List.of(
@@ -66,7 +66,7 @@ public final class ComparisonTable {
         return row;
     }
 
-    /** Rows of equally many cells as lines with straight columns. */
+    /** Formats rows of equal length as aligned columns. */
     public static List<String> columns(List<List<String>> rows) {
         int[] widths = IntStream.range(0, rows.getFirst().size())
                 .map(column -> rows.stream()

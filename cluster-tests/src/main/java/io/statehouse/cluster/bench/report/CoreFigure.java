@@ -4,11 +4,11 @@ import io.statehouse.cluster.bench.load.Spread;
 import java.util.Map;
 
 /**
- * What a benchmark of the core came to.
+ * The result of a state machine benchmark.
  *
- * @param of what varies: "batch=64 engine=ROCKS"; "" for nothing
- * @param perSecond of the measured times, each with its mean
- * @param bytesEach bytes of the heap that were allocated for each operation
+ * @param of its parameters, such as "batch=64 engine=ROCKS", or "" for none
+ * @param perSecond the spread of the iterations' mean throughput
+ * @param bytesEach heap bytes allocated per operation
  */
 public record CoreFigure(String benchmark, String of, Spread perSecond, double bytesEach) {
     public Map<String, Object> fields() {

@@ -3,7 +3,7 @@ package io.statehouse.cluster.bench.report;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Figures of the core as lines with straight columns. */
+/** Formats state machine benchmark results as a text table. */
 public final class CoreTable {
     private static final double MICROS_PER_SECOND = 1e6;
 

@@ -10,7 +10,10 @@ import java.util.Locale;
 record Drawing(String title, double width, double height, Svg elements) {
     private static final double MARGIN = 16;
 
-    /** The text of an SVG file, with a background and colours of its own, so that it can be read on any page, and by what knows little of CSS. */
+    /**
+     * Returns the SVG source. It sets its own background and colors, so that it is readable on any page and in viewers
+     * with little CSS support.
+     */
     String file() {
         double fullWidth = width + 2 * MARGIN;
         double fullHeight = height + 2 * MARGIN;

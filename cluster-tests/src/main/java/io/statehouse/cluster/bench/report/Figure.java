@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * What one system came to with one workload and so many callers.
+ * One system's results for one workload and number of callers.
  *
- * @param rounds one sample of each round, in their order
+ * @param rounds one sample per round, in order
  */
 public record Figure(PeerWorkload workload, int callers, PeerKind kind, List<Sample> rounds) {
     Spread perSecond() {
@@ -25,7 +25,7 @@ public record Figure(PeerWorkload workload, int callers, PeerKind kind, List<Sam
         return Sample.failuresOf(rounds);
     }
 
-    /** How much more it does in a second than another; each round is compared with the same round of the other. */
+    /** Returns the ratio of its throughput to another's, computed round by round. */
     Spread ratioTo(Figure other) {
         return Spread.ofRatios(rates(), other.rates());
     }

@@ -3,7 +3,7 @@ package io.statehouse.cluster.bench.report;
 import io.statehouse.cluster.bench.load.Spread;
 import java.util.Locale;
 
-/** Numbers as people read them: never more digits than the spread leaves a meaning. */
+/** Formats numbers with no more digits than their spread justifies. */
 final class Numbers {
     private static final double THREE_DIGITS = 100;
     private static final double TWO_DIGITS = 10;

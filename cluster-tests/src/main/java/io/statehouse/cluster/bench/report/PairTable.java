@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Two things that took turns in every round: their figures, and the ratios of the second to the first, round by round. */
+/** A table of two variants measured in alternating rounds, with the per-round ratio of the second to the first. */
 public final class PairTable {
     private final String first;
     private final String second;
@@ -17,9 +17,9 @@ public final class PairTable {
     private final Map<String, Object> figures = new LinkedHashMap<>();
 
     /**
-     * A table without rows.
+     * Creates an empty table.
      *
-     * @param heading what all rows are about
+     * @param heading the subject of all rows
      */
     public PairTable(String heading, String first, String second) {
         this.first = first;
@@ -27,14 +27,14 @@ public final class PairTable {
         rows.add(List.of(heading, first, second, second + " / " + first + ", by round"));
     }
 
-    /** Adds a row: the i-th figures of both were taken in the i-th round. */
+    /** Adds a row. Both lists have one value per round. */
     public void row(String name, List<Double> ofFirst, List<Double> ofSecond) {
         rows.add(List.of(
                 name, text(Spread.of(ofFirst)), text(Spread.of(ofSecond)), text(Spread.ofRatios(ofSecond, ofFirst))));
         figures.put(name, Map.of(first, ofFirst, second, ofSecond));
     }
 
-    /** Adds a row of one figure of all samples. */
+    /** Adds a row with one metric of each sample. */
     public void row(String name, List<Sample> ofFirst, List<Sample> ofSecond, Function<Sample, Double> figure) {
         row(
                 name,
@@ -42,12 +42,12 @@ public final class PairTable {
                 ofSecond.stream().map(figure).toList());
     }
 
-    /** Adds a figure that is none of a round. */
+    /** Adds a value that does not belong to a round. */
     public void figure(String name, Object value) {
         figures.put(name, value);
     }
 
-    /** Its lines, with straight columns, and the numbers that were added. */
+    /** Returns the aligned table, followed by the added values. */
     public List<String> lines() {
         List<String> lines = new ArrayList<>(ComparisonTable.columns(rows));
         figures.forEach((name, value) -> {
@@ -58,7 +58,7 @@ public final class PairTable {
         return lines;
     }
 
-    /** Every figure of every round, by row. */
+    /** Returns the values of every round, by row. */
     public Map<String, Object> figures() {
         return new LinkedHashMap<>(figures);
     }

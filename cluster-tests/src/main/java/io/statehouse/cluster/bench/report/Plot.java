@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Draws curves over the number of callers, both axes logarithmic: a line for the medians, a band for the rounds around it. */
+/** Draws curves against the number of callers on logarithmic axes: a line for the medians and a band for the range. */
 final class Plot {
     private static final double WIDTH = 620;
     private static final double HEIGHT = 340;
@@ -26,7 +26,7 @@ final class Plot {
     /**
      * A curve.
      *
-     * @param style added to the name of the system: "" or the second curve of a system
+     * @param style a suffix for the system's name: empty, or that of its second curve
      */
     record Curve(PeerKind kind, String style, List<Point> points) {}
 
@@ -110,7 +110,7 @@ final class Plot {
         return String.format(Locale.ROOT, "%s%.1f %.1f", act, x(callers), y(value));
     }
 
-    /** Every curve is named where it ends; names that would lie on each other move apart. */
+    /** Labels each curve at its end, and moves overlapping labels apart. */
     private void names() {
         List<Curve> byHeight = new ArrayList<>(curves);
         byHeight.sort((a, b) -> Double.compare(end(a), end(b)));

@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** What is drawn of a comparison: for each workload its throughput against the callers, and its latencies. */
+/** Plots a comparison: each workload's throughput and latency against the number of callers. */
 public final class Plots {
     private Plots() {}
 
-    /** Every plot as the text of an SVG file that needs nothing beside it, by its name. */
+    /** Returns each plot as self-contained SVG source, by name. */
     public static Map<String, String> files(Comparison comparison) {
         Map<String, String> files = new LinkedHashMap<>();
         for (PeerWorkload workload : comparison.workloads()) {
@@ -26,7 +26,7 @@ public final class Plots {
         return files;
     }
 
-    /** The plots of a workload, by what they show. */
+    /** Returns a workload's plots, by metric. */
     static Map<String, Drawing> of(Comparison comparison, PeerWorkload workload) {
         Map<String, Drawing> drawings = new LinkedHashMap<>();
         String throughput = workload.word() + ": " + workload.unit();

@@ -1,4 +1,4 @@
-/** A comparison as a table, as JSON and as a page. */
+/** Formats a comparison as a table, JSON and plots. */
 @NullMarked
 package io.statehouse.cluster.bench.report;
 

@@ -21,18 +21,22 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * Asks a small store and a large one the same, in turn, and compares what it costs; then each replays all and starts again.
+ * Compares the cost of the same requests on a small and a large store, then measures a full replay and a restart of
+ * each.
  *
- * <p>Each has a node of its own; while one is asked, the other has nothing to do. Which is first changes from round to round.
+ * <p>Each store has its own node, which is idle while the other is measured. Their order alternates between rounds.
  */
 public final class GrowthRun {
     private static final int LAST_EVENTS = 10;
     private static final Duration WARM_UP = Duration.ofMillis(500);
 
-    /** Nodes and client have just started, and on a busy machine their first answers may take longer than a measurement. */
+    /**
+     * The nodes and the client have just started, and on a loaded machine their first responses can outlast a
+     * measurement.
+     */
     private static final Duration FIRST_WARM_UP = Duration.ofSeconds(15);
 
-    /** For what a store goes on with after commits, so that little of it falls into the turn of the other. */
+    /** Lets a store finish its background work after commits, so that it barely affects the other's measurement. */
     private static final Duration SETTLING = Duration.ofSeconds(1);
 
     private static final Json VALUE = Json.parse("{\"d\":\"" + "v".repeat(LoggedPuts.VALUE_BYTES - 8) + "\"}");
@@ -42,15 +46,15 @@ public final class GrowthRun {
     private final Map<Question, List<Sample>> ofLarge = new LinkedHashMap<>();
 
     /**
-     * What is measured.
+     * The parameters of a run.
      *
      * @param smallEvents events in the small store
      * @param largeEvents events in the large store
-     * @param writers commits under way
-     * @param roundsBefore rounds that do not count
-     * @param rounds rounds that count
-     * @param seconds of each measurement
-     * @param nodeFlags flags for the JVM of each node
+     * @param writers concurrent commits
+     * @param roundsBefore warm-up rounds
+     * @param rounds measured rounds
+     * @param seconds the length of each measurement
+     * @param nodeFlags JVM flags for each node
      */
     public record Plan(
             long smallEvents,
@@ -60,7 +64,7 @@ public final class GrowthRun {
             int rounds,
             int seconds,
             String nodeFlags) {
-        /** Says no to a store that is too small for what is measured. */
+        /** Rejects a store that is too small for the measurements. */
         public Plan {
             var unusedSmall = new StoreContents(smallEvents);
             var unusedLarge = new StoreContents(largeEvents);
@@ -68,14 +72,14 @@ public final class GrowthRun {
     }
 
     /**
-     * Directories of a run.
+     * The directories of a run.
      *
-     * @param stores a store is made here once for each size, and restored by every run
-     * @param nodes empty; the nodes'
+     * @param stores holds one store per size, which is created once and restored by every run
+     * @param nodes an empty directory for the nodes
      */
     public record Places(Path stores, Path nodes) {}
 
-    /** What was found: answers side by side, and the rest store by store. */
+    /** The results: request latencies in pairs, and the other figures by store. */
     public record Findings(PairTable answers, List<TimeFigures> stores) {}
 
     private enum Question {
@@ -108,7 +112,7 @@ public final class GrowthRun {
                         + large.commits() + " commits in the end");
             }
             PairTable answers = run.table();
-            // The replay of a large store takes many minutes.
+            // Print these now, because replaying a large store takes many minutes.
             answers.lines().forEach(progress);
             return new Findings(
                     answers,
@@ -116,7 +120,7 @@ public final class GrowthRun {
         }
     }
 
-    /** Rounds are counted from 1; those before do not count. */
+    /** Runs one round. Rounds below 1 are warm-up. */
     private void round(int round, RestoredNode small, RestoredNode large) {
         for (Question question : Question.values()) {
             boolean isSmallFirst = round % 2 == 0;

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
-/** Looks into the memory of a node's process with {@code jcmd}. */
+/** Inspects the memory of a node's process with {@code jcmd}. */
 final class HeapProbe {
     private static final Path JCMD = Path.of(System.getProperty("java.home"), "bin", "jcmd");
     private static final Pattern USED = Pattern.compile("\\bused (\\d+)K");
@@ -19,13 +19,13 @@ final class HeapProbe {
         this.pid = pid;
     }
 
-    /** Bytes of the heap that are in use after everything that could be collected was. */
+    /** Returns the heap bytes in use after a full garbage collection. */
     long liveBytes() {
         String unused = jcmd("GC.run");
         return usedBytes(jcmd("GC.heap_info"));
     }
 
-    /** The heap's generations added up; what is told of classes behind it does not count. */
+    /** Sums the heap's generations, ignoring the class metadata that follows them. */
     static long usedBytes(String heapInfo) {
         int classes = heapInfo.indexOf("Metaspace");
         var match = USED.matcher(classes < 0 ? heapInfo : heapInfo.substring(0, classes));
@@ -41,7 +41,6 @@ final class HeapProbe {
         return kilobytes * BYTES_PER_K;
     }
 
-    /** The most bytes that the heap may take. */
     long heapLimitBytes() {
         return limitBytes(jcmd("VM.flags"));
     }
@@ -54,12 +53,12 @@ final class HeapProbe {
         return Long.parseLong(match.group(1));
     }
 
-    /** Bytes of the process that are in memory, with what RocksDB keeps there. */
+    /** Returns the resident set size, which includes RocksDB's memory. */
     long residentBytes() {
         return statusBytes("VmRSS");
     }
 
-    /** The most bytes of the process that ever were in memory. */
+    /** Returns the peak resident set size. */
     long mostResidentBytes() {
         return statusBytes("VmHWM");
     }

@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /**
- * Makes a backup with many events in it, at the speed of the core: a log that never was is executed on a store, and the store is
- * written as a backup.
+ * Creates a backup with many events quickly, by applying a synthetic log directly to a store and writing that store as
+ * a backup.
  */
 final class LargeStore {
     private static final int BATCH = 512;
@@ -33,7 +33,7 @@ final class LargeStore {
     private final StoreContents contents;
     private final SplittableRandom random = new SplittableRandom(1);
     private final LoggedPuts puts = new LoggedPuts(random);
-    // Ends about now, so that the clock of the node that goes on with it is not behind its log.
+    // Chosen so that the log ends at about the current time, and the restored node's clock is not behind it.
     private final long firstMillis;
 
     private LargeStore(StoreContents contents) {
@@ -41,7 +41,7 @@ final class LargeStore {
         this.firstMillis = System.currentTimeMillis() - contents.events() / BATCH - 1;
     }
 
-    /** Makes the backup where it is not there yet; one that is there is whole, because it has its name only when it is. */
+    /** Creates the backup unless it exists. An existing one is complete, because it gets its final name last. */
     static void make(Path backup, StoreContents contents, Consumer<String> progress) {
         if (Files.isDirectory(backup)) {
             progress.accept("the store is there already: " + backup);
@@ -63,7 +63,7 @@ final class LargeStore {
         });
     }
 
-    /** Fills the data directory of a node. */
+    /** Restores the backup into a node's data directory. */
     static void restore(Path backup, Path dataDirectory, String nodeId, StoreContents contents) {
         Restore.Restored restored = Restore.run(backup, dataDirectory, nodeId);
         if (restored.at().value() != contents.events()) {
@@ -89,7 +89,7 @@ final class LargeStore {
         return puts.batch(firstMillis + first / BATCH, first, operations);
     }
 
-    /** What makes a directory of files a backup: its description, and the checksums of all. */
+    /** Writes the description and checksums that turn a directory of files into a backup. */
     private static void seal(Path backup, long commitTs) throws IOException {
         String about = "format=1\ncluster=" + new UUID(0, 1) + "\ncommit_ts=" + commitTs + "\n";
         Files.writeString(backup.resolve(BackupNames.ABOUT), about);

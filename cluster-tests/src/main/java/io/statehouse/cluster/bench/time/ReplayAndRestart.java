@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** What a node takes to replay its whole store, and to start again after a kill. */
+/** Measures a node's replay of its whole store, and its restart after a kill. */
 final class ReplayAndRestart {
     private static final double MILLIS_PER_SECOND = 1e3;
     private static final double BYTES_PER_MIB = 1 << 20;
@@ -34,7 +34,7 @@ final class ReplayAndRestart {
         return new TimeFigures(node.eventsBefore(), run.figures);
     }
 
-    /** Once for the time, and once for the heap: looking at it takes time. */
+    /** Replays once for the time and once for the heap, because inspecting the heap is slow. */
     private void replays() {
         progress.accept(node.eventsBefore() + " events: replay of everything");
         var probe = probe();
@@ -61,7 +61,7 @@ final class ReplayAndRestart {
         resident("after the replays");
     }
 
-    /** After some traffic, so that there is a log to go through. */
+    /** Restarts after some traffic, so that there is a log to recover. */
     private void restart() {
         progress.accept(node.eventsBefore() + " events: restart");
         Json value = Json.parse("{\"d\":\"after\"}");

@@ -29,7 +29,7 @@ final class RestoredNode implements AutoCloseable {
         this.commits = new AtomicLong(contents.events());
     }
 
-    /** Makes the store if it is not there yet, restores it and starts a node on it. */
+    /** Creates the store if necessary, restores it, and starts a node on it. */
     static RestoredNode start(
             StoreContents contents, GrowthRun.Places places, String nodeFlags, Consumer<String> progress) {
         Path backup = places.stores().resolve("events-" + contents.events());
@@ -63,7 +63,7 @@ final class RestoredNode implements AutoCloseable {
         return client;
     }
 
-    /** What its start took. */
+    /** Returns the measurements of its start. */
     Map<String, Double> figures() {
         return figures;
     }
@@ -77,7 +77,7 @@ final class RestoredNode implements AutoCloseable {
         return contents.events();
     }
 
-    /** How many commits the store has come to, of one event each. */
+    /** Returns the store's current number of commits, each with one event. */
     long commits() {
         return commits.get();
     }
@@ -87,9 +87,9 @@ final class RestoredNode implements AutoCloseable {
     }
 
     /**
-     * Replays so many events; where there are others, how fast they come says nothing.
+     * Replays the query and requires the expected number of events, without which the rate is meaningless.
      *
-     * @param each hears how many have come
+     * @param each receives the running count
      */
     void replay(ReplayQuery query, long expected, LongConsumer each) {
         long events = 0;

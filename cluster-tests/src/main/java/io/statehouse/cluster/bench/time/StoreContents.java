@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * What a large store holds: a hundred agents that did nearly everything, and a hundred that did ten things each, spread over
- * the whole of it.
+ * The contents of a large store: 100 agents with nearly all the events, and 100 agents with ten events each, spread
+ * across the whole history.
  *
- * @param events how many events; commit i, counted from 1, is event i
+ * @param events the number of events; commit i, starting at 1, is event i
  */
 record StoreContents(long events) {
     static final int LARGE_AGENTS = 100;
@@ -42,7 +42,7 @@ record StoreContents(long events) {
         return "state/key-" + number;
     }
 
-    /** The key that event number {@code event}, counted from 0, puts: the same in every store of this size. */
+    /** Returns the key that an event puts, counting events from 0. It is the same in every store of this size. */
     Key key(long event) {
         long stride = events / (SMALL_AGENTS * EVENTS_OF_SMALL_AGENT);
         long turn = event / stride;
@@ -57,7 +57,7 @@ record StoreContents(long events) {
     /** A key, and a commit as of which it has a value. */
     record Held(Key key, long commitTs) {}
 
-    /** Any commit, with a key that was put by then. */
+    /** Returns a random commit and a key that was written by then. */
     Held held(SplittableRandom random) {
         long commitTs = 1 + random.nextLong(events);
         return new Held(key(random.nextLong(commitTs)), commitTs);

@@ -7,12 +7,12 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * What was measured of one store: figures by name, in the order they are told. The name ends with the unit.
+ * The measurements of one store, by name in display order. Each name ends with its unit.
  *
- * @param events how many events the store held
+ * @param events the number of events in the store
  */
 public record TimeFigures(long events, Map<String, Double> figures) {
-    /** The cells of a table with a column for each store, headings first. */
+    /** Returns table rows with a column per store, headings first. */
     public static List<List<String>> rows(List<TimeFigures> stores) {
         List<List<String>> rows = new ArrayList<>();
         List<String> headings = new ArrayList<>(List.of("events in the store"));

@@ -1,4 +1,4 @@
-/** A large store on one node: how fast the past is read, and what it costs in memory. */
+/** Measures historical reads and memory use of a large store on one node. */
 @NullMarked
 package io.statehouse.cluster.bench.time;
 

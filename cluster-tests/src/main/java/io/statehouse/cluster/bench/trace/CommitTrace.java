@@ -8,28 +8,30 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The way of one commit: how long after the call a thread came to each place, in the middle of many commits.
+ * The path of a typical commit: the time from the call until a thread reaches each trace point.
  *
- * @param commits how many were looked at
- * @param steps the earliest first
+ * @param commits the number of commits examined
+ * @param steps in time order
  */
 public record CommitTrace(int commits, List<Step> steps) {
     private static final double NANOS_PER_MICRO = 1e3;
     private static final double MOST = 0.9;
 
     /**
-     * A place on the way.
+     * One trace point on the path.
      *
-     * @param thread the one that comes there
-     * @param micros since the call, for half of the commits at most
-     * @param microsOfMost for nine of ten at most
+     * @param thread the thread that reaches it
+     * @param micros the median time since the call
+     * @param microsOfMost the 90th percentile
      */
     public record Step(ProcessRole role, String thread, Place place, double micros, double microsOfMost) {}
 
-    /** Begin and end of one call. */
+    /** The start and end of one call. */
     private record Call(long began, long ended) {}
 
-    /** Of the marks of each process since a moment; the client's tell when a commit began and ended, one at a time. */
+    /**
+     * Builds the trace from each process's marks since a given time. The client's marks delimit the sequential commits.
+     */
     public static CommitTrace of(Map<ProcessRole, List<Mark>> marks, long sinceNanos) {
         List<Call> calls = calls(marks.getOrDefault(ProcessRole.CLIENT, List.of())).stream()
                 .filter(call -> call.began() >= sinceNanos)
@@ -74,7 +76,7 @@ public record CommitTrace(int commits, List<Step> steps) {
         }
         List<Step> steps = new ArrayList<>();
         nanos.forEach((place, all) -> {
-            // What happens in few commits is not on the way of one.
+            // A step that occurs in only a minority of commits is not on the typical path.
             if (all.size() * 2 > calls.size()) {
                 all.sort(null);
                 steps.add(new Step(role, threads.getOrDefault(place, ""), place, at(all, 0.5), at(all, MOST)));
@@ -87,7 +89,7 @@ public record CommitTrace(int commits, List<Step> steps) {
         return sorted.get((int) (share * (sorted.size() - 1))) / NANOS_PER_MICRO;
     }
 
-    /** When a role comes to a place, in µs after the call; infinite = it does not. */
+    /** Returns the microseconds from the call until a role reaches a trace point, or infinity if it does not. */
     public double micros(ProcessRole role, Place place) {
         return steps.stream()
                 .filter(step -> step.role() == role && step.place() == place)

@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** A process with one caller, who waits for each commit before making the next; it does what its input asks for. */
+/** A process with a single caller that commits sequentially, controlled through its standard input. */
 public final class LoneCaller implements AutoCloseable {
     private static final int PRIMING_CALLERS = 16;
     private static final long END_SECONDS_MAX = 10;
@@ -32,7 +32,7 @@ public final class LoneCaller implements AutoCloseable {
         this.answers = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
     }
 
-    /** Starts it beside this process, with a flag for its JVM and its messages in a file. */
+    /** Starts the process with a JVM flag, and sends its messages to a file. */
     public static LoneCaller start(String endpoints, String flag, Path log) throws IOException {
         return new LoneCaller(new ProcessBuilder(
                         ProcessHandle.current().info().command().orElse("java"),
@@ -47,12 +47,12 @@ public final class LoneCaller implements AutoCloseable {
                 .start());
     }
 
-    /** Has 16 callers commit for so long: what all processes need is compiled then. */
+    /** Commits with 16 callers for this long, to warm up the JIT compilers of all processes. */
     public void prime(int seconds) throws IOException {
         ask(-seconds);
     }
 
-    /** Has one caller commit for so long. */
+    /** Commits with one caller for this long. */
     public void commit(int seconds) throws IOException {
         ask(seconds);
     }
@@ -86,7 +86,7 @@ public final class LoneCaller implements AutoCloseable {
         }
     }
 
-    /** Reads how many seconds to commit for, below zero with many callers, until there is nothing more to read. */
+    /** Reads durations in seconds until the input ends, and commits for each. A negative duration uses many callers. */
     public static void main(String[] arguments) throws IOException {
         var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         try (var client = StatehouseClient.connect(ClientOptions.of(arguments[0]))) {

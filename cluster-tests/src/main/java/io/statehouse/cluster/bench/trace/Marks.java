@@ -16,9 +16,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When which thread of a process came to which place: the last {@value #MARKS_MAX} times, in a file that others may read meanwhile.
+ * Records when each thread of a process reaches a trace point. The last {@value #MARKS_MAX} marks are kept in a file
+ * that other processes can read concurrently.
  *
- * <p>The clock is that of {@link System#nanoTime}, which all processes of a Linux machine share.
+ * <p>Times come from {@link System#nanoTime}, which all processes on a Linux machine share.
  */
 public final class Marks {
     static final int MARKS_MAX = 1 << 18;
@@ -30,7 +31,7 @@ public final class Marks {
     private final ByteBuffer ring;
     private final AtomicInteger next = new AtomicInteger();
 
-    /** One of them. */
+    /** One thread's arrival at a trace point. */
     public record Mark(long nanos, Place place, String thread) {}
 
     Marks(Path file) {
@@ -42,12 +43,12 @@ public final class Marks {
         }
     }
 
-    /** Keeps the marks of this process in a file from now on. */
+    /** Starts recording this process's marks in a file. */
     static void keepIn(Path file) {
         own = new Marks(file);
     }
 
-    /** This thread comes to a place now. Public because the changed classes call it. */
+    /** Records that this thread has reached a trace point. Public because the instrumented classes call it. */
     public static void add(int place) {
         Marks marks = own;
         if (marks != null) {
@@ -65,7 +66,7 @@ public final class Marks {
         ring.put(at + MARK_BYTES - NAME_BYTES_MAX, name, 0, length);
     }
 
-    /** What a process has kept, the earliest first. */
+    /** Reads a process's marks, oldest first. */
     @SuppressWarnings("EnumOrdinal") // the agent that wrote the marks ran the same classes
     public static List<Mark> read(Path file) {
         var ring = ByteBuffer.wrap(Io.read(() -> Files.readAllBytes(file)));

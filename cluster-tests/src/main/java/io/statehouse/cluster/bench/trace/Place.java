@@ -2,7 +2,9 @@ package io.statehouse.cluster.bench.trace;
 
 import java.util.List;
 
-/** A method that a commit comes by, in the order of its way; named by text, since the agent changes it while it is loaded. */
+/**
+ * The methods on a commit's path, in order. They are given by name, because the agent instruments them as they load.
+ */
 public enum Place {
     CALL("io.statehouse.cluster.bench.trace.LoneCaller", "call", "the caller commits", ProcessRole.CLIENT),
     CLIENT_WRITE("io.grpc.netty.shaded.io.grpc.netty.WriteQueue", "flush", "writes to the socket", ProcessRole.CLIENT),
@@ -82,7 +84,7 @@ public enum Place {
         return method;
     }
 
-    /** What a thread does there. */
+    /** Describes the work done at this point. */
     public String act() {
         return act;
     }

@@ -1,11 +1,11 @@
 package io.statehouse.cluster.bench.trace;
 
-/** What a process does for a commit. */
+/** The role of a process in a commit. */
 public enum ProcessRole {
-    /** Makes it and waits. */
+    /** Sends the commit and waits. */
     CLIENT,
-    /** Takes it and answers. */
+    /** Receives the commit and responds. */
     LEADER,
-    /** Has to have it on its disk before it is acknowledged. */
+    /** Must store the commit on disk before it is acknowledged. */
     FOLLOWER
 }

@@ -12,14 +12,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Processor time and switches of the threads of a process so far, as Linux counts them. */
+/** The CPU time and context switches of a process's threads so far, as Linux reports them. */
 public record ThreadTimes(long pid, Map<Long, Used> threads) {
-    /** A line of {@code jcmd PID Thread.print}: the name of a thread and its number in the system. */
+    /** Matches a thread's name and native id in the output of {@code jcmd PID Thread.print}. */
     private static final Pattern NAMED = Pattern.compile("(?m)^\"(.*)\".* nid=(\\w+)");
 
     private static final Pattern SWITCHES = Pattern.compile("(?m)^(?:non)?voluntary_ctxt_switches:\\s+(\\d+)$");
 
-    /** What one thread, or several of one name, took. */
+    /** The usage of one thread, or of several with the same name. */
     public record Used(long nanos, long switches) {
         public static final Used NONE = new Used(0, 0);
 
@@ -32,7 +32,7 @@ public record ThreadTimes(long pid, Map<Long, Used> threads) {
         }
     }
 
-    /** Those of now. */
+    /** Reads the current values. */
     public static ThreadTimes of(long pid) {
         Map<Long, Used> threads = new HashMap<>();
         try (Stream<Path> tasks = Files.list(Path.of("/proc/" + pid + "/task"))) {
@@ -57,12 +57,12 @@ public record ThreadTimes(long pid, Map<Long, Used> threads) {
                     .sum();
             return new Used(Long.parseLong(nanos), switches);
         } catch (IOException e) {
-            // The thread has ended meanwhile.
+            // The thread has exited.
             return null;
         }
     }
 
-    /** What each thread has taken since, by its name without its number. */
+    /** Returns the usage since this reading, by thread name without its number. */
     public Map<String, Used> untilNow() {
         Map<Long, Used> after = of(pid).threads;
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
@@ -83,7 +83,7 @@ public record ThreadTimes(long pid, Map<Long, Used> threads) {
         return names;
     }
 
-    /** A name without the numbers that tell threads of one kind apart, and without the group of Ratis. */
+    /** Removes thread numbers and the Ratis group from a thread name. */
     static String plain(String thread) {
         return thread.replaceAll("@group-\\w+", "").replaceAll("(?<=[-#])\\d+", "*");
     }

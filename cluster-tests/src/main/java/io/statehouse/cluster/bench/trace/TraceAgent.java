@@ -14,11 +14,13 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import net.bytebuddy.asm.Advice;
 
-/** The Java agent that marks when a process comes to a {@link Place}. The product knows nothing of it. */
+/** The Java agent that records when a process reaches a {@link Place}. It needs no support in the product. */
 public final class TraceAgent {
     private TraceAgent() {}
 
-    /** The JVM flag that has processes keep their marks in a directory, each in the file of its process id. */
+    /**
+     * Returns the JVM flag that makes each process record its marks in a directory, in a file named by its process id.
+     */
     public static String flag(Path directory) {
         return AgentJar.flag(
                 directory, TraceAgent.class, directory.toAbsolutePath().toString());
@@ -49,11 +51,11 @@ public final class TraceAgent {
                 .installOn(instrumentation));
     }
 
-    /** Stands for the number of the place whose method an advice is copied into. */
+    /** Binds the number of the trace point whose method an advice is inlined into. */
     @Retention(RetentionPolicy.RUNTIME)
     @interface PlaceNumber {}
 
-    /** Is copied to the beginning of each method. */
+    /** The advice that is inlined at the start of each traced method. */
     static final class Entry {
         private Entry() {}
 

@@ -1,4 +1,4 @@
-/** What one commit does, place by place and thread by thread, in the processes of a cluster and its client. */
+/** Traces one commit by method and thread, across the processes of a cluster and its client. */
 @NullMarked
 package io.statehouse.cluster.bench.trace;
 
