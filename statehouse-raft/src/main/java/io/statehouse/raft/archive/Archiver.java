@@ -58,7 +58,7 @@ public final class Archiver implements AutoCloseable {
         // A member reads manifests only to keep their pieces, so it accepts those from before encryption was enabled.
         var archive = new ClusterArchive(store, options.keys().orPlain(), clusterId.toString());
         this.catalog = new Catalog(archive);
-        this.shipper = new LogShipper(member, archive, catalog, options.interval());
+        this.shipper = new LogShipper(member, archive, catalog, options.interval(), () -> !waiters.isEmpty());
         this.bases = new BaseUpload(member, archive, catalog);
         this.expiry = new Expiry(archive, catalog, options.keep(), member::isLeading);
         Duration interval = options.interval();

@@ -5,6 +5,7 @@ import io.statehouse.statemachine.state.ErasureReceipt;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.RaftLog;
 
@@ -31,6 +32,8 @@ final class LogShipper {
     private final Schedule basePolls;
     private final Schedule erasureChecks;
     private final Duration staleAfter;
+    private final Duration pacingPeriod;
+    private final BooleanSupplier isAwaited;
 
     /** The term in which this member, as the leader, has found where to continue. */
     private volatile long resumedTerm = NO_TERM;
@@ -48,10 +51,18 @@ final class LogShipper {
     /** When a follower last saw the archive grow. */
     private long grownNanos = caughtUpNanos;
 
-    LogShipper(ArchivedMember member, ClusterArchive archive, Catalog catalog, Duration interval) {
+    /** Creates a shipper that paces its uploads, except while {@code isAwaited} reports that a caller waits for them. */
+    LogShipper(
+            ArchivedMember member,
+            ClusterArchive archive,
+            Catalog catalog,
+            Duration interval,
+            BooleanSupplier isAwaited) {
         this.member = member;
         this.archive = archive;
         this.catalog = catalog;
+        this.pacingPeriod = interval.dividedBy(2);
+        this.isAwaited = isAwaited;
         this.staleAfter = interval.multipliedBy(INTERVALS_UNTIL_STALE);
         this.logPolls = new Schedule(interval.multipliedBy(INTERVALS_PER_FOLLOWER_POLL));
         this.basePolls = new Schedule(interval.multipliedBy(INTERVALS_PER_BASE_POLL));
@@ -161,14 +172,15 @@ final class LogShipper {
     }
 
     private void uploadLog(Applied target) throws IOException {
+        var pacer = new Pacer(pacingPeriod, isAwaited);
         for (long next = catalog.nextIndex(member.logStart());
                 next <= target.position().index();
                 next = catalog.nextIndex(member.logStart())) {
-            catalog.add(uploadFrom(next, target));
+            catalog.add(uploadFrom(next, target, pacer));
         }
     }
 
-    private LogName uploadFrom(long first, Applied target) throws IOException {
+    private LogName uploadFrom(long first, Applied target, Pacer pacer) throws IOException {
         RaftLog log = member.division().getRaftLog();
         long end = target.position().index();
         LogName name;
@@ -181,6 +193,7 @@ final class LogShipper {
                     throw new IOException("log entry " + index + " was purged before it was archived");
                 }
                 writer.add(entry.getTerm(), entry.getStateMachineLogEntry().getLogData());
+                pacer.pauseIfDue();
             }
             boolean isAtEnd = index > end;
             name = new LogName(
