@@ -66,6 +66,10 @@ final class Catalog {
             boolean isEmptied = listed.isEmpty() && !bases.isEmpty();
             bases = new TreeSet<>(listed);
             lastBase = summary;
+            if (!bases.isEmpty()) {
+                // A follower never surveys, and may start a new run at each base.
+                coverage.dropBefore(bases.first().index());
+            }
             if (isEmptied) {
                 erasures = ErasureObjects.Recorded.NONE;
                 throw new IOException("all bases have disappeared from the archive, so a new one is taken; if"
@@ -197,6 +201,11 @@ final class Catalog {
     synchronized List<ArchiveStatus.Window> windows() {
         List<BaseName> known = isSurveyed || bases.isEmpty() ? List.copyOf(bases) : List.of(bases.last());
         return coverage.spans(known).stream().map(Coverage.Span::window).toList();
+    }
+
+    /** Returns the number of separate ranges of entries that are held in memory. */
+    synchronized int runs() {
+        return coverage.runs();
     }
 
     synchronized @Nullable LogName lastObject() {

@@ -60,10 +60,19 @@ public final class Coverage {
                 : other;
     }
 
+    /** Drops the runs that end before an index. */
+    void dropBefore(long index) {
+        runs.headMap(index).values().removeIf(run -> run.last() < index);
+    }
+
     /** Returns the last index that can be reached from a state at the given one. */
     public long reach(long index) {
         var run = runs.floorEntry(index + 1);
         return run == null ? index : Math.max(index, run.getValue().last());
+    }
+
+    int runs() {
+        return runs.size();
     }
 
     /** Returns the highest index, or -1. */

@@ -89,6 +89,22 @@ class CatalogTest {
         assertThat(catalog.nextIndex(0)).isEqualTo(1);
     }
 
+    @Test
+    void followerForgetsTheLogOfExpiredBases() throws IOException {
+        for (long base = 0; base < 1_000; base += 10) {
+            addBase(base);
+            addLog(base + 1, base + 5);
+            if (base >= 20) {
+                archive.delete(archive.bases().getFirst().toString());
+            }
+            catalog.refreshBases();
+            catalog.refreshLog();
+        }
+
+        assertThat(catalog.runs()).isEqualTo(2);
+        assertThat(catalog.neededIndex(0)).isEqualTo(996);
+    }
+
     private void addBase(long index) {
         store.put(archive.fullName(new BaseName(mark(index), "0".repeat(16))), new byte[0]);
     }
