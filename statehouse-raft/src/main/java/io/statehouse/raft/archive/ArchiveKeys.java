@@ -126,6 +126,11 @@ public final class ArchiveKeys {
         return !writer().isPlain();
     }
 
+    /** Returns whether there is any key other than {@code none}. */
+    boolean hasSecret() {
+        return keys.stream().anyMatch(key -> !key.isPlain());
+    }
+
     Key writer() {
         return keys.getFirst();
     }

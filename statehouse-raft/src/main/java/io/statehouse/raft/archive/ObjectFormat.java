@@ -74,7 +74,7 @@ final class ObjectFormat {
         String keyId = HexFormat.of().formatHex(object, MAGIC.length + 1, HEADER_BYTES);
         ArchiveKeys.Key key = keys.find(keyId);
         if (key == null) {
-            throw unknownKey(name, keyId);
+            throw new BadObjectException(name, unknownKey(keyId, keys));
         }
         if (object.length < overhead(key)) {
             throw damaged(name);
@@ -82,12 +82,14 @@ final class ObjectFormat {
         return key.isPlain() ? verify(name, object) : decrypt(name, object, key);
     }
 
-    private static BadObjectException unknownKey(String name, String keyId) {
-        return new BadObjectException(
-                name,
-                keyId.equals(ArchiveKeys.Key.PLAIN.id())
-                        ? "is not encrypted; to accept it, add the line 'none' to the key file (archive.key.file)"
-                        : "is encrypted with key " + keyId + ", which is not in the key file (archive.key.file)");
+    private static String unknownKey(String keyId, ArchiveKeys keys) {
+        if (keyId.equals(ArchiveKeys.Key.PLAIN.id())) {
+            return "is not encrypted; to accept it, add the line 'none' to the key file (archive.key.file)";
+        }
+        return "is encrypted with key " + keyId
+                + (keys.hasSecret()
+                        ? ", which is not in the key file (archive.key.file)"
+                        : ", but no key is configured; set archive.key.file (--archive-key-file)");
     }
 
     private static byte[] verify(String name, byte[] object) throws BadObjectException {

@@ -16,6 +16,7 @@ import io.statehouse.statemachine.state.ErasureReceipt;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
@@ -81,6 +82,7 @@ public final class ArchiveRestore {
     /** Restores from the newest usable base. If no base is usable, it reports the problem of the first one that it tried. */
     Restored fromBase(ClusterArchive archive, ArchiveListing listing) throws IOException {
         BadObjectException first = null;
+        List<String> skipped = new ArrayList<>();
         for (BaseName base : listing.candidates(request.point())) {
             ArchiveListing.Route route = listing.route(base.mark(), request.point());
             if (route == null) {
@@ -90,10 +92,12 @@ public final class ArchiveRestore {
             try {
                 staging = BaseDownload.run(archive, base, target, progress);
             } catch (BadObjectException e) {
-                progress.report("Skipping the base at commit_ts " + base.mark().commit() + ": " + e.getMessage());
+                skipped.add("Skipping the base at commit_ts " + base.mark().commit() + ": " + e.getMessage());
                 first = first == null ? e : first;
                 continue;
             }
+            // Reported only now, because a wrong key would otherwise repeat the refusal once for each base.
+            skipped.forEach(progress::report);
             return from(staging, archive, listing, route);
         }
         if (first != null) {

@@ -55,7 +55,7 @@ public record ArchiveSource(ObjectStore store, ArchiveKeys keys, String cluster)
             return all;
         } catch (IOException e) {
             throw new StartRefusedException(
-                    ExitCode.STORAGE_FAILED, "cannot list " + store.location() + ": " + FileProblem.of(e), e);
+                    ExitCode.STORAGE_FAILED, "cannot list the archive: " + FileProblem.of(e), e);
         }
     }
 

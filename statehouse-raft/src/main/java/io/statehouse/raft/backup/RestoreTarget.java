@@ -30,6 +30,8 @@ import java.util.List;
 
 /** A data directory that is being restored, with the steps that backups and archives share. */
 final class RestoreTarget {
+    private static final int NAMES_SHOWN = 5;
+
     private final Path data;
     private final SnapshotDirectory state;
 
@@ -74,11 +76,20 @@ final class RestoreTarget {
 
     void requireUnused() throws IOException {
         List<String> found = DiskGuard.namesInUse(data);
-        if (!found.isEmpty()) {
+        if (found.isEmpty()) {
+            return;
+        }
+        if (StandbyMark.read(this) != null) {
             throw new StartRefusedException(
                     ExitCode.IDENTITY_REFUSED,
-                    data + " is not empty, it contains " + found + "; restore into an empty directory");
+                    data + " is a standby; finish its restore with --promote, or continue it with --follow");
         }
+        String names = found.size() > NAMES_SHOWN
+                ? found.subList(0, NAMES_SHOWN) + " and " + (found.size() - NAMES_SHOWN) + " more"
+                : found.toString();
+        throw new StartRefusedException(
+                ExitCode.IDENTITY_REFUSED,
+                data + " is not empty, it contains " + names + "; restore into an empty directory");
     }
 
     /** Returns the free space, minus the space that a node needs to run. */

@@ -123,6 +123,10 @@ public final class Standby {
             do {
                 poll();
             } while (ConditionWait.isOver(interval));
+            if (state != null) {
+                progress.report("Stopping at " + RestoreProgress.describe(state.progress())
+                        + "; continue with --follow, or fail over with --promote");
+            }
             return true;
         } finally {
             closeState();

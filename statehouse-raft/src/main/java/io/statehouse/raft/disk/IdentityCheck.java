@@ -62,9 +62,12 @@ final class IdentityCheck {
     private void requireUnused() throws IOException {
         List<String> found = namesInUse(directory);
         if (!found.isEmpty()) {
+            boolean hasOnlyState = found.size() == 1
+                    && directory.resolve(found.getFirst()).equals(DiskGuard.stateDirectory(directory));
             throw refused("the data directory " + directory + " contains " + found + " but no " + FILE
                     + " file, so it is unknown which node they belong to; restore the file, or start with an"
-                    + " empty directory");
+                    + " empty directory"
+                    + (hasOnlyState ? ". If it is a standby, first run statehoused restore URL --promote" : ""));
         }
     }
 

@@ -103,8 +103,12 @@ class StandbyTest {
                 standby.awaitCaughtUp(cluster);
             }
             try (var node = rig.cluster("new", 1, UnaryOperator.identity())) {
-                assertThatThrownBy(node::startAll).hasCauseInstanceOf(StartRefusedException.class);
+                assertThatThrownBy(node::startAll)
+                        .hasCauseInstanceOf(StartRefusedException.class)
+                        .hasMessageContaining("--promote");
             }
+            assertThatThrownBy(() -> rig.restore("new", "n1", END))
+                    .hasMessageContainingAll("is a standby", "--promote");
             put(cluster, "while stopped");
             try (var standby = new Following()) {
                 standby.awaitCaughtUp(cluster);
