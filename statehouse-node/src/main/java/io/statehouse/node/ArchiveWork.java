@@ -27,6 +27,9 @@ import java.util.concurrent.TimeUnit;
 final class ArchiveWork {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
+    /** The threshold of doctor and the alert rules. Even an idle cluster takes a base in each interval. */
+    private static final int BASE_INTERVALS_MAX = 2;
+
     private final PrintStream out;
     private final PrintStream err;
     private final InstantSource clock;
@@ -44,7 +47,7 @@ final class ArchiveWork {
                 case ArchiveCommand.ListRanges list -> source.list().forEach(this::describe);
                 case ArchiveCommand.Restore restore -> restore(source, restore);
                 case ArchiveCommand.Follow follow -> follow(source, follow.dataDirectory());
-                case ArchiveCommand.Drill drill -> drill(source, drill.scratch());
+                case ArchiveCommand.Drill drill -> drill(source, drill);
             }
         }
         return ExitCode.OK;
@@ -104,11 +107,18 @@ final class ArchiveWork {
         }
     }
 
-    private void drill(ArchiveSource source, Path scratch) {
+    private void drill(ArchiveSource source, ArchiveCommand.Drill command) {
         long began = System.nanoTime();
-        Drill.Passed passed = Drill.run(source, scratch, clock, this::report);
+        Drill.Passed passed = Drill.run(source, command.scratch(), clock, this::report);
         say("Restored and verified " + upTo(passed.holds()) + ", in "
                 + Duration.ofNanos(System.nanoTime() - began).toSeconds() + " s");
+        Duration baseAge = Duration.between(passed.newestBase(), clock.instant());
+        if (baseAge.compareTo(command.baseInterval().multipliedBy(BASE_INTERVALS_MAX)) > 0) {
+            report("Warning: the newest base is from " + passed.newestBase() + ", more than twice"
+                    + " archive.base.interval ago; check that the cluster still archives to "
+                    + source.store().location()
+                    + " (statehousectl archive status)");
+        }
         if (passed.unrecorded() != null) {
             report("Warning: the cluster will not report this drill, because it could not be recorded in the archive: "
                     + passed.unrecorded());

@@ -52,8 +52,41 @@ class ArchiveCommandsTest {
         Result refused = run("restore", archive, "--data-dir", data("n1"), "--node-id", "n1");
 
         assertThat(refused.code()).isEqualTo(ExitCode.BACKUP_REFUSED);
-        assertThat(refused.err()).contains("/bases/", "archive.key.file");
+        assertThat(refused.err())
+                .contains("/bases/", "no key is configured", "archive.key.file")
+                .hasLineCount(1);
         assertThat(Path.of(data("n1"))).doesNotExist();
+    }
+
+    @Test
+    void refusalOfAUsedDirectoryNamesOnlyItsFirstFiles() throws IOException {
+        for (char name = 'a'; name <= 'z'; name++) {
+            Files.createDirectories(directory.resolve("n1/" + name));
+        }
+
+        assertThat(restore("n1", "--to-commit-ts", "1").err()).contains("[a, b, c, d, e] and 21 more;");
+    }
+
+    @Tag("cluster")
+    @Test
+    void drillWarnsIfTheNewestBaseIsOlderThanTwoIntervals() {
+        Result stale = drill("1s");
+
+        assertThat(stale.code()).isEqualTo(ExitCode.OK);
+        assertThat(stale.err()).contains("Warning: the newest base is from 20", "still archives to " + archive);
+        assertThat(drill("36500d").err()).contains("Verifying").doesNotContain("Warning");
+    }
+
+    private Result drill(String baseInterval) {
+        return run(
+                "drill",
+                archive,
+                "--scratch",
+                data("scratch"),
+                "--archive-key-file",
+                keys,
+                "--archive-base-interval",
+                baseInterval);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.statehouse.node.config;
 
 import io.statehouse.raft.backup.RestorePoint;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** An offline command of {@code statehoused} that reads an archive. */
@@ -24,6 +25,10 @@ public sealed interface ArchiveCommand {
     /** Keeps a standby up to date until the process is stopped. */
     record Follow(Path dataDirectory) implements ArchiveCommand {}
 
-    /** Restores and verifies in a scratch directory. */
-    record Drill(Path scratch) implements ArchiveCommand {}
+    /**
+     * Restores and verifies in a scratch directory.
+     *
+     * @param baseInterval the cluster's {@code archive.base.interval}, by which the newest base is judged stale
+     */
+    record Drill(Path scratch, Duration baseInterval) implements ArchiveCommand {}
 }

@@ -48,7 +48,8 @@ final class ArchiveFlags {
         spec.usageMessage()
                 .description(
                         "Restores an archive in a scratch directory, verifies the result, and records in the archive that it passed.",
-                        "Run it outside the cluster. Exit code 68 names a missing or damaged object, or a wrong key.")
+                        "Run it outside the cluster. Exit code 68 names a missing or damaged object, or a wrong key.",
+                        "It warns if the newest base is older than twice archive.base.interval.")
                 .abbreviateSynopsis(true);
         return spec.addPositional(OfflineFlags.text("URL", "The cluster's archive.url."))
                 .addOption(OptionSpec.builder(SCRATCH)
@@ -99,7 +100,8 @@ final class ArchiveFlags {
 
     static OfflineCommand toCommand(ParseResult result, Settings settings) {
         ArchiveCommand command = result.commandSpec().name().equals(DRILL)
-                ? new ArchiveCommand.Drill(result.matchedOptionValue(SCRATCH, Path.of("")))
+                ? new ArchiveCommand.Drill(
+                        result.matchedOptionValue(SCRATCH, Path.of("")), NodeArchive.baseInterval(settings))
                 : restoreCommand(result, settings);
         return new OfflineCommand.OnArchive(
                 ArchiveAccess.of("URL", source(result), settings),

@@ -13,7 +13,7 @@ public record NodeArchive(ArchiveAccess access, Duration interval, Duration base
     /** Returns null if {@code archive.url} is not set. */
     static @Nullable NodeArchive from(Settings settings) {
         Duration interval = settings.duration(Setting.ARCHIVE_INTERVAL, INTERVAL_MIN);
-        Duration baseInterval = settings.duration(Setting.ARCHIVE_BASE_INTERVAL, BASE_INTERVAL_MIN);
+        Duration baseInterval = baseInterval(settings);
         Duration keep = settings.duration(Setting.ARCHIVE_KEEP, Duration.ZERO);
         String url = settings.text(Setting.ARCHIVE_URL);
         if (url.isEmpty()) {
@@ -30,6 +30,10 @@ public record NodeArchive(ArchiveAccess access, Duration interval, Duration base
                     + ", so it would be lost with it; use a bucket or another volume");
         }
         return new NodeArchive(access, interval, baseInterval, keep);
+    }
+
+    static Duration baseInterval(Settings settings) {
+        return settings.duration(Setting.ARCHIVE_BASE_INTERVAL, BASE_INTERVAL_MIN);
     }
 
     /** Warns if the archive is configured but off, which an unset variable can cause. */

@@ -44,7 +44,10 @@ final class OfflineFlags {
         List<Setting> restoring =
                 Stream.concat(PLACE.stream(), ArchiveAccess.SETTINGS.stream()).toList();
         main.addSubcommand(RESTORE, ArchiveFlags.addToRestore(restore(command.apply(restoring))));
-        main.addSubcommand(ArchiveFlags.DRILL, ArchiveFlags.drill(command.apply(ArchiveAccess.SETTINGS)));
+        List<Setting> drilling = Stream.concat(
+                        ArchiveAccess.SETTINGS.stream(), Stream.of(Setting.ARCHIVE_BASE_INTERVAL))
+                .toList();
+        main.addSubcommand(ArchiveFlags.DRILL, ArchiveFlags.drill(command.apply(drilling)));
         main.addSubcommand(
                 REBUILD,
                 described(

@@ -11,6 +11,7 @@ import io.statehouse.statemachine.state.Applied;
 import io.statehouse.statemachine.storage.RocksStore;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Consumer;
@@ -34,9 +35,11 @@ public final class Drill {
      * The result of a drill.
      *
      * @param holds the state at the end of the archived log
+     * @param newestBase when the newest base was taken
      * @param unrecorded why the result could not be written to the archive, or null
      */
-    public record Passed(Applied holds, @Nullable String unrecorded) {}
+    public record Passed(
+            Applied holds, Instant newestBase, @Nullable String unrecorded) {}
 
     private Drill(ClusterArchive archive, RestoreTarget target, RestoreProgress progress) throws IOException {
         this.archive = archive;
@@ -57,11 +60,13 @@ public final class Drill {
         return RestoreTarget.refusing("run the drill in " + scratch, () -> {
             var drill = new Drill(source.open(""), target, new RestoreProgress(lines));
             Applied holds = target.locked(drill::runInScratch);
+            var newestBase =
+                    Instant.ofEpochMilli(drill.listing.bases().getLast().mark().wallMillis());
             try {
                 drill.archive.recordDrill(clock.millis());
-                return new Passed(holds, null);
+                return new Passed(holds, newestBase, null);
             } catch (IOException e) {
-                return new Passed(holds, FileProblem.of(e));
+                return new Passed(holds, newestBase, FileProblem.of(e));
             }
         });
     }
