@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -49,12 +51,14 @@ public final class ArchivedStore {
      */
     public Map<String, Number> measure(Path stores, int changes) {
         Path backup = stores.resolve("events-" + contents.events());
+        long began = System.nanoTime();
         LargeStore.make(backup, contents, progress);
+        progress.accept("the store is ready after " + RestoredNode.secondsSince(began) + " s");
         Path home = directory.resolve("node");
         LargeStore.restore(backup, home.resolve("n1"), "n1", contents);
         Map<String, String> settings = bucket.archivingTo(PREFIX);
         settings.put("STATEHOUSE_JVM_OPTS", "-Xmx512m");
-        Instant first;
+        ArchiveStatus.BaseSummary first;
         try (var node = SingleNode.in(home, settings).found();
                 var client = node.client()) {
             first = awaitBase("first base", client, Instant.EPOCH);
@@ -64,30 +68,46 @@ public final class ArchivedStore {
         // With this interval, the second base is due at once and a third is not.
         settings.put(
                 "STATEHOUSE_ARCHIVE_BASE_INTERVAL",
-                Duration.between(first, Instant.now()).toMillis() + "ms");
+                Duration.between(first.takenAt(), Instant.now()).toMillis() + "ms");
         try (var node = SingleNode.in(home, settings).restart().awaitReady();
                 var client = node.client()) {
-            awaitBase("second base, after " + changes + " commits", client, first);
+            var second = awaitBase("second base", client, first.takenAt());
+            record("between the bases: commits", changes);
+            record("between the bases: bytes of values written", (long) changes * LoggedPuts.VALUE_BYTES);
+            record("between the bases: growth of the store, bytes", second.bytes() - first.bytes());
+            record(
+                    "second base: percent of the store sent",
+                    Math.round(1_000.0 * second.sentBytes() / second.bytes()) / 10.0);
         }
         Shell.delete(home);
         restore(contents.events() + changes);
         return figures;
     }
 
-    private Instant awaitBase(String name, StatehouseClient client, Instant after) {
+    private ArchiveStatus.BaseSummary awaitBase(String name, StatehouseClient client, Instant after) {
         long began = System.nanoTime();
+        Set<String> failures = new HashSet<>();
         ArchiveStatus.BaseSummary base = Await.value(name, TIMEOUT, () -> {
-            ArchiveStatus.BaseSummary newest = client.admin().archiveStatus().lastBase();
+            ArchiveStatus status = client.admin().archiveStatus();
+            if (!status.failure().isEmpty() && failures.add(status.failure())) {
+                progress.accept("the archive is failing: " + status.failure());
+            }
+            ArchiveStatus.BaseSummary newest = status.lastBase();
             return newest != null && newest.takenAt().isAfter(after) ? newest : null;
         });
-        figures.put(name + ": seconds", RestoredNode.secondsSince(began));
-        figures.put(name + ": bytes of the store", base.bytes());
-        figures.put(name + ": bytes sent", base.sentBytes());
-        figures.put(
+        record(name + ": seconds", RestoredNode.secondsSince(began));
+        record(name + ": bytes of the store", base.bytes());
+        record(name + ": bytes sent", base.sentBytes());
+        record(
                 name + ": bytes in the bucket, by rclone",
                 bucket.list(PREFIX).values().stream().mapToLong(Long::longValue).sum());
-        progress.accept(name + " uploaded");
-        return base.takenAt();
+        return base;
+    }
+
+    /** Also reports the figure at once, so that it survives a run that is stopped early. */
+    private void record(String name, Number value) {
+        figures.put(name, value);
+        progress.accept(name + ": " + value);
     }
 
     private static void change(StatehouseClient client, int changes) {
@@ -113,7 +133,7 @@ public final class ArchivedStore {
         command.environment().putAll(bucket.environment());
         long began = System.nanoTime();
         String output = Shell.run(command, TIMEOUT);
-        figures.put("restore: seconds", RestoredNode.secondsSince(began));
+        record("restore: seconds", RestoredNode.secondsSince(began));
         if (!output.contains("up to commit_ts " + commits + " ")) {
             throw new IllegalStateException("expected " + commits + " commits: " + output);
         }
