@@ -78,8 +78,9 @@ class ArchiveCase {
             client.put("ada", "plan", Json.of("after"));
             assertThat(runbook.shows("archive-status").output()).doesNotContain("(exit status");
 
-            assertThat(succeeds(runbook.with("SCRATCH", directory.resolve("scratch")), "archive-drill"))
-                    .contains("commit_ts 2");
+            String drilled = succeeds(runbook.with("SCRATCH", directory.resolve("scratch")), "archive-drill");
+            Runbook.assertExcerpt("archive-drill", drilled);
+            assertThat(drilled).doesNotContain("Warning");
             assertThat(bucket.list("prod").keySet()).anyMatch(name -> name.contains("/drills/"));
             Await.until(
                     "the leader sees the drill",
@@ -88,12 +89,12 @@ class ArchiveCase {
         }
 
         Path restored = directory.resolve("restored");
-        runbook = runbook.with("DATA", restored.resolve("n1"));
+        runbook = runbook.with("DATA", "restored/n1");
         Runbook.Ran refused =
                 runbook.with("STATEHOUSE_ARCHIVE_KEY_FILE", keyFile("cd")).run("archive-restore");
         assertThat(refused.status()).as(refused.output()).isEqualTo(ARCHIVE_REFUSED);
         assertThat(restored.resolve("n1")).doesNotExist();
-        assertThat(succeeds(runbook, "archive-restore")).contains("up to commit_ts 1 ", "--point ");
+        Runbook.assertExcerpt("archive-restore", succeeds(runbook, "archive-restore"));
         assertPlan(restored, "before");
     }
 
@@ -119,19 +120,30 @@ class ArchiveCase {
                 var client = node.client()) {
             client.put("ada", "plan", Json.of("first"));
             client.admin().syncArchive();
-            Typed following = runbook.start("standby-follow");
-            try {
-                Await.until("the standby follows", TIMEOUT, () -> following.hasPrinted("Following at"));
-                client.put("ada", "plan", Json.of("second"));
-                client.admin().syncArchive();
-            } finally {
-                following.process().descendants().forEach(ProcessHandle::destroy);
-                following.outputs();
-            }
-        }
+            Runbook.assertExcerpt("standby-follow", followAndTerminate(runbook, 1));
 
+            client.put("ada", "plan", Json.of("second"));
+            client.admin().syncArchive();
+            assertThat(followAndTerminate(runbook, 2)).doesNotContain("Downloading");
+        }
         assertThat(succeeds(runbook, "standby-promote")).contains("up to commit_ts 2 ");
         assertPlan(standby, "second");
+    }
+
+    /** Runs a standby until it has reached a commit, stops it with SIGTERM, and returns its output. */
+    private static String followAndTerminate(Runbook runbook, long commitTs) throws Exception {
+        Typed following = runbook.start("standby-follow");
+        try {
+            Await.until(
+                    "the standby follows", TIMEOUT, () -> following.hasPrinted("Following at commit_ts " + commitTs));
+        } finally {
+            following.process().descendants().forEach(ProcessHandle::destroy);
+        }
+        String output = String.join("\n", following.outputs().getFirst());
+        assertThat(output)
+                .contains("Stopping at commit_ts " + commitTs, "(exit status 143)")
+                .doesNotContain("Warning");
+        return output;
     }
 
     @Test

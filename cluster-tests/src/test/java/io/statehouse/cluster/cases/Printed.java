@@ -13,6 +13,7 @@ final class Printed {
             Map.entry(Pattern.compile("\\d\\d:\\d\\d:\\d\\d\\.\\d+ \\(\\d{4}-\\d\\d-\\d\\d\\)"), "TIME"),
             Map.entry(Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}"), "UUID"),
             Map.entry(Pattern.compile("txn=[0-9a-f]{8}-[0-9a-f]{3}\\b"), "UUID"),
+            Map.entry(Pattern.compile("--point [0-9a-f-]+"), "POINT"),
             Map.entry(Pattern.compile("Git SHA: \\w+"), "HASH"),
             Map.entry(Pattern.compile("\\b[0-9a-f]{12,64}\\b"), "HASH"),
             Map.entry(Pattern.compile("127\\.0\\.0\\.1:\\d+"), "ADDRESS"),

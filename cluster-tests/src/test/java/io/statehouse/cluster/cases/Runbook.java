@@ -87,6 +87,19 @@ final class Runbook {
         return outputs.stream().flatMap(List::stream).toList();
     }
 
+    /** Asserts that the output has the lines that a block shows, in order. A shown line may be cut off with an ellipsis. */
+    static void assertExcerpt(String id, String output) throws IOException {
+        var shown = lines(CommandsPage.having(id).commands(id).stream()
+                .map(CommandsPage.Command::output)
+                .toList());
+        String[] parts = Printed.constant(shown).stream()
+                .map(line -> line.replace("…", ""))
+                .toArray(String[]::new);
+        assertThat(String.join("\n", Printed.constant(output.lines().toList())))
+                .as(id)
+                .containsSubsequence(parts);
+    }
+
     /** Runs it, and compares what it prints with what the page shows; or writes that into the page. */
     Ran shows(String id) throws IOException, InterruptedException {
         var page = CommandsPage.having(id);
