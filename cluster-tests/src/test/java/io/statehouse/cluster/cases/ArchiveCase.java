@@ -76,7 +76,7 @@ class ArchiveCase {
                     .with("STATEHOUSE_ADDRESS", node.node().api());
             Await.pause(Duration.ofMillis(10));
             client.put("ada", "plan", Json.of("after"));
-            assertThat(runbook.shows("archive-status").output()).doesNotContain("(exit status");
+            assertThat(runbook.patiently().shows("archive-status").output()).doesNotContain("(exit status");
 
             String drilled = succeeds(runbook.with("SCRATCH", directory.resolve("scratch")), "archive-drill");
             Runbook.assertExcerpt("archive-drill", drilled);
