@@ -8,6 +8,7 @@ import io.statehouse.client.ErasureTarget;
 import io.statehouse.client.StatehouseClient;
 import io.statehouse.client.TextMatch;
 import io.statehouse.client.VerifyResult;
+import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.FeatureLevel;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +30,19 @@ public final class ReleasedErasure {
         assertErased(client, address, agent);
     }
 
+    /** Erases the text of a tool call's key by searching for it, and checks that the call stays recorded. */
+    public static void eraseToolCallKey(StatehouseClient client, String key) {
+        List<ErasureTarget> targets = matchesIn(client, ReservedKeys.TOOLS, key).stream()
+                .map(TextMatch::target)
+                .toList();
+
+        assertThat(client.erasures().erase("test", targets, false).legacyCommits())
+                .isPositive();
+
+        assertThat(matchesIn(client, ReservedKeys.TOOLS, key)).isEmpty();
+        assertThat(client.agentLayer().tools("test").get(key).text()).contains("@erased:");
+    }
+
     public static void assertErased(StatehouseClient client, String address, String agent) {
         assertThat(versionsOf(client, agent)).isEmpty();
         VerifyResult verified = client.admin().verify(address, 0, (done, all) -> {});
@@ -37,8 +51,12 @@ public final class ReleasedErasure {
     }
 
     private static List<TextMatch> versionsOf(StatehouseClient client, String agent) {
+        return matchesIn(client, agent, agent);
+    }
+
+    private static List<TextMatch> matchesIn(StatehouseClient client, String agent, String text) {
         List<TextMatch> found = new ArrayList<>();
-        client.erasures().find(agent, found::add, (timeline, commit, last) -> {});
+        client.erasures().find(text, found::add, (timeline, commit, last) -> {});
         return found.stream().filter(match -> match.agentId().equals(agent)).toList();
     }
 }

@@ -71,7 +71,7 @@ public final class ErasureTarget {
     }
 
     /**
-     * {@return the result of a tool call; the call stays recorded, so the tool does not run again}
+     * {@return the result, key and holder of a tool call; the hash of the key stays, so the tool does not run again}
      *
      * @param key the idempotency key of the call
      */
@@ -96,6 +96,16 @@ public final class ErasureTarget {
      */
     public static ErasureTarget index(String agentId) {
         return new ErasureTarget(of(Kind.INDEX, agentId, ""));
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof ErasureTarget target && wire.equals(target.wire);
+    }
+
+    @Override
+    public int hashCode() {
+        return wire.hashCode();
     }
 
     io.statehouse.proto.v1.ErasureTarget wire() {

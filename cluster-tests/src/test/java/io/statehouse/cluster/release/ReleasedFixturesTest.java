@@ -100,6 +100,10 @@ class ReleasedFixturesTest {
             ReleasedErasure.eraseAgent(client, node.address(), "ada");
             assertThat(client.erasures().awaitClean(1, TIMEOUT).clean()).isTrue();
             assertThat(client.erasures().export(exported::add)).isTrue();
+            try (var agents =
+                    StatehouseClient.connect(ClientOptions.of(node.address()).namespace("agents"))) {
+                ReleasedErasure.eraseToolCallKey(agents, "bounced");
+            }
         }
         var list = ErasureList.read(Files.write(directory.resolve("erasures"), exported));
 

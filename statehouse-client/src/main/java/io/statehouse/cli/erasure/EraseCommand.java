@@ -1,10 +1,12 @@
 package io.statehouse.cli.erasure;
 
 import io.statehouse.cli.command.CliCommand;
+import io.statehouse.cli.command.CommandExit;
 import io.statehouse.cli.input.InputText;
 import io.statehouse.cli.input.UsageError;
 import io.statehouse.cli.output.JsonLine;
 import io.statehouse.cli.output.Plural;
+import io.statehouse.cli.output.ShellWord;
 import io.statehouse.client.Erasure;
 import io.statehouse.client.ErasureClient;
 import io.statehouse.client.ErasurePreview;
@@ -60,7 +62,7 @@ public final class EraseCommand extends CliCommand {
     @Option(
             names = "--tool-call",
             paramLabel = "KEY",
-            description = "Erase the result of a tool call. The tool does not run again.")
+            description = "Erase the result and key of a tool call. The tool does not run again.")
     @Nullable
     String toolCall;
 
@@ -74,7 +76,8 @@ public final class EraseCommand extends CliCommand {
     @Option(
             names = "--from",
             paramLabel = "FILE",
-            description = "Erase the versions that find --json listed; - is standard input.")
+            description =
+                    "Erase the versions that find --json listed; - is standard input. Fails if a match cannot be erased.")
     @Nullable
     String from;
 
@@ -104,6 +107,9 @@ public final class EraseCommand extends CliCommand {
     @Option(names = "--now", description = "Clean the disks at once, and wait until all members have.")
     boolean isNow;
 
+    /** The keys in which {@code --from} lists text that cannot be erased. */
+    private List<String> protectedKeys = List.of();
+
     @Override
     public void run() throws IOException {
         session.requireMain();
@@ -111,13 +117,26 @@ public final class EraseCommand extends CliCommand {
         if (isConfirmed && reason.isBlank()) {
             throw new UsageError("--yes requires --reason, such as a ticket number");
         }
-        if (targets.isEmpty()) {
+        if (targets.isEmpty() && protectedKeys.isEmpty()) {
             session.output().remark("Nothing to erase: the list is empty");
-        } else if (isConfirmed) {
+        } else if (!targets.isEmpty() && isConfirmed) {
             erase(targets);
-        } else {
+        } else if (!targets.isEmpty()) {
             preview(session.client().erasures().preview(targets));
         }
+        if (!protectedKeys.isEmpty()) {
+            reportProtected();
+        }
+    }
+
+    private void reportProtected() {
+        protectedKeys.forEach(name -> session.output().failure("Cannot be erased: " + name));
+        session.output()
+                .failure(
+                        "The text remains in " + Plural.of(protectedKeys.size(), "key")
+                                + ". Erasure keeps the names and current values of keys that guard side effects, and the server's"
+                                + " own labels. Release or overwrite such a value and run find again, or use --whole-namespace.");
+        exit = CommandExit.ERROR;
     }
 
     private List<ErasureTarget> targets() throws IOException {
@@ -167,9 +186,8 @@ public final class EraseCommand extends CliCommand {
                 .map(line -> MatchLines.parse(line, session.namespace()))
                 .toList();
         Set<String> places = matches.stream().map(TextMatch::place).collect(Collectors.toSet());
-        if (!withNames && places.contains("name")) {
-            throw new UsageError(
-                    "the text is in the name of a key or agent; add --names, and erase such an agent with --all");
+        if (!withNames && (places.contains("name") || places.contains("agent"))) {
+            throw new UsageError("the text is in the name of a key or agent; add --names");
         }
         if (!withNames && places.contains("actor")) {
             throw new UsageError("the text is in the actor of a commit; add --names");
@@ -178,16 +196,29 @@ public final class EraseCommand extends CliCommand {
             throw new UsageError(
                     "the text is in the labels or actor of a commit, and erasing it also erases the listed version's value; copy that value if you need it, then add --accept-value-loss");
         }
-        return matches.stream().map(TextMatch::target).toList();
+        protectedKeys = matches.stream()
+                .filter(match -> !match.erasable())
+                .map(match -> ShellWord.of(match.agentId()) + " " + ShellWord.of(match.key()))
+                .distinct()
+                .toList();
+        return matches.stream()
+                .filter(TextMatch::erasable)
+                .map(TextMatch::target)
+                .distinct()
+                .toList();
     }
 
     private void erase(List<ErasureTarget> targets) {
         ErasureClient erasures = session.client().erasures();
         Erasure erasure = erasures.erase(reason, targets, withNames);
         if (!session.isJson()) {
-            session.output()
-                    .success("Erasure " + erasure.number() + ": " + Plural.of(erasure.versions(), "version")
-                            + " unreadable since commit " + erasure.finishedTs());
+            String summary = "Erasure " + erasure.number() + ": " + Plural.of(erasure.versions(), "version")
+                    + " unreadable since commit " + erasure.finishedTs();
+            if (protectedKeys.isEmpty()) {
+                session.output().success(summary);
+            } else {
+                session.output().line(summary);
+            }
             ReceiptText.caveats(erasure).forEach(session.output()::remark);
         }
         if (isNow) {
@@ -228,6 +259,11 @@ public final class EraseCommand extends CliCommand {
         }
         if (preview.legacyCommits() > 0) {
             session.output().line(ReceiptText.legacy(preview.legacyCommits()));
+        }
+        if (sessionId != null) {
+            session.output()
+                    .line("A framework's checkpoints and messages stay. To erase the whole conversation, call the"
+                            + " adapter's forget method, such as LangGraph's forget_thread.");
         }
         if (isWholeNamespace) {
             session.output().line("The records of tool calls are erased too, so tools can run again.");

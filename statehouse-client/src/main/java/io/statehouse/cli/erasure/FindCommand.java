@@ -45,7 +45,7 @@ public final class FindCommand extends CliCommand {
     }
 
     private void show(TextMatch match, String text) {
-        // A match in the actor may repeat the version of the previous match.
+        // A match in the actor, or a protected one, may repeat the version of the previous match.
         List<Object> version = List.of(match.agentId(), match.key(), match.version(), match.commitTs());
         found += version.equals(lastVersion) ? 0 : 1;
         lastVersion = version;
@@ -57,8 +57,8 @@ public final class FindCommand extends CliCommand {
                 + ShellWord.of(match.key().replace(text, "***"));
         session.output()
                 .line(name + " v" + match.version() + ", commit " + match.commitTs()
-                        + (match.timelineId() == 0 ? "" : ", timeline " + match.timelineId()) + ": in the "
-                        + match.place());
+                        + (match.timelineId() == 0 ? "" : ", timeline " + match.timelineId()) + ": "
+                        + (match.erasable() ? "in the " + match.place() : "protected, cannot be erased"));
     }
 
     private void remark(int timelineId, long commitTs, long lastTs) {

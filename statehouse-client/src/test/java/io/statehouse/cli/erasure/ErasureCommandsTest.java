@@ -6,88 +6,31 @@ import static org.awaitility.Awaitility.await;
 
 import io.statehouse.cli.CommandShell;
 import io.statehouse.cli.command.CommandExit;
-import io.statehouse.client.AgentClient;
-import io.statehouse.client.ClientOptions;
 import io.statehouse.client.Commit;
 import io.statehouse.client.Erasure;
 import io.statehouse.client.ErasureTarget;
 import io.statehouse.client.Json;
 import io.statehouse.client.RefusalCode;
 import io.statehouse.client.StateKey;
-import io.statehouse.client.StatehouseClient;
 import io.statehouse.client.StatehouseException;
 import io.statehouse.client.TextMatch;
 import io.statehouse.node.EmbeddedStatehouse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Erasure through the client and the command line, against a real node. Each test has its own namespace. */
-class ErasureCommandsTest {
-    private static final String SECRET = "sk-\"M\u00e4rker-7f3a9c";
-    private static final String MARKER = "7f3a9c";
-    private static final EmbeddedStatehouse NODE = EmbeddedStatehouse.inMemory();
-
-    private final String namespace = "n" + UUID.randomUUID();
-    private final StatehouseClient db =
-            StatehouseClient.connect(ClientOptions.of(NODE.address()).namespace(namespace));
-    private final AgentClient agents = db.agentLayer();
-
-    @AfterEach
-    void closeClient() {
-        db.close();
-    }
-
-    @AfterAll
-    static void closeNode() {
-        NODE.close();
-    }
-
-    private CommandShell.Run shell(String stdin, String... args) {
-        return CommandShell.on(NODE.address())
-                .runWith(
-                        stdin,
-                        Stream.concat(Stream.of(args), Stream.of("--namespace", namespace))
-                                .toArray(String[]::new));
-    }
-
-    private String ok(String... args) {
-        CommandShell.Run run = shell("", args);
-        assertThat(run.code()).as(run.screen()).isEqualTo(CommandExit.OK);
-        return run.out();
-    }
-
-    private List<TextMatch> find(String text) {
-        List<TextMatch> found = new ArrayList<>();
-        db.erasures().find(text, found::add, (timeline, commit, last) -> {});
-        return found;
-    }
-
-    private CommandShell.Run eraseFound(String... flags) {
-        return shell(
-                shell(SECRET, "find", "--text", "-", "--json").out(),
-                Stream.concat(Stream.of("erase", "--from", "-", "--reason", "leak", "--yes"), Stream.of(flags))
-                        .toArray(String[]::new));
-    }
-
-    private Map<?, ?> call(String method, Map<String, ?> params) {
-        return (Map<?, ?>) Objects.requireNonNull(agents.execute(method, params).toJava());
-    }
-
+/** Erasure through the client and the command line. */
+class ErasureCommandsTest extends ErasureFixture {
     private Map<?, ?> claimMail(int input, int attemptsMax) {
         return call(
                 "tools.claim",
@@ -97,16 +40,6 @@ class ErasureCommandsTest {
     private void finishMail(Map<?, ?> claim, String outcome, Object output) {
         Object token = Objects.requireNonNull(claim.get("token"));
         call("tools.finish", Map.of("key", "mail", "token", token, "outcome", outcome, "output", output));
-    }
-
-    private static Map<String, ?> record(String session, String key, Object payload) {
-        return Map.of(
-                "session_id",
-                session,
-                "create",
-                Map.of("labels", Map.of("user", session)),
-                "events",
-                List.of(Map.of("key", key, "type", "tool_result", "payload", Map.of("text", payload))));
     }
 
     @Test
@@ -266,7 +199,7 @@ class ErasureCommandsTest {
 
         db.erasures().erase("request", List.of(ErasureTarget.session(session)), names);
 
-        assertThat(find(MARKER)).allMatch(match -> !names && match.place().equals("name"));
+        assertThat(find(MARKER)).allMatch(match -> !names && match.place().equals("agent"));
         assertThat(find(SECRET)).isEmpty();
         assertThat(call("tools.claim", Map.of("key", "send-1", "tool", "send", "input", SECRET, "holder", "w"))
                         .toString())

@@ -1,6 +1,8 @@
 package io.statehouse.node.erasure;
 
-import io.statehouse.node.agent.method.IdempotencyKey;
+import static io.statehouse.node.erasure.ToolRecords.document;
+
+import io.statehouse.node.agent.method.ToolCallKey;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.limit.JsonGuard;
@@ -11,6 +13,7 @@ import io.statehouse.node.service.PastViews;
 import io.statehouse.node.timeline.SessionIndexKeys;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.Agent;
+import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Limits;
@@ -40,14 +43,15 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Translates requested targets into the keys to erase, as of one view.
  *
- * <p>Tool calls are not erased but overwritten with a record that has no result, because a tool whose record is gone would run again.
+ * <p>Tool calls are not erased but overwritten with a blank record, because a tool whose record is gone would run again.
  */
 final class ErasurePlan {
     /** Recorded runs keep a paused framework's state under this agent and the session id. */
@@ -56,6 +60,7 @@ final class ErasurePlan {
     /** How clients name the pieces of a large result: Java and TypeScript, then Python. */
     private static final List<String> PIECE_NAMES = List.of("%s/%d", "%s/%06d");
 
+    private static final int LISTED_HEARTBEATS_MAX = 4;
     private static final int PAGE_KEYS = 1_000;
     private static final long PAGE_BYTES = 4 << 20;
 
@@ -137,26 +142,40 @@ final class ErasurePlan {
         return new ErasureScope(namespace, List.copyOf(targets), withNames);
     }
 
-    /** Returns the commits that must overwrite current tool results first. After them, the plan must be made again. */
+    /** Returns the commits that must overwrite current tool records first. After them, the plan must be made again. */
     List<CommitTransaction> blankings() {
         return List.copyOf(blankings.values());
     }
 
     private void addKeys(ErasureTarget target) {
         Key key = key(target.agent(), target.name());
-        boolean isVersion = target.kind() == ErasureTarget.Kind.VERSION;
-        if (isVersion && target.agent().equals(SharedAgents.TOOLS)) {
-            addToolRecord(key, null);
+        if (target.kind() == ErasureTarget.Kind.VERSION && ToolRecords.areIn(target.agent())) {
+            addToolVersion(key, target);
             return;
         }
-        StoredEntry current = isVersion ? view.find(key) : null;
-        boolean losesCurrent = target.isWholeHistory() || (current != null && current.version() == target.version());
-        boolean isApproval = isVersion
-                && Set.of(StoredApproval.REQUESTS, StoredApproval.DECISIONS).contains(target.agent());
-        if (losesCurrent && !isApproval) {
+        boolean isRefusedIfShared = switch (target.kind()) {
+            case NAMESPACE, AGENT, PREFIX -> true;
+            case KEY -> ProtectedKeys.areIn(target.agent());
+            case VERSION -> ProtectedKeys.isCurrent(view, key, target.version());
+            case PAST -> false;
+        };
+        if (isRefusedIfShared) {
             requireUnshared(target.agent());
         }
         targets.add(target);
+    }
+
+    /** The versions of a record repeat most of its text, so one of them stands for the whole call. */
+    private void addToolVersion(Key key, ErasureTarget target) {
+        StoredEntry current = view.find(key);
+        if (current == null || current.version() != target.version() || current.value() == null) {
+            targets.add(target);
+        }
+        if (target.agent().equals(SharedAgents.TOOLS)) {
+            addToolRecord(key, null);
+        } else {
+            addHeartbeats(key);
+        }
     }
 
     /** Whatever belongs to a session outside its own agent was written in one of the session's commits. */
@@ -217,7 +236,7 @@ final class ErasurePlan {
     }
 
     private void addToolCall(String callKey) {
-        Key key = key(SharedAgents.TOOLS, IdempotencyKey.hash(callKey));
+        Key key = key(SharedAgents.TOOLS, ToolCallKey.recordName(callKey));
         if (view.find(key) == null) {
             throw new ServiceException(
                     ErrorKind.NOT_FOUND, "no tool call has this key", Map.of("thing", "tool effect"));
@@ -228,38 +247,65 @@ final class ErasurePlan {
     /** Adds the versions of a tool call's record; with a session, not those of a later call by another session under the same key. */
     private void addToolRecord(Key key, @Nullable String session) {
         List<StoredEntry> versions = versions(key);
-        boolean isAll = true;
+        NavigableMap<CommitTs, Boolean> isOwnSince = new TreeMap<>();
         for (StoredEntry version : versions) {
             Map<String, JsonNode> record = document(version.value());
             String owner = text(record, "session");
-            if (session != null && !owner.isEmpty() && !owner.equals(session)) {
-                isAll = false;
-            } else if (version.version() == versions.getFirst().version() && version.value() != null) {
-                addCurrentRecord(key, version, record);
-            } else {
-                targets.add(ErasureTarget.version(key, version.version(), version.commitTs()));
+            boolean isOwn = session == null || owner.isEmpty() || owner.equals(session);
+            isOwnSince.put(version.commitTs(), isOwn);
+            if (isOwn) {
+                addOrBlank(key, version, versions.getFirst());
                 addLargeResult(record);
             }
         }
+        Key heartbeat = key(SharedAgents.TOOL_CLAIMS, key.name());
+        if (isOwnSince.containsValue(false)) {
+            List<StoredEntry> heartbeats = versions(heartbeat);
+            for (StoredEntry version : heartbeats) {
+                Map.Entry<CommitTs, Boolean> claim = isOwnSince.floorEntry(version.commitTs());
+                if (claim != null && claim.getValue()) {
+                    addOrBlank(heartbeat, version, heartbeats.getFirst());
+                }
+            }
+            return;
+        }
         // Versions that retention has removed keep their commitments and labels, which only a walk finds.
-        if (targets.isEmpty()
-                || (isAll && !versions.isEmpty() && versions.getLast().version() > 1)) {
+        if (versions.isEmpty() || versions.getLast().version() > 1) {
             targets.add(ErasureTarget.past(SharedAgents.TOOLS, key.name()));
         }
+        addHeartbeats(heartbeat);
     }
 
-    private void addCurrentRecord(Key key, StoredEntry current, Map<String, JsonNode> record) {
-        JsonBytes blank = ToolRecords.blank(record);
-        if (!Objects.equals(blank, current.value())) {
+    /** Heartbeats name the holder. One target covers them if there are many, or if retention has removed some. */
+    private void addHeartbeats(Key key) {
+        List<StoredEntry> newest = view.versions(key, Long.MAX_VALUE, LISTED_HEARTBEATS_MAX, Long.MAX_VALUE);
+        boolean isAll = !newest.isEmpty() && newest.getLast().version() == 1;
+        if (!isAll) {
+            targets.add(ErasureTarget.past(key.agent().id(), key.name()));
+        }
+        newest.stream()
+                .limit(isAll ? newest.size() : 1)
+                .filter(version -> version.value() != null)
+                .forEach(version -> addOrBlank(key, version, newest.getFirst()));
+    }
+
+    /** Adds a version of a record or heartbeat. The current value is overwritten first, unless it is blank already. */
+    private void addOrBlank(Key key, StoredEntry version, StoredEntry current) {
+        JsonBytes value = version.value();
+        if (value != null && version.version() == current.version()) {
+            JsonBytes blank = ToolRecords.blank(key, value);
+            if (blank.equals(value)) {
+                return;
+            }
             KeyOperation put = new KeyOperation.Put(key, blank, PastViews.lifetime(current));
             CommitCondition unchanged = new CommitCondition.VersionEquals(key, current.version());
-            TxnId id = new TxnId("erase-result-" + current.commitTs() + "-" + key.name());
+            TxnId id =
+                    new TxnId("erase-" + current.commitTs() + "-" + key.agent().id() + "-" + key.name());
             blankings.put(
                     key, new CommitTransaction(id, List.of(put), List.of(unchanged), List.of(), CommitOrigin.NONE));
-            // For the preview. Before the erasure starts, the blanking has made it a past version.
-            targets.add(ErasureTarget.version(key, current.version(), current.commitTs()));
-            addLargeResult(record);
         }
+        // A current version counts only in the preview. Before the erasure starts, the blanking has made it a past one.
+        targets.add(ErasureTarget.version(key, version.version(), version.commitTs()));
     }
 
     /** Clients store a large result in pieces, and a reference to them in the record. */
@@ -331,12 +377,6 @@ final class ErasurePlan {
 
     private Key key(String agent, String name) {
         return new Agent(namespace, agent).key(name);
-    }
-
-    private static Map<String, JsonNode> document(@Nullable JsonBytes value) {
-        return value != null && !value.isInParts() && JsonGuard.stored(value) instanceof JsonObject object
-                ? object.members()
-                : Map.of();
     }
 
     private static String text(Map<String, JsonNode> document, String name) {

@@ -186,10 +186,7 @@ public final class ErasureService {
         requireOperator(caller, namespace);
         TextPattern pattern = new TextPattern(text);
         return state.queryHistory(
-                caller,
-                namespace,
-                ReadPoint.NOW,
-                past -> new TextSearch(past.machine(), namespace, pattern).page(from));
+                caller, namespace, ReadPoint.NOW, past -> new TextSearch(past, namespace, pattern).page(from));
     }
 
     private void requireOperator(CallContext caller, String namespace) {

@@ -1,5 +1,7 @@
 package io.statehouse.node.erasure;
 
+import io.statehouse.node.reserved.SharedAgents;
+import io.statehouse.node.service.PastViews;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.JsonBytes;
@@ -9,8 +11,10 @@ import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.command.CommitOrigin;
+import io.statehouse.statemachine.erasure.Eraser;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.event.KeyEvent;
+import io.statehouse.statemachine.view.StateView;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -24,15 +28,20 @@ public final class TextSearch {
     private static final long BYTES_MAX = 16L << 20;
     private static final int MATCHES_MAX = 500;
 
+    /** The place of a text that no erasure of the version removes. */
+    private static final String PROTECTED = "protected";
+
     private final StateMachine machine;
+    private final StateView present;
     private final String namespace;
     private final TextPattern pattern;
     private final List<Match> matches = new ArrayList<>();
     private long operations;
     private long bytes;
 
-    TextSearch(StateMachine machine, String namespace, TextPattern pattern) {
-        this.machine = machine;
+    TextSearch(PastViews past, String namespace, TextPattern pattern) {
+        this.machine = past.machine();
+        this.present = past.present();
         this.namespace = namespace;
         this.pattern = pattern;
     }
@@ -40,7 +49,7 @@ public final class TextSearch {
     /** The search continues on this timeline after this commit. */
     public record Position(int timeline, CommitTs after) {}
 
-    /** A version that has the text in its value, its name, or its commit's labels or actor. */
+    /** A version that has the text in its value, its names, or its commit's labels or actor; the API lists the places. */
     public record Match(Key key, long version, CommitTs commitTs, String place) {}
 
     /** Some matches; {@code next} is null after the last page, and {@code last} is the newest commit of the store. */
@@ -74,49 +83,86 @@ public final class TextSearch {
     }
 
     private void search(CommittedTransaction commit, TimelineId timeline) {
-        int before = matches.size();
+        KeyEvent first = null;
         // The version through which the commit's origin can be erased: one that matches anyway, or else the first.
         KeyEvent carrier = null;
+        boolean isCarrierListed = false;
         for (KeyEvent event : commit.events()) {
             operations++;
             Agent agent = event.key().agent();
             if (!agent.timeline().equals(timeline) || !agent.namespace().equals(namespace)) {
                 continue;
             }
-            String place = placeIn(event);
-            if (place != null) {
-                add(event, commit, place);
-            }
-            if (place != null || carrier == null) {
+            first = first == null ? event : first;
+            if (searchVersion(event, commit)) {
+                carrier = event;
+                isCarrierListed = true;
+            } else if (carrier == null && isErasable(event)) {
                 carrier = event;
             }
         }
-        if (carrier == null) {
+        if (first == null) {
             return;
         }
+        CommitOrigin origin = commit.origin();
+        boolean isInActor = pattern.isIn(origin.actor());
+        boolean isInOrigin = isInActor || pattern.isIn(origin.traceId()) || isInLabels(origin, false);
         // Erasing any version removes the labels, but the actor only together with names.
-        if (pattern.isIn(commit.origin().actor())) {
-            add(carrier, commit, "actor");
-        } else if (matches.size() == before && isInLabels(commit.origin())) {
-            add(carrier, commit, "label");
+        if (carrier != null && (isInActor || (isInOrigin && !isCarrierListed))) {
+            add(carrier, commit, isInActor ? "actor" : "label");
+        }
+        if ((carrier == null && isInOrigin) || isInLabels(origin, true)) {
+            add(first, commit, PROTECTED);
         }
     }
 
-    private @Nullable String placeIn(KeyEvent event) {
-        if (pattern.isIn(event.key().name()) || pattern.isIn(event.key().agent().id())) {
-            return "name";
+    /** Adds the matches in the names and the value of a version, and returns whether one of them can be erased. */
+    private boolean searchVersion(KeyEvent event, CommittedTransaction commit) {
+        String agentId = event.key().agent().id();
+        boolean isInAgent = pattern.isIn(agentId);
+        boolean isInName = isInAgent || pattern.isIn(event.key().name());
+        boolean isNameKept = isInAgent ? SharedAgents.IDS.contains(agentId) : ProtectedKeys.areIn(agentId);
+        if (isInName && !isNameKept) {
+            add(event, commit, isInAgent ? "agent" : "name");
+            return true;
         }
-        return event instanceof KeyEvent.EntryPut put && isIn(put.value()) ? "value" : null;
+        boolean isInValue = event instanceof KeyEvent.EntryPut put && isIn(put.value());
+        boolean isListed = isInValue && isErasable(event);
+        if (isListed) {
+            add(event, commit, "value");
+        }
+        if (isInName || (isInValue && (!isListed || isInBlank(event)))) {
+            add(event, commit, PROTECTED);
+        }
+        return isListed;
+    }
+
+    /** The current version of a protected key is erased only if it is part of a tool call that is not blank yet. */
+    private boolean isErasable(KeyEvent event) {
+        Key key = event.key();
+        if (!ProtectedKeys.isCurrent(present, key, event.version())) {
+            return true;
+        }
+        return ToolRecords.areIn(key.agent().id())
+                && !(event instanceof KeyEvent.EntryPut put
+                        && ToolRecords.blank(key, put.value()).equals(put.value()));
+    }
+
+    private boolean isInBlank(KeyEvent event) {
+        return event instanceof KeyEvent.EntryPut put
+                && ProtectedKeys.isCurrent(present, put.key(), put.version())
+                && isIn(ToolRecords.blank(put.key(), put.value()));
     }
 
     private void add(KeyEvent event, CommittedTransaction commit, String place) {
         matches.add(new Match(event.key(), event.version(), commit.commitTs(), place));
     }
 
-    private boolean isInLabels(CommitOrigin origin) {
-        return pattern.isIn(origin.traceId())
-                || origin.labels().stream()
-                        .anyMatch(label -> pattern.isIn(label.name()) || pattern.isIn(label.value()));
+    /** Searches either the labels that an erasure keeps, or the others. */
+    private boolean isInLabels(CommitOrigin origin, boolean areKept) {
+        return origin.labels().stream()
+                .filter(label -> Eraser.keepsLabel(label.name()) == areKept)
+                .anyMatch(label -> pattern.isIn(label.name()) || pattern.isIn(label.value()));
     }
 
     private boolean isIn(JsonBytes value) {

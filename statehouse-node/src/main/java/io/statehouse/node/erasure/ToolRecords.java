@@ -1,7 +1,10 @@
 package io.statehouse.node.erasure;
 
+import io.statehouse.node.agent.method.ToolCallKey;
+import io.statehouse.node.limit.JsonGuard;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.JsonBytes;
+import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonNode.JsonNull;
 import io.statehouse.statemachine.json.JsonNode.JsonObject;
@@ -9,26 +12,60 @@ import io.statehouse.statemachine.json.JsonNode.JsonString;
 import io.statehouse.statemachine.json.JsonWriter;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/** Removes the data from the record of a tool call, and keeps what prevents the tool from running again. */
+/** Removes the data from the record and the heartbeat of a tool call, and keeps what prevents the tool from running again. */
 final class ToolRecords {
     /** Clients of all releases report a successful call with this prefix as one whose result is unavailable. */
     private static final String RESULT_ERASED = ReservedKeys.RESULT_NOT_STORED + "it was erased";
 
+    private static final JsonString HOLDER_ERASED = new JsonString("(erased)");
+
+    /** An allowlist, so that a member added later is erased by default. Only the tool's name is text from the caller. */
+    private static final Set<String> KEPT = Set.of(
+            "tool",
+            "status",
+            "attempt",
+            "token",
+            "granted_again",
+            "claimed_at",
+            "keep_ms",
+            "not_before",
+            "reported_unknown",
+            "reconciled");
+
     private ToolRecords() {}
 
-    /** Returns the record without its result, error, input hash, approval and session. Blanking it again gives the same bytes. */
-    static JsonBytes blank(Map<String, JsonNode> record) {
+    /** Returns whether the agent holds records or heartbeats. */
+    static boolean areIn(String agentId) {
+        return agentId.equals(ReservedKeys.TOOLS) || agentId.equals(ReservedKeys.TOOL_CLAIMS);
+    }
+
+    /** Returns the value that replaces a record or a heartbeat. Blanking it again gives the same bytes. */
+    static JsonBytes blank(Key key, JsonBytes value) {
+        if (key.agent().id().equals(ReservedKeys.TOOL_CLAIMS)) {
+            return JsonWriter.write(new JsonObject(Map.of("holder", HOLDER_ERASED)));
+        }
+        Map<String, JsonNode> record = document(value);
         Map<String, JsonNode> left = new LinkedHashMap<>(record);
-        left.put("output", new JsonNull());
+        left.keySet().retainAll(KEPT);
+        left.put("key", new JsonString(ToolCallKey.alias(key.name())));
+        left.put("holder", HOLDER_ERASED);
         left.put("input_sha256", new JsonString(""));
-        left.remove("session");
-        left.remove("approval");
+        left.put("output", new JsonNull());
         if (new JsonString("succeeded").equals(record.get("status"))) {
             left.put("error", new JsonString(RESULT_ERASED));
         } else if (record.get("error") instanceof JsonString) {
             left.put("error", new JsonString("the error was erased"));
         }
         return JsonWriter.write(new JsonObject(left));
+    }
+
+    /** Returns the members of a value, or none if it is not a small JSON object. */
+    static Map<String, JsonNode> document(@Nullable JsonBytes value) {
+        return value != null && !value.isInParts() && JsonGuard.stored(value) instanceof JsonObject object
+                ? object.members()
+                : Map.of();
     }
 }

@@ -39,7 +39,7 @@ import java.util.TreeSet;
 /** Rewrites commits for one step of an erasure: their events, the rows derived from them, and their stored replies. */
 final class CommitRewriter {
     /** Labels that the server sets from method names and numbers. All others may hold or identify erased data. */
-    private static final Set<String> KEPT_LABELS = Set.of(
+    static final Set<String> KEPT_LABELS = Set.of(
             Eraser.LABEL,
             "statehouse.method",
             "statehouse.timeline",

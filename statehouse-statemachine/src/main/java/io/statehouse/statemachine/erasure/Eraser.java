@@ -38,6 +38,11 @@ public final class Eraser {
         this.budget = budget;
     }
 
+    /** Returns whether a rewritten commit keeps the label with this name. */
+    public static boolean keepsLabel(String name) {
+        return CommitRewriter.KEPT_LABELS.contains(name);
+    }
+
     /** Starts an erasure and takes its first step, which ends with a commit under the request's id. */
     public Reply begin(Erase erase) {
         int running = runningNumbers().size();

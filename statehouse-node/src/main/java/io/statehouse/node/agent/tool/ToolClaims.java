@@ -149,8 +149,8 @@ final class ToolClaims {
 
     private Decisions.Step<ToolClaim> grant(ToolRecord record, @Nullable StoredEntry entry, StateView view) {
         long keepMillis = Math.max(1, Defaults.or(request.keepMs(), KEEP_DEFAULT.toMillis()));
-        // An erased record gets a hash again, or the new result would answer any input.
-        record.setInputHash(inputHash);
+        // An erased record gets its key and hash again, or the new result would answer any input.
+        record.identify(key, inputHash);
         record.start(
                 request.holder(),
                 call.nowMillis(view),

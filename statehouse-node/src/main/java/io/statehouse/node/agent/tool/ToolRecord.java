@@ -2,9 +2,9 @@ package io.statehouse.node.agent.tool;
 
 import io.statehouse.node.agent.method.ContractCodec;
 import io.statehouse.node.agent.method.DocumentBuilder;
-import io.statehouse.node.agent.method.IdempotencyKey;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.node.agent.method.ToolCallKey;
 import io.statehouse.proto.agent.RawJson;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.proto.agent.ToolContract.ToolInfo;
@@ -60,12 +60,12 @@ final class ToolRecord {
     }
 
     static Key ledgerKey(MethodCall call, String key) {
-        return call.agent(ReservedKeys.TOOLS).key(IdempotencyKey.hash(key));
+        return call.agent(ReservedKeys.TOOLS).key(ToolCallKey.recordName(key));
     }
 
     /** Returns the key that exists for as long as the holder of the claim sends heartbeats. */
     static Key heartbeatKey(MethodCall call, String key) {
-        return call.agent(ReservedKeys.TOOL_CLAIMS).key(IdempotencyKey.hash(key));
+        return call.agent(ReservedKeys.TOOL_CLAIMS).key(ToolCallKey.recordName(key));
     }
 
     String key() {
@@ -160,8 +160,8 @@ final class ToolRecord {
         document.with("granted_again", repeats() + 1);
     }
 
-    void setInputHash(String hash) {
-        document.with("input_sha256", hash);
+    void identify(String key, String inputHash) {
+        document.with("key", key).with("input_sha256", inputHash);
     }
 
     void setApproval(String id) {
