@@ -2,8 +2,9 @@
 
 import pytest
 
-from statehouse import Client, NotFound, Refused
+from statehouse import Client, NotFound, Refused, _wire
 from statehouse.erasure import Target
+from statehouse.sync.erasures import _erasure
 
 SECRET = "sk-m\u00e4rker-51c2"
 
@@ -20,7 +21,7 @@ def test_found_versions_are_erased_on_all_timelines(db: Client) -> None:
     erasure = branch.erasures.erase(*targets, reason="leak")
 
     assert not list(db.erasures.find(SECRET))
-    assert (erasure.versions, erasure.reason) == (2, "leak")
+    assert (erasure.versions, erasure.reason, erasure.archive) == (2, "leak", "none")
     assert not db.get("ada", "key", version=1).exists
     assert db.get("ada", "key").value == "rotated"
     assert [one.number for one in db.erasures.list()] == [erasure.number]
@@ -28,6 +29,24 @@ def test_found_versions_are_erased_on_all_timelines(db: Client) -> None:
     verification = db.admin.verify(db.options.addresses[0])
     assert verification.is_intact
     assert verification.rewritten >= 2
+
+
+@pytest.mark.parametrize("state", ["pending", "recorded", "expired"])
+def test_receipt_shows_the_state_of_the_archive(state: str) -> None:
+    response = _wire.ERASE.response(receipt={"archive": f"ARCHIVE_{state.upper()}"})
+    assert _erasure(response.receipt).archive == state
+
+
+def test_match_in_an_agent_id_is_erased_and_a_protected_one_is_rejected(db: Client) -> None:
+    db.put(SECRET, "key", 1)
+    db.execute("lease.acquire", {"resources": ["mailbox"], "holder": SECRET, "ttl_ms": 600_000})
+    agent, lease, *_ = db.erasures.find(SECRET)
+
+    db.erasures.erase(agent.target, reason="r", names=True)
+
+    assert {match.place for match in db.erasures.find(SECRET)} == {"protected"}
+    with pytest.raises(ValueError, match=r"@leases .* cannot be erased"):
+        db.erasures.erase(lease.target, reason="r")
 
 
 def test_forget_includes_the_session_in_the_namespace_of_runs(db: Client) -> None:

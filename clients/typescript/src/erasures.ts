@@ -8,11 +8,12 @@ import type { Ask, ErasureReceipt, ErasureTarget as WireTarget } from "./wire.js
  * Data to erase, within one namespace.
  *
  * - `session` includes the session's tool results, approvals and pauses.
- * - `toolCall` is the result only. The call stays recorded, so the tool does not run again.
+ * - `toolCall` is a call's result, key and holder. The hash of the key stays, so the tool does not run again.
  * - `pastOf` is all versions of a key except its current one on main.
  * - `index` is the entries of an index that were written in the same commits as the other targets. Each key of the
  *   index must belong to only one conversation.
- * - A `TextMatch` is that version and its commit's labels, or the whole key if the text was found in the key's name.
+ * - A `TextMatch` is that version and its commit's labels, or the whole key or agent if the text was found in its
+ *   name. A match whose place is "protected" is rejected with a `RangeError`.
  */
 export type ErasureTarget =
   | TextMatch
@@ -35,8 +36,9 @@ export interface TextMatch {
   /** The number of the timeline on which the version was written; 0 is main. */
   readonly timelineId: number;
   /**
-   * Where the text was found: "value" for the value, "name" for the name of the key or agent, "label" for the
-   * commit's labels or trace id, or "actor" for the commit's actor.
+   * Where the text was found: "value" for the value, "name" for the key, "agent" for the agent id, "label" for the
+   * commit's labels or trace id, "actor" for the commit's actor, or "protected" for data that erasure keeps, such as a
+   * lease or a budget.
    */
   readonly place: string;
 }
@@ -90,6 +92,15 @@ export interface Erasure {
   readonly members: ErasureDisk[];
   /** Whether the erasure has finished and all members have removed the bytes from their disks. */
   readonly isClean: boolean;
+  /**
+   * The state of the erasure in the continuous backup. It does not affect `isClean`, and may be a minute old.
+   *
+   * - "none": the responding node has no archive.
+   * - "pending": a restore would bring the data back.
+   * - "recorded": every restore erases the data, but the archive still holds its bytes.
+   * - "expired": the objects that held the data have expired.
+   */
+  readonly archive: "none" | "pending" | "recorded" | "expired";
 }
 
 /** Options for erasing. */
@@ -109,6 +120,12 @@ export interface ForgetOptions extends Omit<EraseOptions, "names"> {
   runsNamespace?: string | undefined;
 }
 
+/** Any other state counts as pending. */
+const ARCHIVE_STATES: Partial<Record<ErasureReceipt["archive"], Erasure["archive"]>> = {
+  ARCHIVE_UNSPECIFIED: "none",
+  ARCHIVE_RECORDED: "recorded",
+  ARCHIVE_EXPIRED: "expired",
+};
 const POLL_MS = 250;
 const CLEAN_TIMEOUT_MS = 600_000;
 /** An agent id has at most 1,024 bytes, and that of a session has a prefix of 8. A longer id has no session. */
@@ -253,6 +270,12 @@ function wire(target: ErasureTarget): Ask<WireTarget> {
 }
 
 function withinAgent(target: Extract<ErasureTarget, { agent: string }>): Ask<WireTarget> {
+  if ("place" in target && target.place === "protected") {
+    throw new RangeError(`the text in ${target.agent} ${target.key} is protected and cannot be erased; skip this match`);
+  }
+  if ("place" in target && target.place === "agent") {
+    return { kind: "AGENT" };
+  }
   if ("place" in target && target.place !== "name") {
     const { key, version, commitTs, timelineId } = target;
     return { kind: "VERSION", name: key, version, commitTs, timelineId };
@@ -289,5 +312,6 @@ function receipt(found: ErasureReceipt): Erasure {
       waitingFor,
     })),
     isClean: found.clean,
+    archive: ARCHIVE_STATES[found.archive] ?? "pending",
   };
 }

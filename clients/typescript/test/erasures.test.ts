@@ -2,6 +2,8 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { Calls } from "../src/calls.js";
+import { Erasures } from "../src/erasures.js";
 import { type ErasureTarget, NotFound, put, Refused } from "../src/index.js";
 import { all, client } from "./common.js";
 
@@ -20,13 +22,33 @@ test("found versions are erased on all timelines", async () => {
   const erasure = await branch.erasures.erase(targets, { reason: "leak" });
 
   assert.deepEqual(await all(db.erasures.find(SECRET)), []);
-  assert.deepEqual([erasure.versions, erasure.reason], [2, "leak"]);
+  assert.deepEqual([erasure.versions, erasure.reason, erasure.archive], [2, "leak", "none"]);
   assert.equal((await db.get("ada", "key")).value, "rotated");
   assert.deepEqual(
     (await db.erasures.list()).map(({ number }) => number),
     [erasure.number],
   );
   assert.ok((await db.erasures.waitClean(erasure.number, { waitMs: 60_000 })).isClean);
+});
+
+test("a receipt shows the state of the archive", async () => {
+  for (const state of ["pending", "recorded", "expired"]) {
+    const page = { receipts: [{ members: [], archive: `ARCHIVE_${state.toUpperCase()}` }] };
+    const calls = { send: () => Promise.resolve(page) } as unknown as Calls;
+    assert.equal((await new Erasures(calls, "default").get(1)).archive, state);
+  }
+});
+
+test("a match in an agent id is erased, and a protected one is rejected", async () => {
+  const db = await client();
+  await db.put(SECRET, "key", 1);
+  await db.execute("lease.acquire", { resources: ["mailbox"], holder: SECRET, ttl_ms: 600_000 });
+  const matches = await all(db.erasures.find(SECRET));
+
+  await assert.rejects(db.erasures.erase(matches, { reason: "r", names: true }), /@leases .* is protected/);
+  await db.erasures.erase(matches.slice(0, 1), { reason: "r", names: true });
+
+  assert.deepEqual(await all(db.erasures.find(SECRET)), matches.slice(1));
 });
 
 test("each kind of erasure target covers its own versions", async () => {

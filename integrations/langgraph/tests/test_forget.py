@@ -15,7 +15,7 @@ from statehouse.runs import Guard
 def test_forgotten_thread_leaves_no_message_run_or_name(given, address, namespace, tmp_path, monkeypatch):
     shop, threads = Shop(address, namespace, tmp_path), f"{namespace}-threads"
     with shop.db:
-        agent = Agent(shop, guards={"refund": Guard(approval=True)})
+        agent = Agent(shop, guards={"refund": Guard(approval=True, key=lambda arguments: arguments["order"])})
         for name in ("erased", "kept"):
             assert agent.say(f"{name}-id", f"pay {name}-text 5") == PAUSED
             shop.decide(f"{name}-text")
@@ -32,6 +32,8 @@ def test_forgotten_thread_leaves_no_message_run_or_name(given, address, namespac
         assert {one.config["configurable"]["thread_id"] for one in saver.list(None)} == {"kept-id"}
         assert agent.say("erased-id", "hello") == "Done: hello"
         assert shop.types("erased-id") == ["user_message", "llm_request", "llm_response"]
+        assert agent.say("new-id", "pay erased-text 5") != PAUSED
+        assert shop.payments == ["erased-text 5", "kept-text 5"]
 
 
 async def forget(address, namespace):

@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass
 from datetime import datetime
+from typing import Literal
 
 
 @dataclass(frozen=True)
@@ -47,7 +48,7 @@ class Target:
 
     @staticmethod
     def tool_call(key: str) -> "Target":
-        """The result of a tool call. The call stays recorded, so the tool does not run again."""
+        """The result, key and holder of a tool call. The hash of the key stays, so the tool does not run again."""
         return Target("TOOL_CALL", name=key)
 
     @staticmethod
@@ -75,7 +76,8 @@ class Match:
     timeline_id: int
     """The number of the timeline on which the version was written; 0 is main."""
     place: str
-    """One of `value`; `name` for the key or agent; `label` for the commit's labels or trace id; or `actor`.
+    """One of `value`; `name` for the key; `agent` for the agent id; `label` for the commit's labels or trace id;
+    `actor`; or `protected` for data that erasure keeps, such as a lease or a budget.
 
     With "label" and "actor", the version's value may be unrelated to the text. Only an erasure with names removes the
     actor.
@@ -83,7 +85,14 @@ class Match:
 
     @property
     def target(self) -> Target:
-        """The target that erases this version and its commit's labels, or the whole key if its name matched."""
+        """The target that erases this version and its commit's labels, or the whole key or agent if its name matched.
+
+        Raises `ValueError` if the place is `protected`.
+        """
+        if self.place == "protected":
+            raise ValueError(f"the text in {self.agent} {self.key} is protected and cannot be erased; skip this match")
+        if self.place == "agent":
+            return Target.agent(self.agent)
         if self.place == "name":
             return Target.key(self.agent, self.key)
         return Target("VERSION", self.agent, self.key, self.version, self.timeline_id, self.commit_ts)
@@ -142,3 +151,9 @@ class Erasure:
     members: tuple[Disk, ...]
     is_clean: bool
     """Whether the erasure has finished and all members have removed the bytes from their disks."""
+    archive: Literal["none", "pending", "recorded", "expired"]
+    """The state of the erasure in the continuous backup. It does not affect `is_clean`, and may be a minute old.
+
+    `none`: the responding node has no archive. `pending`: a restore would bring the data back. `recorded`: every
+    restore erases the data, but the archive still holds its bytes. `expired`: the objects that held it have expired.
+    """

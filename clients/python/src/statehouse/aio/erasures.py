@@ -4,7 +4,7 @@ import time
 from collections.abc import AsyncIterator, Iterable, Sequence
 from dataclasses import asdict
 from datetime import datetime, timedelta, timezone
-from typing import Any
+from typing import Any, Literal
 
 from .. import _wire
 from .._ids import new_id
@@ -14,6 +14,8 @@ from ._calls import AsyncCalls
 from ._io import pause
 
 _POLL_SECONDS = 0.25
+_ARCHIVE_STATES: dict[int, Literal["none", "pending", "recorded", "expired"]] = {0: "none", 2: "recorded", 3: "expired"}
+"""By the number of `ErasureReceipt.Archive`. Any other state counts as pending."""
 _SESSION_ID_BYTES_MAX = 1016
 """An agent id has at most 1,024 bytes, and that of a session has a prefix of 8. A longer id has no session."""
 
@@ -127,6 +129,7 @@ def _erasure(receipt: Any) -> Erasure:
         shared_parts=receipt.shared_parts,
         members=members,
         is_clean=receipt.clean,
+        archive=_ARCHIVE_STATES.get(receipt.archive, "pending"),
     )
 
 
