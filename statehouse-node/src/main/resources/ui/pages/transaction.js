@@ -26,7 +26,7 @@ function Written({ event }) {
         <div class="scroll"><table><tbody>${event.operations.map((/** @type {any} */ operation) => html`<tr>
             <td class="mono"><a href=${href("agent", { ns: operation.namespace || event.namespace, agent: operation.agentId || event.agentId, key: operation.key, at: event.commitTs, timeline: operation.timeline || undefined })}>${printable(operation.agentId || event.agentId)} <b>${printable(operation.key)}</b></a></td>
             <td class="mono faint">v${operation.version}</td>
-            <td class="mono cut">${operation.erased ? html`<span class="faint">erased by retention</span>` : operation.start === undefined ? html`<span class="faint">${operation.expired ? "expired" : "deleted"}</span>` : briefStart(operation, 160)}</td></tr>`)}</tbody></table></div></section>`;
+            <td class="mono cut">${operation.erased ? html`<span class="faint">erased</span>` : operation.start === undefined ? html`<span class="faint">${operation.expired ? "expired" : "deleted"}</span>` : briefStart(operation, 160)}</td></tr>`)}</tbody></table></div></section>`;
 }
 
 /** @param {{ id: string }} props */
