@@ -1,17 +1,18 @@
-/** The entry point: identifies the caller, then shows the page that the URL names. Pages load on demand. */
-import { ApiError, call, isLeaderless, isSignedOut } from "./api.js";
+/** The entry point: identifies the caller, then shows the page that the URL names. Most pages load on demand. */
+import { call, isLeaderless, isSignedOut } from "./api.js";
 import { Layout } from "./components/layout.js";
-import { ErrorState, Loading } from "./components/states.js";
+import { ErrorState, LOAD_FAILURE, Loading } from "./components/states.js";
 import { useRequest } from "./hooks.js";
+import { Conversation } from "./pages/conversation.js";
 import { Home } from "./pages/home.js";
 import { route, setQuery } from "./router.js";
 import { aheadMs, caller, hasAskedTabs, namespacesOf, token } from "./token.js";
-import { html, render, useEffect, useState } from "./vendor/preact.js";
+import { html, render, useLayoutEffect, useState } from "./vendor/preact.js";
 
 /** @type {Record<string, () => Promise<any>>} */
 const PAGES = {
     "": async () => Home,
-    conversation: async () => (await import("./pages/conversation.js")).Conversation,
+    conversation: async () => Conversation,
     influence: async () => (await import("./pages/influence.js")).Influence,
     tool: async () => (await import("./pages/tool.js")).Tool,
     agents: async () => (await import("./pages/agents.js")).Agents,
@@ -28,10 +29,7 @@ const PAGES = {
     signin: async () => (await import("./pages/signin.js")).SignIn,
 };
 
-/** A page's module fails to load if the node is down, or if an upgrade changed the asset URLs. */
-const LOST = { problem: new ApiError("FAULT", "This page could not be loaded. The node is not responding, or was upgraded since the dashboard was opened."), retryAt: 0, retry: () => location.reload() };
-
-const LoadFailure = () => html`<${Layout} title="Statehouse"><${ErrorState} response=${LOST} /><//>`;
+const LoadFailure = () => html`<${Layout} title="Statehouse"><${ErrorState} response=${LOAD_FAILURE} /><//>`;
 
 /**
  * Fetches the caller's identity. If the URL names no namespace, selects one that the token can read.
@@ -52,7 +50,7 @@ function App() {
     const [shown, setShown] = useState({ name: "", Page: /** @type {any} */ (Home) });
     const mustSignIn = isSignedOut.value && hasAskedTabs.value;
     const asked = mustSignIn ? "signin" : Object.hasOwn(PAGES, route.value.page) ? route.value.page : "";
-    useEffect(() => {
+    useLayoutEffect(() => {
         if (who.data) {
             caller.value = who.data;
             // Older releases do not report log time.
@@ -60,11 +58,11 @@ function App() {
             isSignedOut.value = false;
         }
     }, [who.data]);
-    useEffect(() => {
+    useLayoutEffect(() => {
         isSignedOut.value = false;
         isLeaderless.value = false;
     }, [token.value]);
-    useEffect(() => {
+    useLayoutEffect(() => {
         let isLate = false;
         const show = (/** @type {any} */ Page) => isLate || setShown({ name: asked, Page });
         PAGES[asked]().then(show, () => show(LoadFailure));

@@ -42,7 +42,8 @@ export function useRequest(requestKey, load, everyMs = 0) {
     const [retries, setRetries] = useState(0);
     const failures = useRef(0);
     const who = token.value;
-    useEffect(() => {
+    // A plain effect would delay each request of a chain until the next frame is painted.
+    useLayoutEffect(() => {
         if (key === WAIT) {
             return undefined;
         }

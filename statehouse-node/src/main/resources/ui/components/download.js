@@ -1,5 +1,4 @@
 /** Downloads a recorded run as a file that a test can rerun. */
-import { recordingOf } from "../conversations/recording.js";
 import { html, useState } from "../vendor/preact.js";
 import { useAction } from "./action.js";
 import { Dialog } from "./controls.js";
@@ -24,7 +23,10 @@ export function DownloadTest({ cache, count }) {
     const [isOpen, setOpen] = useState(false);
     const download = async () => {
         const { signal } = new AbortController();
-        await action.run(async () => setFile(saveJson(await recordingOf(cache.id, await cache.range(1, count, signal), signal), cache.id)));
+        await action.run(async () => {
+            const { recordingOf } = await import("../conversations/recording.js");
+            setFile(saveJson(await recordingOf(cache.id, await cache.range(1, count, signal), signal), cache.id));
+        });
         setOpen(true);
     };
     return html`<button class="button" disabled=${action.isBusy} onClick=${download}>Download as test</button>

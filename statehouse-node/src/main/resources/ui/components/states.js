@@ -1,10 +1,13 @@
 /** Loading, empty and error states. */
-import { isSignedOut, unreachableSince } from "../api.js";
+import { ApiError, isSignedOut, unreachableSince } from "../api.js";
 import { now } from "../hooks.js";
 import { setQuery } from "../router.js";
 import { caller, signOut, token } from "../token.js";
 import { html } from "../vendor/preact.js";
 import { CopyButton } from "./copy.js";
+
+/** The state of a module that failed to load, because the node is down or an upgrade changed the asset URLs. */
+export const LOAD_FAILURE = { problem: new ApiError("FAULT", "This page could not be loaded. The node is not responding, or was upgraded since the dashboard was opened."), retryAt: 0, retry: () => location.reload() };
 
 /** A skeleton that appears after a short delay. */
 export const Loading = () => html`<div class="loading" role="status" aria-label="Loading"><i /><i /><i /></div>`;

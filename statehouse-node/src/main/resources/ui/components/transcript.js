@@ -91,6 +91,6 @@ export function Transcript({ ns, steps, selected, onEarlier, note }) {
     return html`<section class="transcript" ref=${ref} onScroll=${onScroll} aria-label="Conversation">
         ${onEarlier && html`<button class="button" onClick=${onEarlier}>Show earlier steps</button>`}
         <ol>${list}</ol>
-        ${(note || steps.length === 0) && html`<p class="note">${note || "This conversation has no messages."}</p>`}
+        ${(note || (steps.length === 0 && !onEarlier)) && html`<p class="note">${note || "This conversation has no messages."}</p>`}
     </section>`;
 }

@@ -26,16 +26,18 @@ const STEPS_EXAMINED = 30;
  * @param {Step} step
  * @param {Step[]} steps
  * @param {import("../conversations/events.js").EventCache | undefined} cache undefined for a thread
+ * @param {boolean} hasEarlier
  * @param {AbortSignal} signal
  */
-async function loadContext(step, steps, cache, signal) {
+async function loadContext(step, steps, cache, hasEarlier, signal) {
     const events = (await cache?.range(1, step.lastId, signal)) ?? [];
     const event = step.role === "user" ? undefined : requestBefore(events, step.id);
     if (events.some(one => one.payload?.v === 1)) {
-        return { reads: await recordedReads(events, signal), request: event && reconstruct(events, event), raw: undefined, isPartial: false };
+        return { reads: await recordedReads(events, signal), request: event && reconstruct(events, event), raw: undefined, examined: 0 };
     }
     const earlier = steps.filter(one => one.id <= step.id);
-    return { reads: await committedReads(earlier.slice(-STEPS_EXAMINED), signal), request: undefined, raw: event?.payload, isPartial: earlier.length > STEPS_EXAMINED };
+    const last = earlier.slice(-STEPS_EXAMINED);
+    return { reads: await committedReads(last, signal), request: undefined, raw: event?.payload, examined: hasEarlier || last.length < earlier.length ? last.length : 0 };
 }
 
 /** @param {{ read: Awaited<ReturnType<typeof withOutcome>> }} props */
@@ -52,8 +54,8 @@ function ValueRead({ read: { ref, by, ms, state, next, current, isDenied } }) {
     </li>`;
 }
 
-/** @param {{ reads: import("../conversations/reads.js").Read[], isPartial: boolean }} props */
-function Reads({ reads, isPartial }) {
+/** @param {{ reads: import("../conversations/reads.js").Read[], examined: number }} props examined = the number of steps, or 0 if all were */
+function Reads({ reads, examined }) {
     const [limit, setLimit] = useState(READS_PAGE);
     const response = useRequest(`reads ${limit} ${reads.length}`, signal => eachOf(reads.slice(0, limit), one => withOutcome(one, signal)));
     const changed = response.data?.filter((/** @type {any} */ one) => one.next) ?? [];
@@ -61,7 +63,7 @@ function Reads({ reads, isPartial }) {
         ${reads.length === 0 && html`<p class="faint">No reads of stored values were recorded.</p>`}
         <${Loaded} response=${response}>${(/** @type {any[]} */ all) => html`<ul>${[...changed, ...all.filter(one => !one.next)].map(read => html`<${ValueRead} read=${read} />`)}</ul>`}<//>
         ${reads.length > limit && html`<button class="button" onClick=${() => setLimit(limit + READS_PAGE)}>Show more of ${plural(reads.length, "read")}</button>`}
-        ${isPartial && html`<p class="faint">Only the last ${STEPS_EXAMINED} steps were examined.</p>`}</section>`;
+        ${examined > 0 && html`<p class="faint">This covers only the last ${plural(examined, "step")}.</p>`}</section>`;
 }
 
 /** @param {{ message: import("../conversations/messages.js").Message }} props */
@@ -88,16 +90,17 @@ function Request({ request: { setup, messages, isComplete } }) {
  * @param {string} props.id the conversation's id
  * @param {Step} props.step
  * @param {Step[]} props.steps
+ * @param {boolean} props.hasEarlier whether the conversation has steps before these
  * @param {import("../conversations/events.js").EventCache} [props.cache] the session's events; absent for a thread
  */
-export function Why({ ns, id, step, steps, cache }) {
-    const response = useRequest(`why ${step.lastId}`, signal => loadContext(step, steps, cache, signal));
+export function Why({ ns, id, step, steps, hasEarlier, cache }) {
+    const response = useRequest(`why ${step.lastId}`, signal => loadContext(step, steps, cache, hasEarlier, signal));
     const panel = useRef(/** @type {any} */ (null));
     useEffect(() => panel.current.focus({ preventScroll: true }), []);
     const close = () => {
         setQuery({ step: undefined });
         // On a narrow screen the transcript is hidden until the next render.
-        requestAnimationFrame(() => /** @type {HTMLElement | null} */ (document.querySelector(`#step-${step.id} .why-button`))?.focus());
+        requestAnimationFrame(() => /** @type {HTMLElement | null} */ (document.querySelector(`[id="step-${step.id}"] .why-button`))?.focus());
     };
     useKeys({ Escape: { description: "close the explanation", run: close } });
     const stored = step.refs[0];
@@ -105,8 +108,8 @@ export function Why({ ns, id, step, steps, cache }) {
     return html`<aside class="card panel explanation" aria-label="Explanation" ref=${panel} tabindex="-1">
         <header><h2 class="cut">Why: ${titleOf(step.role)} ${printable(step.name ?? "")}</h2><span class="grow" /><a class="link" href=${href("agent", { ns, agent: stored.agentId, key: stored.key, view: "value" })}>Raw key</a>
             <${ForkButton} ns=${ns} id=${id} stored=${stored} related=${related} /><button class="button" onClick=${close}>Close</button></header>
-        <div class="scroll" tabindex="0"><${Loaded} response=${response}>${(/** @type {Awaited<ReturnType<typeof loadContext>>} */ { reads, request, raw, isPartial }) => html`
-            <${Reads} reads=${reads} isPartial=${isPartial} />
+        <div class="scroll" tabindex="0"><${Loaded} response=${response}>${(/** @type {Awaited<ReturnType<typeof loadContext>>} */ { reads, request, raw, examined }) => html`
+            <${Reads} reads=${reads} examined=${examined} />
             ${request ? html`<${Request} request=${request} />` : html`<section><h3>Model request</h3>${raw !== undefined ? html`<${Data} value=${raw} name="request" />` : html`<p class="faint">${step.role === "user" ? "This step is input, so no model request led to it." : "The request was not recorded. Savers and session adapters store only the messages; record the run to keep system prompts, tools and cost."}</p>`}</section>`}`}<//></div>
     </aside>`;
 }

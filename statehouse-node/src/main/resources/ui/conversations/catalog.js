@@ -231,6 +231,6 @@ export async function findConversations(namespaces, filter, limit, signal) {
  * @param {AbortSignal} signal
  */
 export async function openingLine({ ns, id, thread }, signal) {
-    const steps = thread ? stepsOfItems((await readThread(thread, signal, PREVIEW_ITEMS)).items) : stepsOfEvents(await readEvents(ns, id, 1, 1, signal));
+    const steps = thread ? stepsOfItems((await readThread(thread, { limit: PREVIEW_ITEMS }, signal)).items) : stepsOfEvents(await readEvents(ns, id, 1, 1, signal));
     return preview(steps.find(step => step.role === "user")?.parts ?? []);
 }

@@ -1,11 +1,12 @@
 /** Reads the messages of a LangGraph thread's latest checkpoint, as the Python and the JavaScript saver store them. */
 import { parsePlain } from "../json.js";
 import { asList, firstText, isObject } from "./messages.js";
-import { itemNumber } from "./store.js";
+import { EMPTY, WHOLE, indexesOf, readItems, sliceAt, sliceOf } from "./ranges.js";
 
 /** @typedef {import("./steps.js").Item} Item */
 /** @typedef {import("./store.js").AgentStore} AgentStore */
-/** @typedef {import("./threads.js").Thread} Thread */
+/** @typedef {import("./ranges.js").Range} Range */
+/** @typedef {import("./ranges.js").Slice} Slice */
 
 /**
  * The parts that differ between the two savers.
@@ -13,8 +14,8 @@ import { itemNumber } from "./store.js";
  * @typedef {object} Saver
  * @property {string} head the key that names the latest checkpoint
  * @property {(stored: any) => any} decode returns the JSON of a stored value
- * @property {(store: AgentStore, record: any, channel: string, limit?: number) => Promise<Item[] | undefined>} list
- *     returns the list that a checkpoint stores for a channel, or undefined if it stores none
+ * @property {(store: AgentStore, record: any, channel: string, range: Range) => Promise<Slice | undefined>} list
+ *     returns a range of the list that a checkpoint stores for a channel, or undefined if it stores none
  */
 
 const REMOVE_ALL = "__remove_all__";
@@ -25,36 +26,57 @@ const elements = (/** @type {Item} */ holder, /** @type {unknown} */ list) => (A
 /** Expands inclusive ranges of item numbers. */
 const expand = (/** @type {unknown} */ ranges) => asList(ranges).flatMap(([first, last]) => Array.from({ length: last - first + 1 }, (_, index) => first + index));
 
+const escaped = (/** @type {string} */ name) => name.replaceAll("%", "%25").replaceAll("/", "%2F");
+
 /**
  * @param {AgentStore} store
  * @param {string} channel
- * @param {number[]} numbers
- * @param {number} [limit]
+ * @param {number[]} numbers the items of the whole list
+ * @param {Range} range
  */
-async function numbered(store, channel, numbers, limit) {
-    const prefix = `i//${channel.replaceAll("%", "%25").replaceAll("/", "%2F")}/`;
-    const found = new Map((await store.scan(prefix, limit)).map(item => [itemNumber(item), item]));
-    return numbers.flatMap(number => found.get(number) ?? []);
+async function numbered(store, channel, numbers, range) {
+    const [from, to] = indexesOf(numbers.length, range);
+    return sliceAt(await readItems(store, `i//${escaped(channel)}/`, numbers.slice(from, to)), from);
+}
+
+/**
+ * Reads a range of a list that the JavaScript saver split into segments.
+ *
+ * @param {AgentStore} store
+ * @param {[digest: string, items: number][]} segments
+ * @param {Range} range
+ */
+async function segmented(store, segments, range) {
+    let length = 0;
+    const placed = segments.map(([digest, items]) => ({ digest, start: length, end: (length += items) }));
+    const [from, to] = indexesOf(length, range);
+    const lists = placed.filter(({ start, end }) => end > from && start < to).map(async ({ digest, start }) => {
+        const holder = await store.get(`s/${digest}`);
+        return holder ? elements(holder, JAVASCRIPT.decode(holder.value)).slice(Math.max(0, from - start), to - start) : [];
+    });
+    return sliceAt((await Promise.all(lists)).flat(), from);
 }
 
 /** @type {Saver} */
 export const PYTHON = {
     head: "h//",
     decode: stored => stored,
-    async list(store, record, channel, limit) {
+    async list(store, record, channel, range) {
         const stored = record.value.values?.[channel]?.["@delta"] ?? record.value.values?.[channel];
         if (stored?.["@items"]) {
-            return numbered(store, channel, expand(stored["@items"]), limit);
+            return numbered(store, channel, expand(stored["@items"]), range);
         }
         if (stored?.["@item"]) {
-            return (await numbered(store, channel, [stored["@item"]], limit)).flatMap(item => elements(item, item.value));
+            const { items } = await numbered(store, channel, [stored["@item"]], WHOLE);
+            return sliceOf(items.flatMap(item => elements(item, item.value)), range);
         }
         if (stored?.["@transcript"]) {
             const [id, length] = stored["@transcript"];
-            const numbers = expand((await store.get(`t//${id.replaceAll("%", "%25").replaceAll("/", "%2F")}`))?.value["@items"]);
-            return (await numbered(store, "@transcript", numbers.slice(0, length), limit)).map(item => ({ ...item, value: item.value.value }));
+            const numbers = expand((await store.get(`t//${escaped(id)}`))?.value["@items"]);
+            const slice = await numbered(store, "@transcript", numbers.slice(0, length), range);
+            return { ...slice, items: slice.items.map(item => ({ ...item, value: /** @type {any} */ (item.value).value })) };
         }
-        return stored === undefined ? undefined : elements(record, stored);
+        return stored === undefined ? undefined : sliceOf(elements(record, stored), range);
     },
 };
 
@@ -68,14 +90,15 @@ export const JAVASCRIPT = {
         const bytes = Uint8Array.from(atob(stored.base64), character => character.charCodeAt(0));
         return stored.type === "json" ? parsePlain(new TextDecoder().decode(bytes)) : { "@binary": true };
     },
-    async list(store, record, channel, limit) {
+    async list(store, record, channel, range) {
         const version = this.decode(record.value.checkpoint)?.channel_versions?.[channel];
         const holder = version === undefined ? undefined : await store.get(`v//${encodeURIComponent(channel)}/${encodeURIComponent(version)}`);
-        const segments = holder?.value.segments?.slice(0, limit && 1).map((/** @type {string[]} */ [digest]) => store.get(`s/${digest}`));
-        const holders = (segments ? await Promise.all(segments) : [holder]).filter(Boolean);
-        const lists = holders.map(one => this.decode(one.value));
+        if (holder?.value.segments) {
+            return segmented(store, holder.value.segments, range);
+        }
+        const list = this.decode(holder?.value);
         // A delta channel's snapshot wraps its list.
-        return lists[0] === undefined ? undefined : holders.flatMap((one, index) => elements(one, lists[index]?.value ?? lists[index]));
+        return holder && list !== undefined ? sliceOf(elements(holder, list?.value ?? list), range) : undefined;
     },
 };
 
@@ -111,6 +134,7 @@ function merged(items) {
 
 /**
  * Rebuilds a delta channel from the writes of a checkpoint's ancestors, back to the nearest one that stores its value.
+ * Any write may replace or remove any earlier message, so the end of the list cannot be read on its own.
  *
  * @param {Saver} saver
  * @param {AgentStore} store
@@ -129,28 +153,29 @@ async function replayed(saver, store, latest, channel) {
         records.delete(id);
         const own = (byCheckpoint.get(id) ?? []).toSorted((one, other) => firstText(one.value.path).localeCompare(firstText(other.value.path), "en"));
         batches.push(own.flatMap(write => writesOf(write).flatMap(([name, value]) => (name === channel ? elements(write, saver.decode(value)) : []))));
-        seed = await saver.list(store, record, channel);
+        seed = await saver.list(store, record, channel, WHOLE);
         id = record?.value.parent;
     }
-    return merged([...(seed ?? []), ...batches.reverse().flat()]);
+    return merged([...(seed?.items ?? []), ...batches.reverse().flat()]);
 }
 
 /**
  * @param {Saver} saver
  * @param {AgentStore} store
  * @param {any} head the value of the head key
- * @param {number} [limit] reads only about this many of the first messages
- * @returns {Promise<Thread>}
+ * @param {Range} range
+ * @returns {Promise<Slice>}
  */
-export async function readCheckpoint(saver, store, head, limit) {
-    const [record, pending] = await Promise.all([store.get(`c//${head.id}`), limit ? [] : store.scan(`w//${head.id}/`)]);
+export async function readCheckpoint(saver, store, head, range) {
+    const isPreview = "limit" in range;
+    const [record, pending] = await Promise.all([store.get(`c//${head.id}`), isPreview ? [] : store.scan(`w//${head.id}/`)]);
     const channels = Object.keys({ ...record?.value.values, ...saver.decode(record?.value.checkpoint)?.channel_versions });
     const channel = channels.includes("messages") ? "messages" : channels.find(name => /^[^:]*(messages|history|conversation)/i.test(name));
     if (!record || !channel) {
-        return { items: [], note: "This thread's state has no list of messages." };
+        return { ...EMPTY, note: "This thread's state has no list of messages." };
     }
-    const items = (await saver.list(store, record, channel, limit)) ?? (limit ? [] : await replayed(saver, store, record, channel));
+    const slice = (await saver.list(store, record, channel, range)) ?? (isPreview ? EMPTY : sliceOf(await replayed(saver, store, record, channel), range));
     const written = pending.flatMap(writesOf).map(([name]) => name);
     const note = written.includes("__interrupt__") ? "This thread is paused at an interrupt." : written.includes("__error__") ? "The last step of this thread failed." : "";
-    return { items, note };
+    return { ...slice, note };
 }

@@ -12,7 +12,7 @@ import { firstText, isObject, messagesOf, partsOf, resultParts } from "./message
 /**
  * A stored message. Several may share a key.
  *
- * @typedef {{ value: unknown, ref: Ref, ms: number }} Item
+ * @typedef {{ value: unknown, ref: Ref, ms: number, position?: number }} Item position = its place in its thread
  */
 
 /**
@@ -25,7 +25,7 @@ import { firstText, isObject, messagesOf, partsOf, resultParts } from "./message
  * A message or a tool call.
  *
  * @typedef {object} Step
- * @property {number} id the position of its first message or event, from 1
+ * @property {number} id the position of its first message or event; further steps of the same message add a fraction
  * @property {number} lastId the position of its last one
  * @property {string} role that of a message, or "tool", "error" or "event"
  * @property {Part[]} parts the message, or the tool's result
@@ -46,8 +46,11 @@ import { firstText, isObject, messagesOf, partsOf, resultParts } from "./message
  * @property {number} [durationMs]
  */
 
+/** The ids of one item's steps are its position plus multiples of the inverse of this. */
+const STEPS_PER_ITEM_MAX = 10_000;
+
 /**
- * @param {Item[]} items
+ * @param {Item[]} items consecutive, but not necessarily from the thread's first
  * @returns {Step[]}
  */
 export function stepsOfItems(items) {
@@ -55,9 +58,12 @@ export function stepsOfItems(items) {
     const steps = [];
     /** @type {{ id: string, step: Step }[]} */
     let open = [];
-    for (const { value, ref, ms } of items) {
-        const add = (/** @type {Partial<Step>} */ fields) =>
-            steps[steps.push({ role: "tool", parts: [], ...fields, id: steps.length + 1, lastId: steps.length + 1, ms, refs: [ref] }) - 1];
+    for (const [index, { value, ref, ms, position = index + 1 }] of items.entries()) {
+        const before = steps.length;
+        const add = (/** @type {Partial<Step>} */ fields) => {
+            const id = (position * STEPS_PER_ITEM_MAX + steps.length - before) / STEPS_PER_ITEM_MAX;
+            return steps[steps.push({ role: "tool", parts: [], ...fields, id, lastId: id, ms, refs: [ref] }) - 1];
+        };
         for (const message of messagesOf(value)) {
             const own = message.parts.filter(part => part.type !== "result");
             if (own.length > 0 || message.parts.length === 0) {
@@ -70,7 +76,7 @@ export function stepsOfItems(items) {
                 } else if (part.type === "result") {
                     const step = open.find(call => (part.id ? call.id === part.id : call.step.name === part.name))?.step ?? add({ name: part.name });
                     open = open.filter(call => call.step !== step);
-                    Object.assign(step, { parts: part.parts, status: part.isError ? "error" : "ok", refs: [...new Set([...step.refs, ref])] });
+                    Object.assign(step, { lastId: Math.max(step.id, position), parts: part.parts, status: part.isError ? "error" : "ok", refs: [...new Set([...step.refs, ref])] });
                 }
             }
         }

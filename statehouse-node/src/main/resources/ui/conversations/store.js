@@ -71,11 +71,12 @@ export class AgentStore {
      * Returns the entries with a prefix in key order.
      *
      * @param {string} prefix
-     * @param {number} [limit]
+     * @param {{ limit?: number, after?: string, isReversed?: boolean }} [options] after = the key that precedes the first one in this order
      * @returns {Promise<(Item & { value: any })[]>}
      */
-    async scan(prefix, limit = Infinity) {
-        const request = { namespace: this.namespace, agentId: this.agentId, prefix, pageSize: Math.min(PAGE, limit) };
+    async scan(prefix, { limit = Infinity, after, isReversed = false } = {}) {
+        const list = { order: isReversed ? "LIST_ORDER_LAST_KEY" : "LIST_ORDER_FIRST_KEY", after, limit: Number.isSafeInteger(limit) ? String(limit) : undefined };
+        const request = { namespace: this.namespace, agentId: this.agentId, prefix, pageSize: Math.min(PAGE, limit), list };
         const items = [];
         let pageToken = "";
         do {
@@ -84,6 +85,15 @@ export class AgentStore {
             pageToken = page.nextPageToken;
         } while (pageToken && items.length < limit);
         return items;
+    }
+
+    /**
+     * Returns the number of keys.
+     *
+     * @returns {Promise<number>}
+     */
+    async count() {
+        return (await read("keys", { namespace: this.namespace, agentId: this.agentId }, this.signal)).keys.length;
     }
 
     /**
@@ -96,6 +106,3 @@ export class AgentStore {
         return { value, ms: Number(wallTimeMs), ref: { namespace: this.namespace, agentId: this.agentId, key, version } };
     }
 }
-
-/** Returns the number at the end of a list item's key. */
-export const itemNumber = (/** @type {Item} */ item) => Number(item.ref.key.slice(item.ref.key.lastIndexOf("/") + 1));

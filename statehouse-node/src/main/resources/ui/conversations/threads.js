@@ -1,11 +1,12 @@
 /** Threads: conversations that a saver or session adapter stored. Their layouts are recognized by their keys, in any namespace. */
 import { read } from "../api.js";
 import { JAVASCRIPT, PYTHON, readCheckpoint } from "./langgraph.js";
-import { AgentStore, itemNumber, unpack } from "./store.js";
+import { EMPTY, readList, sliceAt } from "./ranges.js";
+import { AgentStore, unpack } from "./store.js";
 
 /** @typedef {import("./steps.js").Item} Item */
-
-/** @typedef {{ items: Item[], note?: string }} Thread */
+/** @typedef {import("./ranges.js").Range} Range */
+/** @typedef {import("./ranges.js").Slice} Slice */
 
 /**
  * How one adapter stores a thread. A thread is identified by the agent that holds its messages.
@@ -15,13 +16,19 @@ import { AgentStore, itemNumber, unpack } from "./store.js";
  * @property {(agent: string, key: string) => boolean} isMessageWrite whether writing this key adds to the agent's thread
  * @property {(agent: string) => [agent: string, key: string] | undefined} head the key that exists as long as the thread does
  * @property {(agent: string) => string} id the id by which the application knows the thread
- * @property {(store: AgentStore, head: any, limit?: number) => Promise<Thread>} read
+ * @property {(store: AgentStore, head: any, range: Range) => Promise<Slice>} read
  */
 
 /** Reverses the adapters' escaping of the characters that are special in agent ids. */
 const unescaped = (/** @type {string} */ name) => name.replace(/%(25|2F|40)/g, decodeURIComponent);
 
-const unpacked = (/** @type {Item[]} */ items) => items.map(item => ({ ...item, value: unpack(item.value) }));
+/**
+ * Unwraps the values of a slice, and keeps those that are messages.
+ *
+ * @param {Slice} slice
+ * @param {(value: any) => unknown} [isMessage]
+ */
+const unpacked = (slice, isMessage = () => true) => ({ ...slice, items: slice.items.map(item => ({ ...item, value: unpack(item.value) })).filter(item => isMessage(item.value)) });
 
 /** Returns the parts of an agent id that has between `least` and `most` of them. */
 function segments(/** @type {string} */ agent, /** @type {number} */ least, most = least) {
@@ -35,25 +42,36 @@ const conversationOfLog = (/** @type {string} */ agent) => /^log\/(.+)\/[^/]+$/s
 /**
  * Follows a Pydantic AI conversation back from its head. A fork continues in the log of the conversation that it came from.
  *
+ * Entries are not numbered, so the head's position is the size of the conversation's own log. Inherited entries can have
+ * positions below 1.
+ *
  * @param {AgentStore} store
  * @param {string | null} headId
+ * @param {(last: number) => number} firstOf
+ * @returns {Promise<Slice>}
  */
-async function ancestry(store, headId) {
+async function ancestry(store, headId, firstOf) {
+    const last = await store.count();
+    const wanted = last - firstOf(last) + 1;
+    /** @type {Item[]} */
     const items = [];
     /** @type {Map<string, Item & { value: any }>} */
-    let log = new Map();
+    const entries = new Map();
     const seen = new Set();
-    for (let id = headId; id && !seen.has(id); ) {
+    let id = headId;
+    while (id && !seen.has(id) && items.length < wanted) {
         seen.add(id);
-        if (!log.has(id)) {
+        if (!entries.has(id)) {
             const place = await store.of("entries").get(id);
-            log = new Map((place ? await store.of(place.value).scan("") : []).map(entry => [entry.ref.key, entry]));
+            // Entry ids are UUIDv7 by default, so the keys up to an entry are usually its ancestors.
+            const page = place ? await store.of(place.value).scan("", { limit: wanted - items.length, after: `${id} `, isReversed: true }) : [];
+            page.forEach(entry => entries.set(entry.ref.key, entry));
         }
-        const entry = log.get(id);
-        items.push(...(entry ? [{ ...entry, value: unpack(entry.value.message) }] : []));
+        const entry = entries.get(id);
+        items.push(...(entry ? [{ ...entry, value: unpack(entry.value.message), position: last - items.length }] : []));
         id = entry?.value.parent_id;
     }
-    return items.reverse();
+    return { items: items.reverse(), hasEarlier: Boolean(id) && !seen.has(id) };
 }
 
 /** @type {Layout[]} */
@@ -63,31 +81,28 @@ const LAYOUTS = [
         isMessageWrite: (_, key) => key === PYTHON.head,
         head: agent => [agent, PYTHON.head],
         id: agent => agent.replace(/^%/, ""),
-        read: (store, head, limit) => readCheckpoint(PYTHON, store, head, limit),
+        read: (store, head, range) => readCheckpoint(PYTHON, store, head, range),
     },
     {
         framework: "LangGraph.js",
         isMessageWrite: (_, key) => key === JAVASCRIPT.head,
         head: agent => [agent, JAVASCRIPT.head],
         id: agent => agent.replace(/^%(40|25)/, decodeURIComponent),
-        read: (store, head, limit) => readCheckpoint(JAVASCRIPT, store, head, limit),
+        read: (store, head, range) => readCheckpoint(JAVASCRIPT, store, head, range),
     },
     {
         framework: "OpenAI Agents",
         isMessageWrite: (_, key) => /^items\/\d{19}$/.test(key),
         head: agent => [agent, "span"],
         id: agent => agent.replace(/^%(40|25)/, decodeURIComponent),
-        read: async (store, span, limit) => ({ items: unpacked((await store.scan("items/", limit)).filter(item => itemNumber(item) >= span.first && itemNumber(item) < span.next)) }),
+        read: async (store, span, range) => unpacked(await readList(store, "items/", range, { least: span.first, last: span.next - 1 })),
     },
     {
         framework: "OpenAI Agents",
         isMessageWrite: (_, key) => /^items\/\d{19}$/.test(key),
         head: agent => [agent, "items"],
         id: agent => agent.replace(/^%(40|25)/, decodeURIComponent),
-        async read(store, _, limit) {
-            const [cleared, items] = await Promise.all([store.get("cleared"), store.scan("items/", limit)]);
-            return { items: unpacked(items.filter(item => itemNumber(item) > (cleared?.value ?? 0))) };
-        },
+        read: async (store, _, range) => unpacked(await readList(store, "items/", range, { least: ((await store.get("cleared"))?.value ?? 0) + 1 })),
     },
     {
         framework: "Google ADK",
@@ -98,7 +113,7 @@ const LAYOUTS = [
         },
         id: agent => unescaped(agent.split("/")[2]),
         // Events without content only change the state.
-        read: async (store, head, limit) => ({ items: unpacked(await store.scan(`${head.log}/events/`, limit)).filter(({ value }) => value?.content || value?.error_message) }),
+        read: async (store, head, range) => unpacked(await readList(store, `${head.log}/events/`, range), value => value?.content || value?.error_message),
     },
     {
         framework: "Claude Agent SDK",
@@ -108,7 +123,7 @@ const LAYOUTS = [
             return parts && [parts[0], parts.slice(1).join("/")];
         },
         id: agent => unescaped(agent.slice(agent.indexOf("/") + 1)),
-        read: async (store, head, limit) => ({ items: unpacked(await store.scan(`${head.log}/entries/`, limit)).filter(({ value }) => ["user", "assistant"].includes(value?.type)) }),
+        read: async (store, head, range) => unpacked(await readList(store, `${head.log}/entries/`, range), value => ["user", "assistant"].includes(value?.type)),
     },
     {
         framework: "Pydantic AI",
@@ -118,12 +133,12 @@ const LAYOUTS = [
             return id === undefined ? undefined : ["conversations", id];
         },
         id: agent => conversationOfLog(agent) ?? agent,
-        async read(store, head, limit) {
-            if (limit) {
-                return { items: (await store.scan("", limit)).flatMap(entry => (entry.value?.message ? [{ ...entry, value: unpack(entry.value.message) }] : [])) };
+        async read(store, head, range) {
+            if ("limit" in range) {
+                return sliceAt((await store.scan("", range)).flatMap(entry => (entry.value?.message ? [{ ...entry, value: unpack(entry.value.message) }] : [])), 0);
             }
             const record = "head_id" in head ? head : unpack((await store.of("large-conversations").get(this.id(store.agentId)))?.value);
-            return { items: await ancestry(store, record?.head_id) };
+            return ancestry(store, record?.head_id, range.firstOf);
         },
     },
 ];
@@ -167,16 +182,16 @@ export async function threadsAmong(ns, agents, signal) {
 }
 
 /**
- * Reads a thread's messages.
+ * Reads a range of a thread's messages.
  *
  * @param {ThreadInfo} thread
+ * @param {Range} range
  * @param {AbortSignal} signal
- * @param {number} [limit] reads only about this many of the first ones
- * @returns {Promise<Thread>}
+ * @returns {Promise<Slice>}
  */
-export async function readThread({ ns, agent, layout }, signal, limit) {
+export async function readThread({ ns, agent, layout }, range, signal) {
     const store = new AgentStore(ns, agent, signal);
     const [headAgent = "", key = ""] = layout.head(agent) ?? [];
     const head = await store.of(headAgent).get(key);
-    return head ? layout.read(store, head.value, limit) : { items: [] };
+    return head ? layout.read(store, head.value, range) : EMPTY;
 }

@@ -1,9 +1,8 @@
 /** One conversation: a session, such as a recorded run, or a thread that only a saver or session adapter stored. */
 import { DownloadTest } from "../components/download.js";
 import { Layout } from "../components/layout.js";
-import { Empty, Loaded } from "../components/states.js";
+import { Empty, ErrorState, LOAD_FAILURE, Loaded, Loading } from "../components/states.js";
 import { Transcript } from "../components/transcript.js";
-import { Why } from "../components/why.js";
 import { EventCache } from "../conversations/events.js";
 import { stepsOfEvents, stepsOfItems } from "../conversations/steps.js";
 import { readThread, threadsAmong } from "../conversations/threads.js";
@@ -17,27 +16,28 @@ import { html, useMemo, useRef, useState } from "../vendor/preact.js";
 
 const LIVE_MS = 2_000;
 
-/** A long conversation opens with this many of its last events or steps, and "Show earlier steps" adds as many. */
-const WINDOW = 200;
+/** A long conversation opens with this many of its last events or messages, which fill several screens. */
+const OPENING = 60;
+
+/** "Show earlier steps" adds this many. */
+const EARLIER = 200;
 
 /** A linked step is shown with this many before it. */
 const CONTEXT = 20;
 
 /**
- * Returns the position at which the transcript starts, and a function that moves it back. New steps do not move it.
+ * Tracks where the transcript starts. `firstOf` returns that position, given the last one. New steps do not move it.
  *
- * @param {number} count the number of events or steps; 0 while it is unknown
- * @param {string | undefined} linked the selected step
- * @returns {[number, (() => void) | undefined]}
+ * @param {string | undefined} linked the step that was selected when the page opened
  */
-function useWindow(count, linked) {
+function useWindow(linked) {
     const [earlier, setEarlier] = useState(0);
-    const start = useRef(0);
-    if (count > 0 && !start.current) {
-        start.current = Math.max(1, Math.min(count - WINDOW + 1, (Number(linked) || Infinity) - CONTEXT));
-    }
-    const first = Math.max(1, start.current - earlier);
-    return [first, first > 1 ? () => setEarlier(earlier + WINDOW) : undefined];
+    const start = useRef(Number.isFinite(Number(linked)) ? Math.floor(Number(linked)) - CONTEXT : Infinity);
+    const firstOf = (/** @type {number} */ last) => {
+        start.current = Math.min(start.current, last - OPENING + 1);
+        return start.current - earlier;
+    };
+    return { firstOf, earlier, showEarlier: () => setEarlier(earlier + EARLIER) };
 }
 
 /**
@@ -46,13 +46,26 @@ function useWindow(count, linked) {
  * @param {Step[]} steps
  * @param {number} position
  */
-const stepAt = (steps, position) => steps.find(step => step.id === position || step.lastId === position) ?? steps.find(step => step.id > position);
+const stepAt = (steps, position) => steps.find(step => step.id === position) ?? steps.find(step => step.lastId === position) ?? steps.find(step => step.id > position);
+
+/**
+ * Shows the "Why?" panel, whose modules load on first use.
+ *
+ * @param {Parameters<typeof import("../components/why.js").Why>[0]} props
+ */
+function Explanation(props) {
+    const { data, problem } = useRequest("module", () => import("../components/why.js"));
+    if (data) {
+        return html`<${data.Why} key=${props.step.id} ...${props} />`;
+    }
+    return html`<div class="card panel explanation">${problem ? html`<${ErrorState} response=${LOAD_FAILURE} />` : html`<${Loading} />`}</div>`;
+}
 
 /** @param {{ ns: string, id: string, steps: Step[], position: string | undefined, cache?: EventCache, onEarlier?: () => void, note?: string }} props */
 function Body({ ns, id, steps, position, cache, onEarlier, note }) {
     const selected = stepAt(steps, Number(position));
     return html`<div class=${`conversation ${selected ? "explained" : ""}`}><${Transcript} ...${{ ns, steps, selected, onEarlier, note }} />
-        ${selected && html`<${Why} key=${selected.id} ...${{ ns, id, steps, cache }} step=${selected} />`}</div>`;
+        ${selected && html`<${Explanation} ...${{ ns, id, steps, cache }} step=${selected} hasEarlier=${Boolean(onEarlier)} />`}</div>`;
 }
 
 /** @param {{ ns: string, name: string }} props */
@@ -74,7 +87,9 @@ function Totals({ session: { summary, labels = {} } }) {
 function SessionPage({ ns, id, query }) {
     const session = useQuery(ns, "events.get_session", { id, summary: true }, LIVE_MS);
     const count = Number(session.data?.event_count ?? 0);
-    const [first, onEarlier] = useWindow(count, query.step);
+    const { firstOf, showEarlier } = useWindow(query.step);
+    const first = session.data ? Math.max(1, firstOf(count)) : 1;
+    const onEarlier = first > 1 ? showEarlier : undefined;
     // A session that was erased and created again has other events under the same numbers.
     const cache = useMemo(() => new EventCache(ns, id), [session.data?.created_at]);
     const events = useRequest(session.data ? JSON.stringify([session.data.created_at, first, count]) : "", signal => cache.range(first, count, signal));
@@ -87,17 +102,22 @@ function SessionPage({ ns, id, query }) {
         ${isMissing ? html`<${NotFound} ns=${ns} id=${id} />` : html`<${Loaded} response=${session.problem ? session : events} isLive=${true}>${() => html`<${Body} ...${{ ns, id, steps, cache, onEarlier }} position=${query.step} />`}<//>`}<//>`;
 }
 
+/** @param {{ steps: Step[], hasEarlier: boolean }} props */
+function ThreadTotals({ steps, hasEarlier }) {
+    const tokens = steps.reduce((sum, step) => sum + (step.tokensIn ?? 0) + (step.tokensOut ?? 0), 0);
+    return html`<span>${tokens > 0 && `${plural(tokens, "token")} in `}${hasEarlier && "the last "}${plural(steps.length, "step")}</span>`;
+}
+
 /** @param {{ ns: string, agent: string, query: Record<string, string> }} props */
 function ThreadPage({ ns, agent, query }) {
     const found = useRequest("thread", async signal => (await threadsAmong(ns, [agent], signal))[0] ?? null, LIVE_MS);
     const info = found.data;
-    const thread = useRequest(info ? `messages ${info.revision}` : "", signal => readThread(info, signal));
-    const all = useMemo(() => stepsOfItems(thread.data?.items ?? []), [thread.data]);
-    const [first, onEarlier] = useWindow(all.length, query.step);
-    const steps = useMemo(() => all.slice(first - 1), [all, first]);
+    const { firstOf, earlier, showEarlier } = useWindow(query.step);
+    const thread = useRequest(info ? `messages ${info.revision} ${earlier}` : "", signal => readThread(info, { firstOf }, signal));
+    const steps = useMemo(() => stepsOfItems(thread.data?.items ?? []), [thread.data]);
+    const onEarlier = thread.data?.hasEarlier ? showEarlier : undefined;
     const id = info?.id ?? agent;
-    const tokens = all.reduce((sum, step) => sum + (step.tokensIn ?? 0) + (step.tokensOut ?? 0), 0);
-    const head = html`<${Title} ns=${ns} name=${id} />${info && html`<div class="facts"><span class="chip">${info.layout.framework}</span>${thread.data && html`<span>${plural(all.length, "step")}</span>`}${tokens > 0 && html`<span>${plural(tokens, "token")}</span>`}</div>`}`;
+    const head = html`<${Title} ns=${ns} name=${id} />${info && html`<div class="facts"><span class="chip">${info.layout.framework}</span>${thread.data && html`<${ThreadTotals} steps=${steps} hasEarlier=${thread.data.hasEarlier} />`}</div>`}`;
     return html`<${Layout} title=${id} head=${head} tools=${html`<a class="button" href=${href("agent", { ns, agent })}>Raw keys</a>`} link=${href("conversation", { ...query, ns })} words=${["keys", [agent]]}>
         ${info === null ? html`<${NotFound} ns=${ns} id=${agent} />` : html`<${Loaded} response=${found.problem ? found : thread} isLive=${true}>${() => html`<${Body} ...${{ ns, id, steps, onEarlier }} position=${query.step} note=${thread.data?.note} />`}<//>`}<//>`;
 }

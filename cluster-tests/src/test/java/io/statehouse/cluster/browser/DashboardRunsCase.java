@@ -37,14 +37,6 @@ class DashboardRunsCase extends BrowserCase {
     private static final int IN_FLIGHT = 16;
     private static final int STEPS_PER_COPY = 6;
 
-    /** Notes when the transcript was first painted. */
-    private static final String STOPWATCH = """
-        (() => {
-          const check = () => document.querySelector(".turn") ? setTimeout(() => { window.shownMs = performance.now(); }) : requestAnimationFrame(check);
-          check();
-        })()
-        """;
-
     private static final String CALLS =
             "performance.getEntriesByType('resource').filter(one => one.name.includes('/statehouse.v1.'))";
 
@@ -249,7 +241,7 @@ class DashboardRunsCase extends BrowserCase {
         }
     }
 
-    /** Prints how long the page takes to open. */
+    /** Prints how long the page takes to open. Run it alone to start with a cold node and browser. */
     @Test
     void longConversationOpensWithItsLastSteps() {
         int turns = 2_000 / STEPS_PER_COPY + 1;
@@ -262,21 +254,15 @@ class DashboardRunsCase extends BrowserCase {
                                 Map.of("session_id", "long", "create", Map.of(), "events", copy(turn)));
             }
         }
-        browser.runBefore(STOPWATCH);
-        try {
-            open("conversation?ns=long&id=long");
-            browser.awaitTrue("window.shownMs > 0");
-        } finally {
-            browser.runBefore("");
-        }
-        System.out.println(
-                turns * STEPS_PER_COPY + " steps: shown after " + browser.eval("Math.round(shownMs)") + " ms");
+        String name = turns * STEPS_PER_COPY + " steps";
+        Opening opening = Opening.measure(this, name, "conversation?ns=long&id=long");
+        Opening.measure(this, "for comparison, " + STEPS_PER_COPY + " steps", "conversation?id=ticket-1015");
+        opening.assertBounded(name, 80_000);
 
+        open("conversation?ns=long&id=long");
+        browser.await("Show earlier steps");
         int shown = count(".turn");
-        assertThat(shown).isBetween(100, 200);
-        assertThat(Integer.parseInt(browser.eval(CALLS + ".reduce((sum, one) => sum + one.decodedBodySize, 0)")))
-                .as("bytes")
-                .isLessThan(300_000);
+        assertThat(shown).isBetween(30, 60);
         browser.click("button", "Show earlier steps");
         browser.awaitTrue("document.querySelectorAll('.turn').length > " + shown);
         open("conversation?ns=long&id=long&step=1");

@@ -11,17 +11,26 @@ import io.statehouse.raft.server.SoloLog;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.storage.RocksStore;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Threads that only a saver or session adapter stored are shown as conversations. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DashboardThreadsCase extends BrowserCase {
     @Test
+    @Order(1)
     void everyAdapterShowsRolesImagesAndToolCalls(@TempDir Path directory) throws Exception {
         new PythonScript("adapter_threads.py", node.address(), directory).close();
 
@@ -33,7 +42,10 @@ class DashboardThreadsCase extends BrowserCase {
 
             assertThat(roles()).as(id).isEqualTo("User,Assistant,Tool,Assistant");
             assertThat(textOf(".turn.role-tool")).as(id).contains("check_seat", "\"seat\": \"7A\"", "free until noon");
-            assertThat(browser.text()).as(id).contains("Is this seat free?").doesNotContain("retracted");
+            assertThat(browser.text())
+                    .as(id)
+                    .contains("Is this seat free?")
+                    .doesNotContain("retracted", "Show earlier");
             browser.awaitTrue("document.querySelector('.turn img').naturalWidth === 1");
             assertThat(browser.consoleMessages()).as(id).isEmpty();
         }
@@ -51,6 +63,46 @@ class DashboardThreadsCase extends BrowserCase {
         browser.awaitSettled();
         assertThat(count(".row-conversation")).isEqualTo(6);
         assertThat(browser.text()).contains("Google ADK · threads", "Is this seat free? [image]");
+    }
+
+    /** Prints how long each page takes to open. */
+    @Test
+    void longConversationsOpenWithTheirLastMessages(@TempDir Path directory) throws Exception {
+        new PythonScript("long_threads.py", node.address(), directory).close();
+        List<String> agents;
+        try (var client = connect()) {
+            agents = client.inNamespace("long").agents().stream()
+                    .filter(agent -> agent.contains("long-"))
+                    .toList();
+        }
+        assertThat(agents).hasSize(6);
+
+        for (String agent : agents) {
+            String path = "conversation?ns=long&agent=" + URLEncoder.encode(agent, StandardCharsets.UTF_8);
+            // Pydantic AI's entries are not numbered, so the page also lists their keys.
+            Opening.measure(this, agent, path).assertBounded(agent, agent.startsWith("log/") ? 160_000 : 60_000);
+            assertShownFrom(1_941);
+            assertThat(textOf(".facts")).contains("the last 60 steps");
+
+            browser.click("button", "Show earlier steps");
+            assertShownFrom(1_741);
+
+            browser.click(".turn:first-child button", "Why?");
+            browser.await("This covers only the last 1 step.");
+            open(path + "&step=" + browser.eval("new URLSearchParams(location.search).get('step')"));
+            assertShownFrom(1_721);
+            assertThat(textOf(".turn[aria-current] .prose")).startsWith("1741.");
+            assertThat(browser.consoleMessages()).as(agent).isEmpty();
+        }
+    }
+
+    /** Waits until the transcript shows exactly the messages from this number to the last. */
+    private void assertShownFrom(int first) {
+        browser.awaitTrue("document.querySelectorAll('.turn').length >= " + (2_001 - first));
+        assertThat(browser.eval("[...document.querySelectorAll('.turn .prose')].map(one => parseInt(one.textContent))"))
+                .isEqualTo(IntStream.rangeClosed(first, 2_000)
+                        .mapToObj(Integer::toString)
+                        .collect(Collectors.joining(",")));
     }
 
     @Test
@@ -79,7 +131,7 @@ class DashboardThreadsCase extends BrowserCase {
         browser.awaitTrue("document.querySelector('.turn') !== null");
 
         assertThat(roles()).as(namespace).isEqualTo(roles);
-        assertThat(textOf(".transcript")).as(namespace).contains(texts).doesNotContain("retracted");
+        assertThat(textOf(".transcript")).as(namespace).contains(texts).doesNotContain("retracted", "Show earlier");
         assertThat(browser.consoleMessages()).as(namespace).isEmpty();
     }
 

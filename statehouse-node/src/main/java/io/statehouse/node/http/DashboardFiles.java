@@ -59,6 +59,7 @@ final class DashboardFiles {
             "conversations/events.js",
             "conversations/langgraph.js",
             "conversations/messages.js",
+            "conversations/ranges.js",
             "conversations/reads.js",
             "conversations/recording.js",
             "conversations/request.js",
