@@ -13,6 +13,9 @@ export const ON_TIMELINES = /^(agents?|sessions?|conversation|influence|live)$/;
 /** The namespace's timelines other than main, as TimelineInfo messages. */
 export const timelines = signal(/** @type {any[]} */ ([]));
 
+/** The file that holds the token of a node in local mode; empty for other nodes. */
+const TOKEN_FILE = decodeURIComponent(document.querySelector('meta[name="token-file"]')?.getAttribute("content") ?? "");
+
 /** Returns the options that pin a command to this cluster, namespace and timeline, overriding the shell's environment. */
 function here() {
     const { page, query } = route.value;
@@ -26,6 +29,7 @@ function here() {
         timeline: number ? (timelines.value.find(one => one.number === number)?.name ?? "?") : "main",
         // Behind published ports the member's own address is unreachable, so the shell's default is used.
         address: isReachable(own, addresses, location.host) ? own : undefined,
+        "token-file": TOKEN_FILE,
     };
 }
 

@@ -60,9 +60,14 @@ public record NodeSecurity(
         return new NodeSecurity(null, false, null, new Tokens("", token));
     }
 
+    /** Returns whether this is a node in local mode that requires its owner's token. */
+    public boolean hasOwner() {
+        return tokens != null && !tokens.owner().isEmpty();
+    }
+
     /** Returns who may call the Raft port. A node with an owner has no peers, so nobody may. */
     public MemberTls memberTls() {
-        return tokens != null && !tokens.owner().isEmpty() ? MemberTls.CLOSED : MemberTls.of(raft);
+        return hasOwner() ? MemberTls.CLOSED : MemberTls.of(raft);
     }
 
     private static @Nullable Tokens tokens(Settings settings) {

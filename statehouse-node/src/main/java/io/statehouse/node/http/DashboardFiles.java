@@ -1,10 +1,13 @@
 package io.statehouse.node.http;
 
+import io.statehouse.node.config.NodeConfig;
 import io.statehouse.node.connect.Gzip;
+import io.statehouse.node.local.LocalDirectory;
 import io.statehouse.statemachine.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -116,6 +119,7 @@ final class DashboardFiles {
     private static final String FILES = "/ui/files/";
     private static final String HASH = "@HASH@";
     private static final String READ_ONLY = "@READ_ONLY@";
+    private static final String TOKEN_FILE = "@TOKEN_FILE@";
     private static final int HASH_BYTES = 8;
     private static final int REDIRECT_DEPTH_MAX = 100;
     private static final String IMMUTABLE = "public, max-age=31536000, immutable";
@@ -137,12 +141,7 @@ final class DashboardFiles {
         }
     }
 
-    /**
-     * Loads the files.
-     *
-     * @param isReadOnly whether the page must hide its actions
-     */
-    DashboardFiles(boolean isReadOnly) {
+    DashboardFiles(NodeConfig config) {
         Map<String, byte[]> contents = new LinkedHashMap<>();
         NAMES.forEach(name -> contents.put(name, content(name)));
         byte[] sum = Sha256.of(contents.values().toArray(new byte[0][]));
@@ -150,8 +149,21 @@ final class DashboardFiles {
         contents.forEach((name, bytes) -> files.put(FILES + hash + "/" + name, File.of(name, IMMUTABLE, bytes)));
         String page = new String(read("index.html"), StandardCharsets.UTF_8)
                 .replace(HASH, hash)
-                .replace(READ_ONLY, Boolean.toString(isReadOnly));
+                .replace(READ_ONLY, Boolean.toString(config.agents().isDashboardReadOnly()))
+                .replace(TOKEN_FILE, tokenFile(config));
         index = File.of("index.html", "no-cache", page.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Returns the percent-encoded path of a local node's token file, for the page's commands; empty for other nodes. The
+     * path is no secret: such a node listens only on loopback, and the process list shows its directory.
+     */
+    private static String tokenFile(NodeConfig config) {
+        if (!config.security().hasOwner()) {
+            return "";
+        }
+        String path = LocalDirectory.tokenFile(config.dataDirectory()).toString();
+        return URLEncoder.encode(path, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
     /** Returns a file as it is served. Preact's hooks import a package name, which would need an inline import map. */

@@ -135,8 +135,7 @@ public final class HttpServer implements AutoCloseable {
             this.node = node;
             this.originPolicy = new BrowserOriginPolicy(
                     config.agents().hosts(), config.agents().origins());
-            this.dashboard =
-                    config.hasDashboard() ? new DashboardFiles(config.agents().isDashboardReadOnly()) : null;
+            this.dashboard = config.hasDashboard() ? new DashboardFiles(config) : null;
             this.connect = connect;
             this.mcp = config.agents().hasMcp() ? new McpCalls(connect) : null;
             this.rpc = new RpcPage(services.agents(), node, config.limits());

@@ -73,6 +73,11 @@ public final class LocalDirectory implements Closeable {
         return new LocalDirectory(data, files, FileChannel.open(lock, options, OwnerOnly.file(lock)));
     }
 
+    /** Returns the absolute path of the file that holds a data directory's token. */
+    public static Path tokenFile(Path data) {
+        return data.toAbsolutePath().resolve(DiskGuard.LOCAL).resolve(TOKEN);
+    }
+
     /** Takes the lock unless another process holds it, and removes the announcement of a node that was killed. */
     public boolean tryLock() throws IOException {
         if (lock.tryLock() == null) {

@@ -94,6 +94,7 @@ class DashboardFilesTest {
         String files = page.body().replaceFirst("(?s).*\"(files/[0-9a-f]{16}/)app.js\".*", "/ui/$1");
 
         assertThat(page.statusCode()).isEqualTo(200);
+        assertThat(page.body()).as("only a local node names a path").contains("name=\"token-file\" content=\"\"");
         assertThat(page.headers().firstValue("Cache-Control")).contains("no-cache");
         assertThat(page.headers().firstValue("Content-Type")).contains("text/html; charset=utf-8");
         assertThat(page.headers().firstValue("Content-Security-Policy").orElseThrow())
