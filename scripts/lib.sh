@@ -370,6 +370,17 @@ build_if_missing() {
   fi
 }
 
+# Sets STATEHOUSE_DIST to the server that a demo runs, in the order that the Python client uses: the one that is named there, the
+# statehouse-server wheel if PYTHON has it, or the checkout's, which is built if necessary.
+choose_server() {
+  if [ -z "${STATEHOUSE_DIST:-}" ]; then
+    STATEHOUSE_DIST="$("${PYTHON:-python3}" -c 'import statehouse_server; print(statehouse_server.HOME)' 2>/dev/null)" || STATEHOUSE_DIST=''
+  fi
+  build_if_missing
+  STATEHOUSE_DIST="$(distribution)"
+  export STATEHOUSE_DIST
+}
+
 # Builds Statehouse and what cluster-tests runs on it, if sources changed, in a directory of the harness's own, and leads the
 # class path there.
 build_harness() {

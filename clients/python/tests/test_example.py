@@ -1,9 +1,12 @@
-"""The example of timelines runs as its reader runs it."""
+"""The examples run as their readers run them."""
 
 import os
+import shutil
 import subprocess
 import sys
 from pathlib import Path
+
+import pytest
 
 RUN = Path(__file__).resolve().parents[3] / "examples" / "python" / "run"
 
@@ -25,3 +28,30 @@ def test_of_two_plans_one_is_merged_and_says_why(address: str) -> None:
         "trip wish was {'to': 'Berlin', 'budget': 400}",
         "offers train was {'price': 140, 'hours': 9}",
     ]
+
+
+@pytest.mark.skipif(sys.version_info < (3, 11), reason="the demo needs Python 3.11")
+@pytest.mark.parametrize("is_installed", [True, False])
+def test_the_demo_builds_the_server_only_if_none_is_installed(tmp_path: Path, is_installed: bool) -> None:
+    """Runs the real script in an unbuilt checkout whose build and demo only report that they ran."""
+    root = tmp_path.resolve()
+    files = {
+        "pom.xml": "",
+        "scripts/build": "#!/bin/sh\necho built",
+        "examples/python/demo.py": "import os; print(os.environ['STATEHOUSE_DIST'])",
+        "site/genai_prices.py": "",
+        "site/langgraph_checkpoint_statehouse/__init__.py": "",
+        "site/langgraph_checkpoint_statehouse/middleware.py": "",
+        "site/statehouse_server.py": f"HOME = {str(root / 'wheel')!r}" if is_installed else "raise ImportError",
+        "wheel/lib/statehoused.classpath": "",
+    }
+    for name, text in files.items():
+        (root / name).parent.mkdir(parents=True, exist_ok=True)
+        (root / name).write_text(text)
+    (root / "scripts/build").chmod(0o755)
+    shutil.copy(RUN.parents[2] / "scripts/lib.sh", root / "scripts")
+    environment = {"PATH": os.environ["PATH"], "PYTHON": sys.executable, "PYTHONPATH": str(root / "site")}
+
+    output = subprocess.check_output([shutil.copy(RUN, root / "examples/python")], env=environment, text=True)
+
+    assert output.splitlines() == ([str(root / "wheel")] if is_installed else ["built", str(root / "dist")])
