@@ -85,8 +85,8 @@
     <tests.forks>3</tests.forks>
     <errorprone.options>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</errorprone.options>
     <errorprone.main />
-    <!-- Error Prone and NullAway take most of the compile time. Test code gets them in the longer layers of scripts/test. -->
-    <errorprone.tests>-XepDisableAllChecks</errorprone.tests>
+    <!-- Warning-level checks and NullAway are slow. Test code gets them in the longer layers of scripts/test. -->
+    <errorprone.tests>-XepDisableAllWarnings -Xep:NullAway:OFF</errorprone.tests>
 
     <!-- Most slow classes come last alphabetically. Starting them first keeps the cores busy until a module's tests end. -->
     <surefire.runOrder>reversealphabetical</surefire.runOrder>
