@@ -10,6 +10,7 @@ import subprocess
 import sys
 import venv
 from pathlib import Path
+from urllib.parse import urlsplit
 
 import pytest
 from nodes import ROOT, distribution, free_port
@@ -63,7 +64,8 @@ def check_example(project, variables, command, agent, key):
 
         browser = next(filter(shutil.which, BROWSERS))
         profile = f"--user-data-dir={project / 'browser'}"
-        page = subprocess.run([browser, *BROWSER_FLAGS.split(), profile, url], capture_output=True, timeout=300)
+        agents = urlsplit(url)._replace(path="/ui/agents").geturl()
+        page = subprocess.run([browser, *BROWSER_FLAGS.split(), profile, agents], capture_output=True, timeout=300)
         assert f"agent={agent}".encode() in page.stdout
 
         # Only the full program has this command.
