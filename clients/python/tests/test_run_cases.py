@@ -10,6 +10,7 @@ import pytest
 from refunds import Declined, commits
 
 from statehouse import QuotaExceeded
+from statehouse.erasure import Target
 from statehouse.runs import NOT_DONE, Guard, Pause, Recorder, Usage, mask_secrets
 from statehouse.runs._digest import canonical, digest
 from statehouse.runs._log import delta, expand, user_input
@@ -81,6 +82,8 @@ class Scenario:
             decide(approvals.get(self.pause.id), "ada", "checked")
         elif "reconcile" in step:
             self.db.tools("ada").reconcile(self.pause.id, step["reconcile"])
+        elif "erase" in step:
+            self.db.erasures.erase(Target.tool_call(step["erase"]), reason="test")
 
     def model(self, house, step):
         def invoke():

@@ -113,6 +113,8 @@ async function play(db: Statehouse, scenario: Step): Promise<void> {
       });
     } else if ("reconcile" in step) {
       await db.tools("ada").reconcile(paused, { output: step.reconcile });
+    } else if (step.erase) {
+      await db.erasures.erase([{ toolCall: step.erase }], { reason: "test" });
     }
   }
 }

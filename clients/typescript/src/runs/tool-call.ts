@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Params } from "../calls.js";
-import type { ApprovalInfo, ToolClaim } from "../contract.js";
+import { type ApprovalInfo, RESULT_NOT_STORED, type ToolClaim } from "../contract.js";
 import { EffectFailed, Fenced, RuleBroken } from "../errors.js";
 import type { Json } from "../json.js";
 import { loadResult } from "../tool-results.js";
@@ -283,9 +283,14 @@ export class ToolCall {
   private async reuse(claim: ToolClaim): Promise<ToolResult> {
     await this.journal.locked(() => this.journal.catchUp());
     const recorded = this.journal.log.events.get(`${this.events.key}/result`);
-    return recorded
-      ? resultOf(recorded)
-      : this.events.done({ content: await loadResult(this.settings.journals.calls, claim.output), status: "reused" });
+    if (recorded) {
+      return resultOf(recorded);
+    }
+    const content =
+      claim.output === null && claim.error?.startsWith(RESULT_NOT_STORED)
+        ? `Already executed, but the result is unavailable: ${claim.error.slice(RESULT_NOT_STORED.length)}`
+        : await loadResult(this.settings.journals.calls, claim.output);
+    return this.events.done({ content, status: "reused" });
   }
 
   private async unknown(effect: Effect, claim: ToolClaim, error: string, finish?: Params): Promise<Verdict> {

@@ -7,6 +7,7 @@ from functools import partial
 from typing import Any
 
 from .. import _json
+from .._contract import RESULT_NOT_STORED
 from ..exceptions import NotFound, StatehouseError
 from ..sync._io import repeating
 from ..sync.leases import SIGNS, sign
@@ -76,6 +77,9 @@ class Effect:
         except StatehouseError as error:
             return f"{self.tool} succeeded, but its result could not be stored: {error}"
 
-    def result(self, output: Any) -> Any:
-        """Reverses `output`."""
-        return self._tools._whole(output)
+    def result(self, claim: Json) -> Any:
+        """Returns the result of a call that has succeeded, or an explanation for the model if the result is gone."""
+        error = claim["error"] or ""
+        if claim["output"] is None and error.startswith(RESULT_NOT_STORED):
+            return f"Already executed, but the result is unavailable: {error.removeprefix(RESULT_NOT_STORED)}"
+        return self._tools._whole(claim["output"])

@@ -146,7 +146,7 @@ class ToolCall:
                 with effect.heartbeat(claim["token"]):
                     return (yield from self._execute(effect, claim, describe))
             if claim["status"] == "succeeded":
-                return Outcome(self._reuse(effect.result(claim["output"])))
+                return Outcome(self._reuse(effect.result(claim)))
             if claim["status"] == "failed":
                 raise EffectFailed(f"{effect.key} has no attempts left: {claim['error']}", effect.key)
             if claim["status"] == "running":

@@ -5,6 +5,7 @@ import io.statehouse.client.Json;
 import io.statehouse.client.RefusalCode;
 import io.statehouse.client.RunHooks;
 import io.statehouse.client.StatehouseException;
+import io.statehouse.proto.agent.ReservedKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -57,7 +58,7 @@ final class GuardedCall {
             }
             switch (Trees.text(claim, "status")) {
                 case "succeeded" -> {
-                    return reuse();
+                    return reuse(claim);
                 }
                 case "failed" ->
                     throw new GuardException(effect.key() + " has no attempts left: " + Trees.text(claim, "error"));
@@ -140,10 +141,16 @@ final class GuardedCall {
         throw refusal;
     }
 
-    private ToolResult reuse() {
+    private ToolResult reuse(JsonObject claim) {
         ToolResult recorded = call.concurrentResult();
         if (recorded != null) {
             return recorded;
+        }
+        String error = Trees.text(claim, "error");
+        if (!Trees.has(claim, "output") && error.startsWith(ReservedKeys.RESULT_NOT_STORED)) {
+            String cause = error.substring(ReservedKeys.RESULT_NOT_STORED.length());
+            return call.substitute(
+                    "Already executed, but the result is unavailable: " + cause, ToolResult.Status.REUSED);
         }
         Json stored =
                 settings.calls().client().agentLayer().tools(settings.agent()).get(effect.key());

@@ -8,6 +8,7 @@ import com.google.gson.JsonParser;
 import io.statehouse.client.Approval;
 import io.statehouse.client.Budgets;
 import io.statehouse.client.ClientOptions;
+import io.statehouse.client.ErasureTarget;
 import io.statehouse.client.Json;
 import io.statehouse.client.RefusalCode;
 import io.statehouse.client.ReplayQuery;
@@ -191,6 +192,8 @@ class RunCasesTest {
                 decisions++;
             } else if (step.has("reconcile")) {
                 db.agentLayer().tools("ada").reconcile(pauseId, Trees.json(step.get("reconcile")));
+            } else if (step.has("erase")) {
+                var unused = db.erasures().erase("test", ErasureTarget.toolCall(Trees.text(step, "erase")));
             }
         }
 
