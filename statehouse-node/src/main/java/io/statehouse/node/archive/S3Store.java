@@ -130,6 +130,10 @@ public final class S3Store implements ObjectStore {
         ListObjectsV2Request.Builder request =
                 ListObjectsV2Request.builder().bucket(bucket.name()).prefix(key(prefix));
         if (after.compareTo(prefix) > 0) {
+            if (!after.startsWith(prefix)) {
+                // The cursor is past every name with the prefix. SeaweedFS would list names without the prefix.
+                return List.of();
+            }
             request.startAfter(key(after));
         }
         List<Listed> found = new ArrayList<>();
