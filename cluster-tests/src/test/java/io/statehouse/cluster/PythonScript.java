@@ -20,7 +20,8 @@ public final class PythonScript implements AutoCloseable {
         errors = directory.resolve(name + ".log");
         String script =
                 root.resolve("cluster-tests/src/test/python").resolve(name).toString();
-        process = new ProcessBuilder(root.resolve("scripts/check-python").toString(), "--run", "--", script, address)
+        process = Distribution.assemble()
+                .command("check-python", "--run", "--", script, address)
                 .redirectError(errors.toFile())
                 .start();
         output = process.inputReader(UTF_8);
