@@ -13,6 +13,7 @@ import io.statehouse.statemachine.command.RaiseFeatureLevel;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.command.RetainDue;
 import io.statehouse.statemachine.state.ErasureReceipt;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -37,13 +38,18 @@ public class ErasureBenchmark {
     @Param({"100000"})
     public int events = 100_000;
 
+    /** The absolute path that was given to {@code growth --keep}, whose stores are then reused; empty to fill new ones. */
+    @Param({""})
+    public String stores = "";
+
     private final List<JsonBytes> values = LoggedPuts.values(THREAD_COMMITS);
     private @Nullable Workbench bench;
     private String thread = "";
 
     @Setup
     public void fill() {
-        Workbench open = new Workbench(Engine.ROCKS);
+        Workbench open =
+                stores.isEmpty() ? new Workbench(Engine.ROCKS) : new Workbench(Path.of(stores, "events-" + events));
         bench = open;
         open.fill(events);
         open.execute(new RaiseFeatureLevel(FeatureLevel.LATEST));

@@ -12,6 +12,7 @@ import io.statehouse.statemachine.command.LoggedBatch;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.command.Stamp;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -29,11 +30,21 @@ final class Workbench implements AutoCloseable {
     private final SplittableRandom random = new SplittableRandom(1);
     private final LoggedPuts puts = new LoggedPuts(random);
     private final List<JsonBytes> values = LoggedPuts.values(VALUES);
+    private final long firstMillis;
     private long made;
     private long entries;
 
     Workbench(Engine engine) {
         this.state = engine.open();
+        this.firstMillis = FIRST_MILLIS;
+    }
+
+    /** Continues the log of a copy of a backup. */
+    Workbench(Path backup) {
+        this.state = Engine.openCopyOf(backup);
+        this.made = state.progress().commitTs().value();
+        this.entries = state.progress().position().index();
+        this.firstMillis = state.progress().logWallMillis() - made;
     }
 
     static Agent agent(long number) {
@@ -63,7 +74,7 @@ final class Workbench implements AutoCloseable {
                 .mapToObj(unused -> new KeyOperation.Put(
                         agent(made++).key(keyName(random.nextInt(KEYS_PER_AGENT))), values.get(random.nextInt(VALUES))))
                 .toList();
-        LoggedBatch batch = puts.batch(FIRST_MILLIS + made, made, operations);
+        LoggedBatch batch = puts.batch(firstMillis + made, made, operations);
         return LogCodec.decode(ByteBuffer.wrap(LogCodec.encode(batch)));
     }
 
@@ -77,13 +88,13 @@ final class Workbench implements AutoCloseable {
         made++;
         byte[] salt = new byte[Long.BYTES];
         random.nextBytes(salt);
-        var batch = new LoggedBatch(new Stamp(FIRST_MILLIS + made, salt), 1, made, List.of(command));
+        var batch = new LoggedBatch(new Stamp(firstMillis + made, salt), 1, made, List.of(command));
         return state.execute(new LogPosition(1, ++entries), batch).getFirst();
     }
 
     /** An id for the next command. */
     TxnId id() {
-        return puts.id(FIRST_MILLIS + made);
+        return puts.id(firstMillis + made);
     }
 
     /** Fills the state with this many commits. */
