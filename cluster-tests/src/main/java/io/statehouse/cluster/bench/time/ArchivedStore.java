@@ -30,6 +30,9 @@ public final class ArchivedStore {
     private static final int IN_FLIGHT = 256;
     private static final Duration TIMEOUT = Duration.ofHours(2);
 
+    /** {@link SingleNode} turns off the optimizing compiler, without which SHA-256 and MD5 have no intrinsics. */
+    private static final String NODE_FLAGS = "-Xmx512m -XX:TieredStopAtLevel=4";
+
     private final StoreContents contents;
     private final SeaweedFs bucket;
     private final Path directory;
@@ -57,7 +60,7 @@ public final class ArchivedStore {
         Path home = directory.resolve("node");
         LargeStore.restore(backup, home.resolve("n1"), "n1", contents);
         Map<String, String> settings = bucket.archivingTo(PREFIX);
-        settings.put("STATEHOUSE_JVM_OPTS", "-Xmx512m");
+        settings.put("STATEHOUSE_JVM_OPTS", NODE_FLAGS);
         ArchiveStatus.BaseSummary first;
         try (var node = SingleNode.in(home, settings).found();
                 var client = node.client()) {

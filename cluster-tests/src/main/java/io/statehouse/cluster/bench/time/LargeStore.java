@@ -51,9 +51,12 @@ final class LargeStore {
         Path unfinished = backup.resolveSibling(backup.getFileName() + ".unfinished");
         Shell.delete(database);
         Shell.delete(unfinished);
-        try (StateMachine state = StateMachine.open(RocksStore.open(database), Limits.DEFAULT)) {
+        RocksStore store = RocksStore.open(database);
+        try (StateMachine state = StateMachine.open(store, Limits.DEFAULT)) {
             new LargeStore(contents).execute(state, progress);
             state.makeDurable();
+            // A node merges small files as it runs. Without this, the restored node would do so during the measurement.
+            boolean unused = store.compactor().runRound();
             state.checkpoint(unfinished);
         }
         Shell.delete(database);
