@@ -42,6 +42,7 @@ def test_a_run_goes_on_while_what_it_needs_no_more_is_pruned(
     assert said(talker(saver, 0).get_state(thread("t1")).values) == [large(number) for number in range(1, 7)]
 
 
+@pytest.mark.long
 def test_a_thread_of_any_size_is_deleted_while_it_is_begun_anew(
     saver: StatehouseSaver,
     address: str,

@@ -181,6 +181,7 @@ def test_what_cannot_be_stored_is_named(saver: StatehouseSaver) -> None:
         graph.update_state(thread("t1"), {"count": 1, "note": "x" * 67_200_000}, as_node="speak")
 
 
+@pytest.mark.long
 def test_a_run_has_one_error(saver: StatehouseSaver) -> None:
     """What a node returned cannot be stored: the run ends with that, and not with a group of errors."""
     with pytest.raises(ValueTooLarge, match="channel 'messages' of thread 't1'"):

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -55,6 +56,7 @@ class MemberDiscoveryTest {
         }
     }
 
+    @Tag("cluster")
     @Test
     void aSearchThatANodeDidNotAnswerIsRepeatedBeforeTheMinuteIsOver() {
         try (var cluster = new FakeCluster(2);

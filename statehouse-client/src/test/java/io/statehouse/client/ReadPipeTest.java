@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -102,6 +103,7 @@ class ReadPipeTest {
         }
     }
 
+    @Tag("cluster")
     @Test
     void anAnswerThatIsTooLargeIsRefusedByItself() {
         try (var cluster = new FakeCluster(1);

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** When something was committed, on a node whose clock is moved by hand. */
@@ -139,6 +140,7 @@ class ActivityTest extends NativeSession {
         assertThat(activity(of(ADA)).getSpans(0).getCommits()).isEqualTo(151);
     }
 
+    @Tag("cluster")
     @Test
     void anEstimateIsNearTheTruthHoweverUnevenTheCommitsLie() {
         // A burst that is longer than what is counted, then silence.

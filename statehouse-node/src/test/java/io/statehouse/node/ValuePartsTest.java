@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Values that are too large for one message, as the wire has them: for who knows of parts and for who does not. */
@@ -197,6 +198,7 @@ class ValuePartsTest extends NativeSession {
     }
 
     /** For each a part is read, so one call does not answer any number of them. */
+    @Tag("cluster")
     @Test
     void theBeginningsOfManyLargeValuesComeInPages() {
         String smallest = "\"" + "x".repeat(300_000) + "\"";

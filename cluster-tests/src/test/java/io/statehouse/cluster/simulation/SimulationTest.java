@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SimulationTest {
     private static final int TIMES = Integer.getInteger("statehouse.times", 1);
-    private static final int SEEDS_IN_MEMORY = Integer.getInteger("statehouse.simulation.seeds", 80 * TIMES);
+    private static final int SEEDS_IN_MEMORY = Integer.getInteger("statehouse.simulation.seeds", 40 * TIMES);
     private static final int SEEDS_ON_DISK = Integer.getInteger("statehouse.simulation.seeds.on.disk", 3 * TIMES);
 
     private final long firstSeed = Long.getLong("statehouse.seed", System.nanoTime() & 0xFFFF_FFFFL);
@@ -49,7 +49,7 @@ class SimulationTest {
     @Tag("cluster")
     @Test
     void replicasAgreeWithTheModelOnMoreSeeds() {
-        for (long seed = firstSeed + SEEDS_IN_MEMORY; seed < firstSeed + 3L * SEEDS_IN_MEMORY; seed++) {
+        for (long seed = firstSeed + SEEDS_IN_MEMORY; seed < firstSeed + 6L * SEEDS_IN_MEMORY; seed++) {
             Simulation.runInMemory(seed);
         }
     }

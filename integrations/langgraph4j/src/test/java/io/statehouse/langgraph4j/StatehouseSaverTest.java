@@ -37,6 +37,7 @@ import org.bsc.langgraph4j.checkpoint.Checkpoint;
 import org.bsc.langgraph4j.checkpoint.MemorySaver;
 import org.bsc.langgraph4j.prebuilt.MessagesState;
 import org.bsc.langgraph4j.state.StateSnapshot;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -138,6 +139,7 @@ class StatehouseSaverTest {
     }
 
     /** A node answers with 4 MiB at most. */
+    @Tag("cluster")
     @Test
     void aStateMayBeLargerThanAnAnswer(StatehouseClient client) throws Exception {
         List<String> messages = IntStream.range(0, 50)

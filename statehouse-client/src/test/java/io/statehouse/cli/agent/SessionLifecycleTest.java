@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -84,6 +85,7 @@ class SessionLifecycleTest {
         return ids;
     }
 
+    @Tag("cluster")
     @Test
     void findsUnindexedSessionsBeyondTheNewestTenThousand() {
         storeUnindexed(10_010);

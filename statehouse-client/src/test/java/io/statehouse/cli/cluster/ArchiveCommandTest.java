@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ArchiveCommandTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
+    @Tag("cluster")
     @Test
     void aFailingArchiveIsReportedAndCatchesUp(@TempDir Path directory) throws Exception {
         Path mount = Files.createFile(directory.resolve("mount"));

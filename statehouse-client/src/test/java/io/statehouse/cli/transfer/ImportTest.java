@@ -126,6 +126,7 @@ class ImportTest {
                                 true));
     }
 
+    @Tag("cluster")
     @Test
     void aDeleteOfManyKeysIsImportedInSeveralTransactions() {
         try (var source = SteppedClockNode.start();

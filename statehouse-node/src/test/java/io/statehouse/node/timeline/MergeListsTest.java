@@ -38,6 +38,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.Test;
  */
 class MergeListsTest {
     private static final int SEEDS = 200;
+    private static final int SEEDS_IN_DEFAULT_LAYER = 50;
     private static final int STEPS = 60;
     private static final int TIMELINES_MAX = 4;
     private static final long MILLIS_PER_COMMAND = 5_000;
@@ -57,9 +59,19 @@ class MergeListsTest {
 
     @Test
     void mergesMatchTheModel() {
+        check(0, SEEDS_IN_DEFAULT_LAYER);
+    }
+
+    @Tag("cluster")
+    @Test
+    void mergesMatchTheModelOnMoreSeeds() {
+        check(SEEDS_IN_DEFAULT_LAYER, SEEDS);
+    }
+
+    private static void check(int from, int to) {
         long first = Long.getLong("statehouse.seed", System.nanoTime());
         System.out.println("MergeListsTest -Dstatehouse.seed=" + first);
-        for (long seed = first; seed < first + SEEDS; seed++) {
+        for (long seed = first + from; seed < first + to; seed++) {
             new Run(seed).run();
         }
     }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.assertj.core.api.InstanceOfAssertFactories;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +52,7 @@ class RatisClassesTest {
                 .containsExactlyInAnyOrderElementsOf(patched);
     }
 
+    @Tag("cluster")
     @Test
     void aPatchThatDoesNotApplyFailsTheBuild(@TempDir Path work) throws Exception {
         Path patches = Files.createDirectory(work.resolve("patches"));

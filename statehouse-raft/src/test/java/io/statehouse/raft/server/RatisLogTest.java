@@ -32,6 +32,7 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -188,6 +189,7 @@ class RatisLogTest {
         }
     }
 
+    @Tag("cluster")
     @Test
     void tenThousandAtOnceAreEachAnsweredOnceAndAppliedOnce() {
         var leader = cluster.log(cluster.awaitLeader());

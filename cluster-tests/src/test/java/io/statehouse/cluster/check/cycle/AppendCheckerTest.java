@@ -30,6 +30,7 @@ import io.statehouse.cluster.check.verdict.Anomaly;
 import io.statehouse.cluster.check.verdict.Verdict;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class AppendCheckerTest {
@@ -302,6 +303,7 @@ class AppendCheckerTest {
                         .hasSize(2));
     }
 
+    @Tag("cluster")
     @Test
     void twentyThousandTransactionsAreNoTrouble() {
         List<List<Long>> lists = new ArrayList<>();

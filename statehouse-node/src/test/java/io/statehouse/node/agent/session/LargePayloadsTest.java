@@ -13,11 +13,13 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LargePayloadsTest {
     /** A member of the previous release would return such an event with a null payload. */
+    @Tag("cluster")
     @Test
     void payloadInPartsIsRefusedUntilAllMembersAreUpgraded(@TempDir Path data) {
         var settings = Map.of(
