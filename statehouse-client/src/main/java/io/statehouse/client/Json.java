@@ -159,7 +159,7 @@ public final class Json {
 
     /**
      * Converts this value to a record or another type that {@link #of} accepts. Members that the record does not have are
-     * ignored. Components that have no member are null, zero or false.
+     * ignored. Components that have no member are null, zero, false or an empty {@code Optional}.
      *
      * @param <T> the type of the result
      * @param type the class of the result

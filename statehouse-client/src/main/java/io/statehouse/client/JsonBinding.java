@@ -66,6 +66,7 @@ final class JsonBinding {
             .setObjectToNumberStrategy(JsonBinding::exactNumber)
             .setNumberToNumberStrategy(JsonBinding::exactNumber)
             .registerTypeAdapterFactory(new Adapters())
+            .registerTypeAdapterFactory(new OptionalComponents())
             .create();
 
     private JsonBinding() {}
@@ -93,8 +94,8 @@ final class JsonBinding {
     static <T> T read(String json, TypeToken<T> type) {
         T value;
         try {
-            value = GSON.fromJson(json, type);
-        } catch (JsonParseException | NumberFormatException e) {
+            value = new PathReader(json, PathReader.ROOT).read(GSON.getAdapter(type));
+        } catch (IOException | JsonParseException | IllegalStateException e) {
             throw new IllegalStateException("cannot read this JSON value as " + type + ": " + reason(e), e);
         }
         if (value == null) {
@@ -103,7 +104,7 @@ final class JsonBinding {
         return value;
     }
 
-    private static String reason(RuntimeException e) {
+    private static String reason(Exception e) {
         Throwable cause = e.getCause() instanceof IllegalStateException ? e.getCause() : e;
         return String.valueOf(cause.getMessage()).lines().findFirst().orElse("");
     }
@@ -193,7 +194,7 @@ final class JsonBinding {
         }
 
         @Override
-        @SuppressWarnings("NullableOptional") // a record read from JSON without the member has null here
+        @SuppressWarnings("NullableOptional") // a caller may have put null in the component
         public void write(JsonWriter out, @Nullable Optional<?> value) throws IOException {
             gson.getAdapter(Object.class).write(out, value == null ? null : value.orElse(null));
         }

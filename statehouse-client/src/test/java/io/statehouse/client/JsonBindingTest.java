@@ -106,12 +106,28 @@ class JsonBindingTest {
                 "{\"placed\":\"yesterday\"} | $.placed",
                 "{\"lines\":[{\"pieces\":1.5}]} | $.lines[0].pieces",
                 "{\"lines\":{}} | $.lines",
+                "{\"lines\":[{\"pieces\":\"two\"}]} | $.lines[0].pieces",
                 "null | JSON null"
             })
     void valueThatDoesNotFitIsReportedWithItsPath(String json, String path) {
         assertThatThrownBy(() -> Json.parse(json).as(Order.class))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining(path);
+    }
+
+    @Test
+    void absentOptionalComponentIsEmpty() {
+        record Seat(int row, Optional<String> meal) {}
+        record Trip(Optional<Seat> seat, Optional<Seat> spare) {}
+
+        assertThat(Json.parse("[{\"seat\":{\"row\":3}}]").asListOf(Trip.class))
+                .containsExactly(new Trip(Optional.of(new Seat(3, Optional.empty())), Optional.empty()));
+        for (String row : List.of("1.5", "\"two\"", "[]")) {
+            assertThatThrownBy(() ->
+                            Json.parse("[{},{\"seat\":{\"row\":" + row + "}}]").asListOf(Trip.class))
+                    .isInstanceOf(IllegalStateException.class)
+                    .hasMessageEndingWith(" $[1].seat.row");
+        }
     }
 
     @Test
