@@ -1,4 +1,4 @@
-"""./scripts/bench langgraph profile [OPTIONS]   The requests and the client's CPU time of one blocking turn.
+"""./scripts/bench langgraph profile [OPTIONS]   The requests and the CPU time of one blocking turn.
 
 It starts three nodes and a replicated PostgreSQL, unless it is given servers such as those of `serve`. Figures are means over
 the measured turns. Requests are counted on the multiplexed streams; the warm-up opens them.
@@ -15,7 +15,7 @@ from functools import wraps
 from typing import Any
 from unittest.mock import patch
 
-from bench_servers import nodes, postgresql
+from bench_servers import nodes, postgresql, server_cpu
 from bench_turns import MEMORY, Conversation, agent, compile_agent
 from statehouse import Client, _http2, _wire
 
@@ -47,10 +47,11 @@ class Profile:
             patches.enter_context(patch.object(_http2.Call, "send", record))
             for owner, name in [*((type(self._saver), name) for name in SAVER_METHODS), (Client, "commit")]:
                 patches.enter_context(patch.object(owner, name, self._timed(name, getattr(owner, name))))
-            before = counters()
+            servers, before = server_cpu(), counters()
             for one in inputs:
                 state = self._graph.invoke(one, conversation.config)
             self.totals.update({name: value - before[name] for name, value in counters().items()})
+            self.totals.update({name: spent / 1000 for name, spent in (server_cpu() - servers).items()})
         self.turns += len(conversation.checked(state))
         while self._times:
             name, seconds = self._times.pop()
@@ -88,7 +89,10 @@ ROWS = {
     "put_writes": "  in put_writes",
     "commit": "    of these two, in Client.commit",
     "readers": "  in the client's reader threads",
-    "switches": "voluntary context switches",
+    "nodes": "nodes' CPU without the JIT, ms",
+    "jit": "nodes' JIT compilers, ms",
+    "postgres": "PostgreSQL's CPU, ms",
+    "switches": "client's voluntary context switches",
     "reads": "reads",
     "messages": "stream messages with commits",
     "commits": "commits",

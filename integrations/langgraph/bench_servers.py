@@ -6,6 +6,7 @@ The names are cluster (three nodes), node, replicated (PostgreSQL with two stand
 import signal
 import sys
 import tempfile
+from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, ExitStack, contextmanager, suppress
 from pathlib import Path
@@ -38,6 +39,20 @@ def postgresql(standbys: int) -> Iterator[str]:
     binaries = programs() or sys.exit("PostgreSQL is not installed; on Debian, install the package postgresql")
     with tempfile.TemporaryDirectory() as folder, postgres(Path(folder), binaries, standbys) as url:
         yield url
+
+
+def server_cpu() -> Counter[str]:
+    """Returns the CPU microseconds so far of this machine's `nodes`, their `jit` compilers and `postgres`. Linux only."""
+    totals: Counter[str] = Counter()
+    for process in Path("/proc").glob("[0-9]*"):
+        with suppress(OSError):
+            group = {"statehoused": "nodes", "postgres": "postgres"}.get((process / "comm").read_text().strip())
+            for thread in (process / "task").iterdir() if group else ():
+                with suppress(OSError):
+                    is_compiler = "CompilerThre" in (thread / "comm").read_text()
+                    nanoseconds = int((thread / "schedstat").read_text().split()[0])
+                    totals["jit" if is_compiler else str(group)] += nanoseconds // 1000
+    return totals
 
 
 SERVERS: dict[str, Callable[[], AbstractContextManager[Nodes | str]]] = {
