@@ -20,6 +20,15 @@ TESTING = Path("integrations/testing")
 SOAK = Path("cluster-tests/soak")
 SCRIPTS = ["scripts/set-version", "compatibility/record", "packaging", str(SOAK)]
 BROWSER_SCRIPTS = "cluster-tests/src/test/python"
+CLIENT_MYPY = ("mypy", "--strict", f"--cache-dir={sys.prefix}/mypy-whole")
+FRAMEWORK_MYPY = (
+    "mypy",
+    "--strict",
+    f"--cache-dir={sys.prefix}/mypy",
+    f"--config-file={ROOT / TESTING / 'mypy.ini'}",
+    "--no-warn-unused-configs",
+)
+"""For code that imports a framework. With one configuration and cache, each framework is analyzed once."""
 NO_TESTS_CHOSEN = 5
 """What pytest ends with then."""
 
@@ -95,10 +104,7 @@ class Checks:
         path = os.pathsep.join(["src", "tools"])
         for package in packages:
             parts = [part for part in ("src", "tools") if (ROOT / package / part).is_dir()]
-            is_adapter = package != CLIENT
-            mypy = ["mypy", "--strict", f"--cache-dir={sys.prefix}/mypy{'' if is_adapter else '-whole'}"]
-            if is_adapter:
-                mypy += [f"--config-file={ROOT / TESTING / 'mypy.ini'}", "--no-warn-unused-configs"]
+            mypy = CLIENT_MYPY if package == CLIENT else FRAMEWORK_MYPY
             self.run(f"types of {package}", *mypy, *parts, folder=package, MYPYPATH=path)
         if CLIENT in packages:
             verify = ("pyright", "--verifytypes", "statehouse", "--ignoreexternal")
@@ -112,7 +118,7 @@ class Checks:
         self.run("format of the scripts", "ruff", "format", "--check", *config, *SCRIPTS, BROWSER_SCRIPTS)
         self.run("lint of the scripts", "ruff", "check", *config, *SCRIPTS, BROWSER_SCRIPTS)
         # python_adapters.py imports every framework, and only Python 3.12 has them all. hatchling is not installed.
-        mypy = ("mypy", "--strict", "--scripts-are-modules", f"--cache-dir={sys.prefix}/mypy-scripts")
+        mypy = (*FRAMEWORK_MYPY, "--scripts-are-modules")
         self.run("types of the scripts", *mypy, "--exclude=python_adapters|hatch_build", *SCRIPTS)
         # It asks Git for the files, and a source archive has no repository.
         if (ROOT / ".git").exists():
