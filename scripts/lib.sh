@@ -358,8 +358,9 @@ maven() {
   # What `statehousectl version` answers. Sources without their repository, as in a container, have only GIT_SHA to name it.
   local sha
   sha="$(git -C "$STATEHOUSE_ROOT" rev-parse HEAD 2>/dev/null)" || sha="${GIT_SHA:-unknown}"
+  # The breadth-first collector downloads POMs in parallel, which shortens a first build.
   MAVEN_OPTS="${JVM_FLAGS[*]} ${MAVEN_OPTS:-}" "$STATEHOUSE_ROOT/mvnw" -f "$STATEHOUSE_ROOT/pom.xml" -B -Dgit.sha="$sha" \
-    -Dmaven.source.skip=true "$@"
+    -Daether.dependencyCollector.impl=bf -Dmaven.source.skip=true "$@"
 }
 
 # Newer sources do not rebuild here: a command that is asked something should answer it.
