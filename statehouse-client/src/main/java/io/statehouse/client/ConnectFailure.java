@@ -55,13 +55,26 @@ record ConnectFailure(String text, boolean isMisconfigured) {
         if (sent) {
             return null;
         }
-        if (description.startsWith("Network closed for unknown reason")) {
+        if (isClosedByPeer(description, failure)) {
+            // gRPC lists the channel's handlers if the handshake was incomplete.
+            if (description.contains("SslHandler")) {
+                return new ConnectFailure("the node closed the connection during the TLS handshake", false);
+            }
             return new ConnectFailure(
                     "the node closed the connection immediately, which usually means that it requires TLS;"
                             + " specify its CA with " + NAMES.authority(),
                     true);
         }
         return description.startsWith("Failed ALPN negotiation") ? new ConnectFailure(NO_GRPC, true) : null;
+    }
+
+    /** gRPC reports a close in several ways, depending on its timing and on whether it was a FIN or a reset. */
+    private static boolean isClosedByPeer(String description, @Nullable Throwable cause) {
+        String message = cause == null ? "" : String.valueOf(cause.getMessage());
+        return description.startsWith("Network closed for unknown reason")
+                || description.startsWith("Connection closing while performing protocol negotiation")
+                || message.contains("Connection reset")
+                || message.contains("Broken pipe");
     }
 
     private static @Nullable String describe(Throwable cause) {

@@ -42,6 +42,7 @@ final class RunningCall<Q, R> {
     private boolean inDoubt;
     private boolean hintFailed;
     private boolean hasReachedANode;
+    private boolean timedOutConnecting;
     private @Nullable AttemptFailure last;
     private @Nullable NodeAddress lastEndpoint;
     private volatile @Nullable ClientCall<Q, R> current;
@@ -95,9 +96,7 @@ final class RunningCall<Q, R> {
             giveUp("the client was closed");
         } else if (left.isNegative() || left.isZero()) {
             giveUp("no response within " + timeout.toMillis() + " ms");
-        } else if (attempts >= failover.leader().size()
-                && !hasReachedANode
-                && since(startNanos).compareTo(failover.connectTimeout()) >= 0) {
+        } else if (isUnreachable()) {
             giveUp("no node accepted a connection");
         } else if (attempts - attemptsBefore >= failover.retry().triesMax()) {
             giveUp("no response after " + attempts + " attempts");
@@ -105,6 +104,16 @@ final class RunningCall<Q, R> {
             Duration most = attemptTimeout(left);
             attempt(left.compareTo(most) < 0 ? left : most);
         }
+    }
+
+    /**
+     * Returns whether the connect timeout has passed and every endpoint was tried. After an attempt that timed out while
+     * connecting, each is tried twice: in a new JVM on a busy machine, the first handshake can outlast an attempt.
+     */
+    private boolean isUnreachable() {
+        return !hasReachedANode
+                && attempts >= failover.leader().size() * (timedOutConnecting ? 2 : 1)
+                && since(startNanos).compareTo(failover.connectTimeout()) >= 0;
     }
 
     /**
@@ -190,6 +199,7 @@ final class RunningCall<Q, R> {
             lastEndpoint = endpoint;
         }
         hasReachedANode |= verdict.hasReachedANode();
+        timedOutConnecting |= !verdict.hasReachedANode() && verdict.status() == Status.Code.DEADLINE_EXCEEDED;
         switch (verdict.kind()) {
             case DECIDED -> end(verdict.refusal());
             case REFUSED -> refuse(verdict);

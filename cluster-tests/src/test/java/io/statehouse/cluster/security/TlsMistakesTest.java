@@ -71,8 +71,11 @@ class TlsMistakesTest {
 
     /** A write, since nobody may be left in doubt whether it was applied. */
     private static void heard(String address, Access access, String... words) {
-        try (var client = StatehouseClient.connect(
-                ClientOptions.of(address).access(access).callTimeout(CALL_MAX).connectTimeout(Duration.ofMillis(1)))) {
+        try (var client = StatehouseClient.connect(ClientOptions.of(address)
+                .access(access)
+                .callTimeout(CALL_MAX)
+                .tryTimeout(CALL_MAX)
+                .connectTimeout(Duration.ofMillis(1)))) {
             var failure = catchThrowableOfType(Unavailable.class, () -> client.put("ada", "plan", Json.of(1)));
 
             assertThat(failure).as("certainly not applied").isNotNull();
