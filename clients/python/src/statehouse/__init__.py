@@ -96,7 +96,7 @@ from .values import (
     TimelineChange,
 )
 
-__version__ = "0.2.0"
+__version__ = "0.3.0"
 
 __all__ = [
     "Activity",
