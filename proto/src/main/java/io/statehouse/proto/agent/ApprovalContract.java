@@ -8,6 +8,7 @@ import io.statehouse.proto.agent.Wire.Max;
 import io.statehouse.proto.agent.Wire.NotEmpty;
 import io.statehouse.proto.agent.Wire.Omitted;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Single-use approvals for actions with exact arguments. */
@@ -88,7 +89,10 @@ public final class ApprovalContract {
             @Max(1_000) @Nullable Long limit,
             @Nullable String after) {}
 
-    /** An approval. {@code digest} is a hash of the action and its arguments. */
+    /**
+     * An approval. {@code digest} is a hash of the action and its arguments. One that a guard requested names its
+     * {@code run} and has that run's {@code labels}. One with a {@code withdrawal} has the status {@code refused}.
+     */
     public record ApprovalInfo(
             String id,
             ApprovalStatus status,
@@ -102,7 +106,48 @@ public final class ApprovalContract {
             String requestedAt,
             String expiresAt,
             @Nullable DecisionInfo decision,
-            @Nullable String usedAt) {}
+            @Nullable String usedAt,
+            @Omitted @Nullable String run,
+            @Omitted @Nullable Map<String, String> labels,
+            @Omitted @Nullable WithdrawalInfo withdrawal) {
+        /** Creates an approval that belongs to no run. */
+        public ApprovalInfo(
+                String id,
+                ApprovalStatus status,
+                String action,
+                RawJson arguments,
+                String digest,
+                @Nullable String requester,
+                @Nullable String reason,
+                @Nullable String timeline,
+                @Nullable String session,
+                String requestedAt,
+                String expiresAt,
+                @Nullable DecisionInfo decision,
+                @Nullable String usedAt) {
+            this(
+                    id,
+                    status,
+                    action,
+                    arguments,
+                    digest,
+                    requester,
+                    reason,
+                    timeline,
+                    session,
+                    requestedAt,
+                    expiresAt,
+                    decision,
+                    usedAt,
+                    null,
+                    null,
+                    null);
+        }
+    }
+
+    /** The reason why the server withdrew an unused approval, and who had approved it before. */
+    public record WithdrawalInfo(
+            String reason, String at, @Omitted @Nullable String approvedBy) {}
 
     /** The decision on a request, with its author and time. {@code token} is the name of the decider's access token. */
     public record DecisionInfo(

@@ -48,6 +48,12 @@ public final class ReservedKeys {
     /** The index of open pauses. */
     public static final String PAUSES = "@pauses";
 
+    /** The index of unfinished runs. */
+    public static final String RUNS = "@runs";
+
+    /** The leases of the workers that own runs. */
+    public static final String WORKERS = "@workers";
+
     /** Followed by a guild id: the agent that holds the guild's documents. */
     public static final String GUILD = "@guild:";
 
@@ -68,6 +74,7 @@ public final class ReservedKeys {
             DECISIONS,
             BUDGETS,
             SPENDING,
+            WORKERS,
             "@executions",
             "@idempotency",
             "@idempotency-keys");
@@ -77,6 +84,7 @@ public final class ReservedKeys {
             TIMELINE_MARKS,
             SESSION_CATALOG,
             PAUSES,
+            RUNS,
             GLOBAL_DOCUMENT,
             "@users",
             "@usernames",

@@ -3,10 +3,12 @@ package io.statehouse.proto.agent;
 import io.statehouse.proto.agent.AgentMethod.Access;
 import io.statehouse.proto.agent.EventContract.EventContent;
 import io.statehouse.proto.agent.LeaseContract.Fence;
+import io.statehouse.proto.agent.RunLifecycleContract.RecordingRun;
 import io.statehouse.proto.agent.Wire.Closed;
 import io.statehouse.proto.agent.Wire.Inline;
 import io.statehouse.proto.agent.Wire.Max;
 import io.statehouse.proto.agent.Wire.NotEmpty;
+import io.statehouse.proto.agent.Wire.Omitted;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +41,9 @@ public final class RunContract {
 
     /**
      * Appends the events whose keys the session has not seen, in one commit with {@code reads} as its read set. The same
-     * commit creates the session if needed, and adds or removes pauses.
+     * commit creates the session if needed, and adds or removes pauses. Only {@code events.record} and
+     * {@code budget.reserve} accept a {@code run}. With {@code first_sequence}, the request fails if the session has been
+     * purged since it began with that number.
      */
     @Closed
     public record RecordEvents(
@@ -50,7 +54,22 @@ public final class RunContract {
             @Nullable NewPause pause,
             @Nullable List<String> unpause,
             @Nullable Long expectedSequence,
-            @Nullable List<Fence> fences) {}
+            @Nullable List<Fence> fences,
+            @Nullable RecordingRun run,
+            @Nullable Long firstSequence) {
+        /** Creates a request that belongs to no run. */
+        public RecordEvents(
+                String sessionId,
+                @Nullable List<KeyedEvent> events,
+                @Nullable List<ReadRef> reads,
+                @Nullable SessionSeed create,
+                @Nullable NewPause pause,
+                @Nullable List<String> unpause,
+                @Nullable Long expectedSequence,
+                @Nullable List<Fence> fences) {
+            this(sessionId, events, reads, create, pause, unpause, expectedSequence, fences, null, null);
+        }
+    }
 
     /**
      * An event with its idempotency key. {@code after} and {@code after_keys} name the events that caused it, by sequence
@@ -93,8 +112,19 @@ public final class RunContract {
             @Max(1_000) @Nullable Long limit,
             @Nullable String after) {}
 
-    /** The sequence number of each event, or null if its key was known, and the length of the session. */
-    public record Recorded(List<@Nullable Long> sequences, long eventCount) {}
+    /**
+     * The sequence number of each event, or null if its key was known, and the session's last sequence number. A session
+     * that started again after a purge has a {@code first_sequence}.
+     */
+    public record Recorded(
+            List<@Nullable Long> sequences,
+            long eventCount,
+            @Omitted @Nullable Long firstSequence) {
+        /** Creates the result for a session that begins at 1. */
+        public Recorded(List<@Nullable Long> sequences, long eventCount) {
+            this(sequences, eventCount, null);
+        }
+    }
 
     /** An open pause. {@code status} is that of its approval or tool call, or {@code missing}. */
     public record PauseInfo(
@@ -105,7 +135,21 @@ public final class RunContract {
             String ref,
             String pausedAt,
             String status,
-            boolean ready) {}
+            boolean ready,
+            @Omitted @Nullable String run) {
+        /** Creates a pause that belongs to no run. */
+        public PauseInfo(
+                String sessionId,
+                String id,
+                @Nullable String agent,
+                PauseKind kind,
+                String ref,
+                String pausedAt,
+                String status,
+                boolean ready) {
+            this(sessionId, id, agent, kind, ref, pausedAt, status, ready, null);
+        }
+    }
 
     /** A page of pauses. */
     public record PausePage(

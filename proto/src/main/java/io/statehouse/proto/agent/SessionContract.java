@@ -42,7 +42,7 @@ public final class SessionContract {
         FENCED
     }
 
-    /** Whether a session has an open pause, ends with an {@code error} event, or neither. */
+    /** Whether a session has an open pause, has an abandoned run or ends with an {@code error} event, or neither. */
     public enum SessionStatus implements Word {
         PAUSED,
         FAILED,
@@ -103,7 +103,10 @@ public final class SessionContract {
     public record PruneSessions(
             long olderThanMs, @Nullable Long from, @Nullable Boolean dryRun) {}
 
-    /** An event session. It has a {@code summary} only on request. */
+    /**
+     * An event session. It has a {@code summary} only on request. If it started again after a purge, its events are those
+     * from {@code first_sequence} to {@code event_count}.
+     */
     public record SessionInfo(
             String id,
             @Omitted @Nullable String name,
@@ -112,7 +115,21 @@ public final class SessionContract {
             long eventCount,
             @Omitted @Nullable Map<String, String> labels,
             WriterPolicy writers,
-            @Omitted @Nullable SessionSummary summary) {}
+            @Omitted @Nullable SessionSummary summary,
+            @Omitted @Nullable Long firstSequence) {
+        /** Creates a session that begins at 1. */
+        public SessionInfo(
+                String id,
+                @Nullable String name,
+                String createdAt,
+                String updatedAt,
+                long eventCount,
+                @Nullable Map<String, String> labels,
+                WriterPolicy writers,
+                @Nullable SessionSummary summary) {
+            this(id, name, createdAt, updatedAt, eventCount, labels, writers, summary, null);
+        }
+    }
 
     /** The status and totals of a session. */
     public record SessionSummary(

@@ -1,0 +1,159 @@
+package io.statehouse.proto.agent;
+
+import io.statehouse.proto.agent.AgentMethod.Access;
+import io.statehouse.proto.agent.RunContract.RecordEvents;
+import io.statehouse.proto.agent.RunContract.Recorded;
+import io.statehouse.proto.agent.RunLifecycleContract.RunFence;
+import io.statehouse.proto.agent.ToolContract.ToolOutcome;
+import io.statehouse.proto.agent.Wire.Closed;
+import io.statehouse.proto.agent.Wire.Inline;
+import io.statehouse.proto.agent.Wire.Max;
+import io.statehouse.proto.agent.Wire.NotEmpty;
+import io.statehouse.proto.agent.Wire.Omitted;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The server's decision on a guarded tool call of a run: its identity, its approval, its claim and its reconciliation. */
+public final class GuardContract {
+    public static final AgentMethod<BeginGuard, GuardDecision> BEGIN =
+            AgentMethod.of("guard.begin", Access.WRITER, BeginGuard.class, GuardDecision.class);
+    public static final AgentMethod<FinishGuard, GuardFinished> FINISH =
+            AgentMethod.of("guard.finish", Access.WRITER, FinishGuard.class, GuardFinished.class);
+
+    private GuardContract() {}
+
+    /** The next action of the caller of {@code guard.begin}. After the last three, it repeats the request. */
+    public enum GuardVerdict implements Word {
+        EXECUTE,
+        REUSE,
+        REFUSE,
+        PAUSE,
+        WAIT,
+        RECONCILE,
+        REVISE
+    }
+
+    /** The status of the tool result that reports a refusal to the model. */
+    public enum RefusalStatus implements Word {
+        REJECTED,
+        CONFLICT,
+        ERROR
+    }
+
+    /** The reason why a guarded call pauses. */
+    public enum GuardPauseKind implements Word {
+        APPROVAL,
+        OUTCOME_UNKNOWN
+    }
+
+    /** The answer of an application's {@code reconcile} function. */
+    public enum FindingOutcome implements Word {
+        SUCCEEDED,
+        NOT_DONE,
+        UNKNOWN
+    }
+
+    /** A tool call in a run. {@code step} is its event key, and {@code parent} that of the enclosing tool call. */
+    public record GuardedStep(
+            @NotEmpty String sessionId,
+            RunFence run,
+            @NotEmpty String agent,
+            @Nullable String parent,
+            @NotEmpty String step,
+            String callId) {}
+
+    /** A business key. {@code name} is its masked ledger key, and {@code sha256} the hash of the unmasked one. */
+    @Closed
+    public record BusinessKey(@NotEmpty String name, @NotEmpty String sha256) {}
+
+    /** A validated argument that the model did not send. {@code path} is an array of member names and indices. */
+    @Closed
+    public record DefaultArgument(RawJson path, RawJson value) {}
+
+    /** The result of reconciling a claim. {@code claim} and {@code asked_at_ms} repeat those of the verdict. */
+    @Closed
+    public record GuardFinding(
+            long claim,
+            long askedAtMs,
+            FindingOutcome outcome,
+            @Nullable RawJson output) {}
+
+    /**
+     * The arguments of a call. {@code input} is their masked form, {@code digest} covers their real values, and
+     * {@code given} covers those values without the {@code defaults}.
+     */
+    public record GuardedArguments(
+            RawJson input,
+            @NotEmpty String digest,
+            @NotEmpty String given,
+            @Nullable List<DefaultArgument> defaults) {}
+
+    /** The settings of a guard. */
+    public record GuardPolicy(
+            boolean approval,
+            @Max(365 * LeaseContract.DURATION_MAX_MS) long approvalTtlMs,
+            @Max(LeaseContract.DURATION_MAX_MS) long claimMs,
+            @Max(ToolContract.KEEP_MAX_MS) long keepMs,
+            @Max(ToolContract.KEEP_MAX_MS) long settleAfterMs,
+            boolean canReconcile) {}
+
+    /**
+     * Decides a guarded call. {@code plan} is the event key of the response that planned it, and {@code displaced} has the
+     * run's steps whose plans were replaced. With {@code check_only}, it never claims, waits or asks for a reconciliation.
+     */
+    public record BeginGuard(
+            @Inline GuardedStep call,
+            @Nullable String plan,
+            @NotEmpty String tool,
+            @NotEmpty String holder,
+            @NotEmpty String id,
+            @Nullable BusinessKey key,
+            @Inline GuardedArguments arguments,
+            @Nullable List<String> displaced,
+            @Inline GuardPolicy policy,
+            @Nullable GuardFinding finding,
+            @Nullable String reason,
+            @Nullable Boolean checkOnly,
+            @Max(LeaseContract.DURATION_MAX_MS) @Nullable Long waitMs,
+            @Nullable RecordEvents record) {}
+
+    /** Records the end of a guarded call, with the {@code outcome} of its {@code claim} if it has one. It is never fenced. */
+    public record FinishGuard(
+            @Inline GuardedStep call,
+            @NotEmpty String key,
+            @Nullable Long claim,
+            @Nullable ToolOutcome outcome,
+            @Nullable RawJson output,
+            @Nullable String error,
+            @Nullable Boolean isErrorResult,
+            @Nullable RecordEvents record) {}
+
+    /** An event that the server added to the session. */
+    public record AddedEvent(String type, RawJson payload, long sequence) {}
+
+    /**
+     * The response to {@code guard.begin}, with the call's ledger {@code key}. The verdict {@code execute} has a
+     * {@code claim}; {@code reuse} an {@code output}; {@code refuse} a {@code status} and a {@code text}; {@code pause} a
+     * {@code kind} and an {@code id}; {@code reconcile} a {@code claim} and {@code asked_at_ms}; and {@code revise} the
+     * {@code defaults} to use or a {@code reason} to mask.
+     */
+    public record GuardDecision(
+            GuardVerdict verdict,
+            String key,
+            @Omitted @Nullable Long claim,
+            @Omitted @Nullable RawJson output,
+            @Omitted @Nullable RefusalStatus status,
+            @Omitted @Nullable String text,
+            @Omitted @Nullable GuardPauseKind kind,
+            @Omitted @Nullable String id,
+            @Omitted @Nullable Long askedAtMs,
+            @Omitted @Nullable List<DefaultArgument> defaults,
+            @Omitted @Nullable String reason,
+            @Omitted @Nullable Recorded recorded,
+            @Omitted @Nullable List<AddedEvent> events) {}
+
+    /** The response to {@code guard.finish}. */
+    public record GuardFinished(
+            @Omitted @Nullable Recorded recorded,
+            @Omitted @Nullable List<AddedEvent> events) {}
+}

@@ -1,0 +1,194 @@
+package io.statehouse.proto.agent;
+
+import io.statehouse.proto.agent.AgentMethod.Access;
+import io.statehouse.proto.agent.AgentMethod.None;
+import io.statehouse.proto.agent.RunContract.PauseKind;
+import io.statehouse.proto.agent.RunContract.RecordEvents;
+import io.statehouse.proto.agent.RunContract.Recorded;
+import io.statehouse.proto.agent.RunContract.SessionSeed;
+import io.statehouse.proto.agent.Wire.Closed;
+import io.statehouse.proto.agent.Wire.Inline;
+import io.statehouse.proto.agent.Wire.Max;
+import io.statehouse.proto.agent.Wire.NotEmpty;
+import io.statehouse.proto.agent.Wire.Omitted;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starting, acquiring and releasing runs.
+ *
+ * <p>A run is one outermost invocation of an agent, across pauses and crashes. One worker owns it at a time. Each
+ * ownership is an attempt, whose random {@code invocation} token fences the attempts before it.
+ */
+public final class RunLifecycleContract {
+    /** The limit on the JSON text of a run's context, and on that of its labels. */
+    public static final int CONTEXT_BYTES_MAX = 64 << 10;
+
+    public static final AgentMethod<AcquireRun, RunAcquisition> ACQUIRE =
+            AgentMethod.of("runs.acquire", Access.WRITER, AcquireRun.class, RunAcquisition.class);
+    public static final AgentMethod<ReleaseRun, RunRelease> RELEASE =
+            AgentMethod.of("runs.release", Access.WRITER, ReleaseRun.class, RunRelease.class);
+    public static final AgentMethod<RenewWorker, None> HEARTBEAT =
+            AgentMethod.of("runs.heartbeat", Access.WRITER, RenewWorker.class, None.class);
+    public static final AgentMethod<GetRun, RunInfo> GET =
+            AgentMethod.of("runs.get", Access.READER, GetRun.class, RunInfo.class);
+    public static final AgentMethod<ListRuns, RunPage> LIST =
+            AgentMethod.of("runs.list", Access.READER, ListRuns.class, RunPage.class);
+
+    private RunLifecycleContract() {}
+
+    /** The state of a run. An abandoned run's owner has no lease, and a ready run has a pause that is over. */
+    public enum RunStatus implements Word {
+        RUNNING,
+        PAUSED,
+        READY,
+        ABANDONED,
+        COMPLETED,
+        FAILED,
+        SUPERSEDED
+    }
+
+    /** The status in which an attempt leaves its run. */
+    public enum ReleaseStatus implements Word {
+        COMPLETED,
+        FAILED,
+        PAUSED
+    }
+
+    /** The kind of an invocation: a new message, a continuation by the framework, or an explicit resume. */
+    public enum AcquireMode implements Word {
+        NEW,
+        CONTINUE,
+        RESUME
+    }
+
+    /** The runs that a new run supersedes: those of its agent, or all in its session. */
+    public enum SupersedeScope implements Word {
+        AGENT,
+        SESSION
+    }
+
+    /** The effect of a new message on a paused run. */
+    public enum OnMessage implements Word {
+        SUPERSEDE,
+        REFUSE
+    }
+
+    /** The answer to {@code runs.acquire}. The caller owns the run only if it is {@code started} or {@code acquired}. */
+    public enum AcquireVerdict implements Word {
+        STARTED,
+        ACQUIRED,
+        WAIT,
+        PAUSED,
+        SUPERSEDED
+    }
+
+    /**
+     * The description of an invocation. {@code input}, {@code history} and {@code instructions} are digests, by which a
+     * later invocation finds the run. {@code agent} is required, except in the mode {@code resume}.
+     */
+    public record RunSpec(
+            @NotEmpty @Nullable String agent,
+            @Nullable Map<String, String> labels,
+            @Nullable RawJson context,
+            @Nullable String version,
+            @Nullable String input,
+            @Nullable String history,
+            @Nullable String instructions,
+            @Nullable SupersedeScope supersede,
+            @Nullable OnMessage onMessage) {}
+
+    /** One attempt of a run. */
+    @Closed
+    public record RunFence(@NotEmpty String id, @NotEmpty String invocation) {}
+
+    /** The run on whose behalf events are recorded. With {@code start}, their commit creates it; otherwise it is a fence. */
+    @Closed
+    public record RecordingRun(
+            @NotEmpty String id,
+            @NotEmpty String invocation,
+            @Nullable RunStart start) {}
+
+    /** A new run. With {@code force}, it starts even if an unfinished run should be continued instead. */
+    @Closed
+    public record RunStart(
+            @Inline RunSpec spec,
+            @NotEmpty String worker,
+            @Max(LeaseContract.DURATION_MAX_MS) long leaseMs,
+            @Nullable Boolean force) {}
+
+    /** Takes over the run that an invocation continues, or starts one. With {@code is_named}, only {@code id} selects it. */
+    public record AcquireRun(
+            @NotEmpty String sessionId,
+            @NotEmpty String id,
+            @Nullable Boolean isNamed,
+            AcquireMode mode,
+            @Inline RunSpec spec,
+            @NotEmpty String worker,
+            @NotEmpty String invocation,
+            @Max(LeaseContract.DURATION_MAX_MS) long leaseMs,
+            @Nullable SessionSeed create,
+            @Max(LeaseContract.DURATION_MAX_MS) @Nullable Long waitMs) {}
+
+    /** Ends an attempt. {@code record} is written even if the attempt no longer owns the run. */
+    public record ReleaseRun(
+            @NotEmpty String sessionId,
+            @NotEmpty String id,
+            @NotEmpty String invocation,
+            ReleaseStatus status,
+            @Nullable String error,
+            @Nullable RecordEvents record) {}
+
+    /** Renews the lease under which a worker owns all its runs. */
+    public record RenewWorker(
+            @NotEmpty String worker,
+            @Max(LeaseContract.DURATION_MAX_MS) long leaseMs) {}
+
+    /** Reads a run with its input. */
+    public record GetRun(@NotEmpty String sessionId, @NotEmpty String id) {}
+
+    /**
+     * Lists the runs of a session, oldest first, or the unfinished runs of the namespace in no particular order. A page
+     * may be empty before {@code next} is null.
+     */
+    public record ListRuns(
+            @NotEmpty @Nullable String sessionId,
+            @Nullable String agent,
+            @Nullable RunStatus status,
+            @Max(1_000) @Nullable Long limit,
+            @Nullable String after) {}
+
+    /** A run. {@code owner} is the worker of a running run. Only {@code runs.get} returns the user messages in {@code input}. */
+    public record RunInfo(
+            String id,
+            String sessionId,
+            String agent,
+            RunStatus status,
+            Map<String, String> labels,
+            RawJson context,
+            @Nullable String version,
+            long attempt,
+            @Nullable String owner,
+            String startedAt,
+            String updatedAt,
+            @Nullable String error,
+            @Omitted @Nullable List<RawJson> input) {}
+
+    /** The response to {@code runs.acquire}. {@code previous} is the status that an acquired run had before. */
+    public record RunAcquisition(
+            AcquireVerdict verdict,
+            @Omitted @Nullable RunInfo run,
+            @Omitted @Nullable RunStatus previous,
+            @Omitted @Nullable PausedCall pause) {}
+
+    /** The tool call at which a run waits. {@code ref} is the id of the approval or the key of the tool call. */
+    public record PausedCall(PauseKind kind, String ref, String tool, RawJson arguments) {}
+
+    /** The response to {@code runs.release}. {@code released} is false if the attempt no longer owned the run. */
+    public record RunRelease(
+            boolean released, @Omitted @Nullable Recorded recorded) {}
+
+    /** A page of runs. */
+    public record RunPage(List<RunInfo> runs, @Nullable String next) {}
+}
