@@ -1,12 +1,26 @@
 /**
  * Records, guards, explains and reruns agents. Not for browsers.
  *
- * Applications use it through a binding: `statehouse-ai-sdk` or `langgraph-checkpoint-statehouse/middleware`.
+ * Applications use it through a binding: `statehouse-ai-sdk`, `statehouse-openai-agents` or
+ * `langgraph-checkpoint-statehouse/middleware`.
  */
 
+export type { CheckedArguments } from "./runs/arguments.js";
 export { currentCall, currentSession, locateSessionWith, resuming } from "./runs/context.js";
+export type { DanglingCall } from "./runs/dangling.js";
 export { toJson } from "./runs/digest.js";
-export { type CallInfo, type Guard, GuardError, NOT_DONE, NotStarted, type Pause, RunPaused, UNKNOWN } from "./runs/guard.js";
+export { hasEnclosingGuard, isInsideRun, refuseIfGuarded } from "./runs/enclosing.js";
+export {
+  type CallInfo,
+  ErrorResult,
+  type Guard,
+  GuardError,
+  NOT_DONE,
+  NotStarted,
+  type Pause,
+  RunPaused,
+  UNKNOWN,
+} from "./runs/guard.js";
 export { type Mask, maskSecrets } from "./runs/masking.js";
 export {
   callPart,
@@ -21,8 +35,14 @@ export {
   toolMessage,
 } from "./runs/messages.js";
 export type { ModelCall } from "./runs/model-call.js";
+export type { RunInput } from "./runs/ownership.js";
 export { listPrice, type Price, type Usage } from "./runs/prices.js";
-export { Recorder, type RecorderOptions, type Source } from "./runs/recorder.js";
+export type { RunStatus } from "./runs/protocol.js";
+export { type AcquiredRun, Recorder, type RecorderOptions, type Source } from "./runs/recorder.js";
 export { Recording, type RerunInput, type RerunOptions } from "./runs/recording.js";
 export { Diverged, RecordedError } from "./runs/rerun.js";
-export type { ToolCall, ToolOutcome, ToolRequest } from "./runs/tool-call.js";
+export type { Ending } from "./runs/run.js";
+export { checkRunOptions, type RunInfo, RunLost, type RunOptions, RunSuperseded } from "./runs/run-info.js";
+export { currentRun, RunScope, type ScopeOptions } from "./runs/scope.js";
+export { nestedToolCall, type ToolCall } from "./runs/tool-call.js";
+export type { ToolOutcome, ToolRequest } from "./runs/tool-request.js";

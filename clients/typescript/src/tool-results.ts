@@ -12,18 +12,22 @@ import { transaction } from "./requests.js";
 
 /** The largest result that is stored in the record of a call. */
 const RECORD_BYTES_MAX = 1_000_000;
-/** A day longer than the server keeps the record. */
-const LARGE_RESULT_TTL_MS = 31 * 86_400_000;
+const DAY_MS = 86_400_000;
+/** How long the server keeps the record of a call by default. */
+const KEEP_MS = 30 * DAY_MS;
 
-/** Returns the output to record for a result: the result itself, or a reference to the key in which it has been stored. */
-export async function storeResult(calls: Calls, result: JsonText): Promise<JsonText> {
+/**
+ * Returns the output to record for a result: the result itself, or a reference to the key in which it has been stored.
+ * That key outlives the call's record by a day.
+ */
+export async function storeResult(calls: Calls, result: JsonText, keepMs = KEEP_MS): Promise<JsonText> {
   const { text } = result;
   if (new TextEncoder().encode(text).length <= RECORD_BYTES_MAX && !text.startsWith(`{"${RESULT_REFERENCE}":`)) {
     return result;
   }
   const name = newId();
   const { namespace, actor } = calls.options;
-  const write = put(TOOL_RESULTS, `${name}/0`, text, { ttlMs: LARGE_RESULT_TTL_MS });
+  const write = put(TOOL_RESULTS, `${name}/0`, text, { ttlMs: keepMs + DAY_MS });
   try {
     // All timelines share the records of tool calls.
     await commit(calls.onMain(), newId(), transaction(namespace, [write], { actor }), {});

@@ -187,10 +187,9 @@ test("runs: large messages, results and read sets are recorded whole", async () 
 test("runs: cached logs are bounded by bytes, except those with buffered writes", async () => {
   const journals = new Journals(callsOf(await client()), "support", {}, false);
   const text = "x".repeat(50 << 20);
-  const [buffered, oldest, newest] = ["buffered", "oldest", "newest"].map((id) => {
+  const [buffered, , newest] = ["buffered", "oldest", "newest"].map((id) => {
     const journal = journals.get(id);
     journal.log.add(newEvent("state_read", "key", { agent: "support" }, { error: text }));
-    journal.returned.set("response", false);
     if (id === "buffered") {
       journals.defer(journal, 0);
     }
@@ -200,7 +199,6 @@ test("runs: cached logs are bounded by bytes, except those with buffered writes"
   assert.equal(journals.get("newest"), newest);
   assert.equal(journals.get("buffered"), buffered);
   assert.equal(journals.get("oldest").log.events.size, 0);
-  assert.equal(journals.get("oldest").returned, oldest?.returned);
 });
 
 test("runs: a misspelled guard or option is refused", async () => {

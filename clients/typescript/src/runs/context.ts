@@ -29,8 +29,8 @@ const WAITING_READS_MAX = 10_000;
 
 export const runningTool = new AsyncLocalStorage<RunningTool>();
 export const namedSession = new AsyncLocalStorage<string>();
-/** Set inside `resuming()`: the event keys of the recorded model responses that the resumed run has already reused. */
-export const resumed = new AsyncLocalStorage<Set<string>>();
+/** Set inside `resuming()`. */
+export const resumed = new AsyncLocalStorage<true>();
 
 const locators = new Set<() => string | undefined>();
 /** The reads outside tools, by session, until its next model request. */
@@ -57,9 +57,12 @@ export function locateSessionWith(locate: () => string | undefined): void {
   locators.add(locate);
 }
 
-/** Marks a run as the continuation of an interrupted one, so that even a recorded final response is reused. */
+/**
+ * Marks the invocations inside `run` as continuations: each acquires its run, waiting while another worker owns it, and
+ * reuses its recorded responses and results.
+ */
 export function resuming<T>(run: () => T): T {
-  return resumed.run(new Set(), run);
+  return resumed.run(true, run);
 }
 
 /** Removes and returns the reads that a session made outside its tools. */

@@ -1,121 +1,98 @@
-/** The identity of one guarded call in the tool ledger and among the approvals. */
+/** The identity and the policy of one guarded call. */
 
+import { createHash } from "node:crypto";
 import { hostname } from "node:os";
-import type { Calls, Params } from "../calls.js";
-import { NotFound, StatehouseError } from "../errors.js";
+import type { Params } from "../calls.js";
+import { StatehouseError } from "../errors.js";
 import { heartbeat } from "../heartbeat.js";
-import { encode, type Json } from "../json.js";
+import { encode } from "../json.js";
 import { storeResult } from "../tool-results.js";
-import { digest, isSame } from "./digest.js";
+import type { Arguments } from "./arguments.js";
+import { digest } from "./digest.js";
 import { type Guard, GuardError, UNKNOWN } from "./guard.js";
 import { errorText } from "./messages.js";
+import type { RunInfo } from "./run-info.js";
 import type { Settings } from "./settings.js";
 import { warn } from "./warn.js";
 
-const ATTEMPTS_MAX = 1000;
 const CLAIM_MS = 30_000;
 const SETTLE_AFTER_MS = 30_000;
 const KEEP_MS = 30 * 86_400_000;
+const APPROVAL_TTL_MS = 7 * 86_400_000;
 
-/** Builds the requests for one guarded call, and reads its record. */
+/** Applies a guard's functions to one set of arguments. */
 export class Effect {
-  readonly key: string;
-  readonly approvalId: string;
-  readonly input: Readonly<Record<string, Json>>;
-  readonly settleAfterMs: number;
+  /** The real business key, with the tool's name. */
+  private readonly businessKey: string | undefined;
   private readonly claimMs: number;
-  private readonly calls: Calls;
+  private readonly keepMs: number;
 
   constructor(
     private readonly settings: Settings,
     private readonly guard: Guard,
     private readonly tool: string,
-    private readonly args: Readonly<Record<string, Json>>,
-    call: string,
+    readonly args: Arguments,
+    run: RunInfo,
   ) {
-    this.calls = settings.journals.calls;
     this.claimMs = Math.ceil(guard.claimMs ?? CLAIM_MS);
-    this.settleAfterMs = guard.settleAfterMs ?? SETTLE_AFTER_MS;
-    this.approvalId = `${tool}@${call}`;
-    const masked = settings.masked<Record<string, Json>>(args);
-    // The digest binds the approval and the key to the real arguments.
-    this.input = isSame(masked, args) ? masked : { ...masked, "@digest": digest(args) };
-    this.key = guard.key === undefined ? this.approvalId : this.businessKey(guard.key(args));
+    this.keepMs = Math.ceil(guard.keepMs ?? KEEP_MS);
+    // A function with an optional second parameter must not receive the run in its place.
+    const key = guard.key as ((args: unknown, run?: RunInfo) => unknown) | undefined;
+    this.businessKey = key && this.checked(key.length > 1 ? key(args.real, run) : key(args.real));
   }
 
-  private businessKey(given: unknown): string {
-    if (!((typeof given === "string" && given !== "") || typeof given === "bigint" || Number.isSafeInteger(given))) {
-      throw new GuardError(`the key of ${this.tool} is '${String(given)}'; it must be a non-empty string or an integer`);
-    }
-    const key = String(given);
-    const shown = this.settings.masked<string>(key);
-    return `${this.tool}/${shown}${shown === key ? "" : `#${digest(key)}`}`;
+  /** Returns the members of `guard.begin` that depend on the guard and the arguments. */
+  async request(): Promise<Params> {
+    const { guard, args, tool } = this;
+    return {
+      tool,
+      holder: `${this.settings.journals.agent}@${hostname()}:${process.pid}`,
+      key: this.businessKey && this.keyNames(this.businessKey),
+      input: args.input,
+      digest: digest(args.stable),
+      given: args.given,
+      defaults: args.defaults.length > 0 ? args.defaults : undefined,
+      approval: await this.needsApproval(),
+      approval_ttl_ms: Math.ceil(guard.approvalTtlMs ?? APPROVAL_TTL_MS),
+      claim_ms: this.claimMs,
+      keep_ms: this.keepMs,
+      settle_after_ms: Math.ceil(guard.settleAfterMs ?? SETTLE_AFTER_MS),
+      can_reconcile: guard.reconcile !== undefined,
+    };
   }
 
-  async needsApproval(): Promise<boolean> {
-    const { approval = false } = this.guard;
-    const answer: unknown = typeof approval === "function" ? await approval(this.args) : approval;
-    if (typeof answer !== "boolean") {
-      throw new GuardError(`the approval function of ${this.tool} returned ${String(answer)}; it must return a boolean`);
-    }
-    return answer;
-  }
-
-  /** Returns whether a claim would run the tool. Nobody is asked to approve a call that gets a stored result. */
-  async isClaimable(): Promise<boolean> {
-    try {
-      return (await this.calls.query<{ status: string }>("tools.get", { key: this.key })).status === "failed";
-    } catch (error) {
-      if (error instanceof NotFound) {
-        return true;
-      }
-      throw error;
-    }
+  /** Returns the key that the tool passes to providers. It does not depend on the mask. */
+  idempotencyKey(ledgerKey: string): string {
+    const key = this.businessKey === undefined ? ledgerKey : `${this.tool}/${this.businessKey}`;
+    return digest([this.settings.journals.calls.options.namespace, key, this.args.stable]);
   }
 
   isSafe(error: unknown): boolean {
     return this.guard.safeErrors?.some((kind) => error instanceof kind) ?? false;
   }
 
-  approvalRequest(session: string): Params {
-    return { id: this.approvalId, action: this.tool, arguments: this.input, requester: this.settings.journals.agent, session };
-  }
-
-  claimRequest(isApproved: boolean): Params {
-    return {
-      key: this.key,
-      tool: this.tool,
-      input: this.input,
-      holder: `${this.settings.journals.agent}@${hostname()}:${process.pid}`,
-      ttl_ms: this.claimMs,
-      keep_ms: Math.ceil(this.guard.keepMs ?? KEEP_MS),
-      attempts_max: ATTEMPTS_MAX,
-      replace_failed: true,
-      approval: isApproved ? this.approvalId : undefined,
-    };
-  }
-
   /** Renews a claim until the returned function is called. */
-  heartbeat(token: number): () => void {
-    return heartbeat(this.calls, { key: this.key, token }, this.claimMs);
+  heartbeat(key: string, token: number): () => void {
+    return heartbeat(this.settings.journals.calls, { key, token }, this.claimMs);
   }
 
   /** Returns the answer of the guard's `reconcile`. */
-  async lookUp(): Promise<unknown> {
+  async lookUp(key: string): Promise<unknown> {
     try {
-      return (await this.guard.reconcile?.(this.args)) ?? UNKNOWN;
+      return (await this.guard.reconcile?.(this.args.real)) ?? UNKNOWN;
     } catch (error) {
-      warn(`reconcile failed for ${this.key}: ${this.settings.masked<string>(errorText(error))}`);
+      warn(`reconcile failed for ${key}: ${this.settings.masked<string>(errorText(error))}`);
       return UNKNOWN;
     }
   }
 
   /** Returns the parameters that record a result. A large one is uploaded first. */
   async succeeded(content: unknown): Promise<Params> {
+    const { journals, masked } = this.settings;
     try {
       return {
         outcome: "succeeded",
-        output: await storeResult(this.calls, encode(this.settings.masked(content), "the result")),
+        output: await storeResult(journals.calls, encode(masked(content), "the result"), this.keepMs),
       };
     } catch (error) {
       if (!(error instanceof StatehouseError)) {
@@ -123,5 +100,29 @@ export class Effect {
       }
       return { outcome: "succeeded", output: `${this.tool} succeeded, but its result could not be stored: ${error.message}` };
     }
+  }
+
+  private checked(key: unknown): string {
+    if (!((typeof key === "string" && key !== "") || typeof key === "bigint" || Number.isSafeInteger(key))) {
+      throw new GuardError(`the key of ${this.tool} is '${String(key)}'; it must be a non-empty string or an integer`);
+    }
+    return String(key);
+  }
+
+  private keyNames(key: string): { name: string; sha256: string } {
+    const shown = this.settings.masked<string>(key);
+    return {
+      name: `${this.tool}/${shown}${shown === key ? "" : `#${digest(key)}`}`,
+      sha256: createHash("sha256").update(`${this.tool}/${key}`).digest("hex"),
+    };
+  }
+
+  private async needsApproval(): Promise<boolean> {
+    const { approval = false } = this.guard;
+    const answer: unknown = typeof approval === "function" ? await approval(this.args.real) : approval;
+    if (typeof answer !== "boolean") {
+      throw new GuardError(`the approval function of ${this.tool} returned ${String(answer)}; it must return a boolean`);
+    }
+    return answer;
   }
 }

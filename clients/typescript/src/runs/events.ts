@@ -8,6 +8,8 @@ import type { Message, ToolResult } from "./messages.js";
 export interface Lane {
   readonly agent: string;
   readonly parent?: string | undefined;
+  /** Tells apart the parallel branches of a graph within a lane. */
+  readonly branch?: string | undefined;
 }
 
 /** A key version in the `reads` of an event. */
@@ -27,6 +29,12 @@ export type Piece = string | [from: number, to: number];
 
 /** The fields that depend on an event's type. */
 export interface Fields {
+  /** Absent in the events of version 0.2. */
+  run?: string | undefined;
+  /** The responses of earlier attempts that this one replaces. */
+  replaces?: string[] | undefined;
+  /** The value that a tool threw, if it was not an `Error`. */
+  thrown?: Json | undefined;
   message?: Message;
   base?: string | null;
   input?: Piece[];
@@ -65,12 +73,12 @@ export interface RunEvent {
 export function newEvent(
   type: string,
   key: string,
-  { agent, parent }: Lane,
+  { agent, parent, branch }: Lane,
   fields: Fields,
   metadata: Readonly<Record<string, unknown>> = {},
   after: (string | undefined)[] = [],
 ): RunEvent {
-  return { type, payload: { v: 1, key, agent, parent, ...fields }, metadata, after };
+  return { type, payload: { v: 1, key, agent, parent, branch, ...fields }, metadata, after };
 }
 
 /** Returns a payload if a run recorded it. Applications may append their own events to the same session. */
@@ -82,6 +90,11 @@ export function runPayload(payload: unknown): Payload | undefined {
 /** Returns a lane as a map key. */
 export function laneName({ agent, parent }: Lane): string {
   return JSON.stringify([agent, parent]);
+}
+
+/** Returns a lane and its branch as a map key. */
+export function branchName({ agent, parent, branch }: Lane): string {
+  return JSON.stringify([agent, parent, branch]);
 }
 
 /** Returns the key of the model call or tool call to which an event belongs. */

@@ -1,6 +1,8 @@
 /** The rules under which a tool runs, and the values that a guarded call exchanges with the application. */
 
 import { StatehouseError } from "../errors.js";
+import { canonical, toJson } from "./digest.js";
+import type { RunInfo } from "./run-info.js";
 
 /** An answer of `reconcile`: the effect did not happen, so the tool may run. */
 export const NOT_DONE: unique symbol = Symbol.for("statehouse.notDone");
@@ -15,11 +17,14 @@ export const UNKNOWN: unique symbol = Symbol.for("statehouse.unknown");
 export interface Guard<Arguments = any> {
   /**
    * Returns a business key. The tool then runs at most once per key, across sessions: a later call with the same arguments
-   * gets the stored result, and one with different arguments is rejected.
+   * gets the stored result, and one with different arguments is rejected. A run of another agent or with another `user`
+   * label learns only that the action was requested. A function that declares two parameters also receives the run.
    */
-  readonly key?: ((args: Arguments) => string | number) | undefined;
+  readonly key?: ((args: Arguments, run: RunInfo) => string | number) | undefined;
   /** Whether a person must approve the call first. The approval is valid for exactly these arguments. */
   readonly approval?: boolean | ((args: Arguments) => boolean | Promise<boolean>) | undefined;
+  /** How long an approval can be decided and used. Default: 7 days. */
+  readonly approvalTtlMs?: number | undefined;
   /**
    * Looks up an unknown outcome, and returns the tool's result, `NOT_DONE` or `UNKNOWN`. Returning no value or throwing
    * counts as `UNKNOWN`.
@@ -27,12 +32,12 @@ export interface Guard<Arguments = any> {
   readonly reconcile?: ((args: Arguments) => unknown) | undefined;
   /**
    * Error classes that guarantee that the tool had no side effect. After any other error, including a timeout, the
-   * outcome is unknown.
+   * outcome is unknown. A result that reports an error counts as `ErrorResult`.
    */
   readonly safeErrors?: readonly (abstract new (...args: never[]) => unknown)[] | undefined;
   /**
-   * How long a request that the tool sent may still take effect after the tool has failed. `NOT_DONE` from `reconcile`
-   * is trusted only after this time. Default: 30,000.
+   * How long a request that the tool sent may still take effect after the tool has failed or its worker has died.
+   * `NOT_DONE` from `reconcile` is trusted only after this time. Default: 30,000.
    */
   readonly settleAfterMs?: number | undefined;
   /** How long after its last heartbeat a worker counts as dead. Default: 30,000. */
@@ -69,13 +74,26 @@ export class RunPaused extends StatehouseError {
 
   constructor(readonly pause: Pause) {
     const need = pause.kind === "approval" ? "needs the approval" : "has an unknown outcome; reconcile";
-    super(`session ${pause.session} is paused: ${pause.tool} ${need} ${pause.id}`);
+    const cause = pause.tool === "" ? `the application interrupted run ${pause.id}` : `${pause.tool} ${need} ${pause.id}`;
+    super(`session ${pause.session} is paused: ${cause}`);
   }
 }
 
 /** A guard cannot be applied to the agent as it is configured. The tool was not run. */
 export class GuardError extends StatehouseError {
   override name = "GuardError";
+}
+
+/**
+ * Stands for a result with which a guarded tool reported an error, such as an MCP result with `isError`. The outcome is
+ * unknown, unless this class is in `safeErrors`: then the model gets the tool's own result.
+ */
+export class ErrorResult extends Error {
+  override name = "ErrorResult";
+
+  constructor(readonly content: unknown) {
+    super(typeof content === "string" ? content : canonical(toJson(content)));
+  }
 }
 
 /** For bindings: the tool's body was never entered, so it had no effect. */
@@ -86,6 +104,7 @@ const isPositive = (value: unknown): boolean => Number.isFinite(value) && Number
 const FIELDS = new Map<string, readonly [expected: string, isValid: (value: unknown) => boolean]>([
   ["key", ["a function", isFunction]],
   ["approval", ["a boolean or a function", (value) => typeof value === "boolean" || isFunction(value)]],
+  ["approvalTtlMs", ["a positive number", isPositive]],
   ["reconcile", ["a function", isFunction]],
   ["safeErrors", ["a list of error classes", (value) => Array.isArray(value) && value.every(isFunction)]],
   ["settleAfterMs", ["0 or a positive number", (value) => value === 0 || isPositive(value)]],

@@ -2,7 +2,7 @@
 
 import type { Calls, Params } from "../calls.js";
 import { uploadPayload } from "../commit.js";
-import type { NewPause, ReadRef, Recorded } from "../contract.js";
+import type { ReadRef, Recorded } from "../contract.js";
 import { NotFound, OutcomeUnknown, Refused, StatehouseError, Unavailable } from "../errors.js";
 import { newId } from "../ids.js";
 import { encode } from "../json.js";
@@ -11,6 +11,7 @@ import { Sessions } from "../sessions.js";
 import type { Reads } from "./context.js";
 import { newEvent, type RunEvent, runPayload } from "./events.js";
 import { Log } from "./log.js";
+import type { AddedEvent } from "./protocol.js";
 import { warn } from "./warn.js";
 
 /** A commit's read set holds 1,000 entries; the rest is for the event's causes. */
@@ -23,14 +24,21 @@ export interface Write {
   events: readonly RunEvent[];
   call?: { readonly method: string; readonly params: Params } | undefined;
   reads?: readonly ReadRef[] | undefined;
-  pause?: NewPause | undefined;
-  unpause?: readonly string[] | undefined;
+  /** The run of a model request: its fence, and its start if this write creates it. */
+  run?: { readonly id: string; readonly invocation: string; readonly start?: Params | undefined } | undefined;
+  /** The run's labels, for a session that this write creates. */
+  labels?: Readonly<Record<string, string>> | undefined;
+  /** Whether the method is buffered during an outage without being tried first. */
+  canWait?: boolean;
   /** Its size in the outage buffer. */
   size?: number;
 }
 
 /** The response of a method, which has `recorded` only if the events were written. */
-export type WithRecord<T> = T & { readonly recorded?: Recorded };
+export type WithRecord<T> = T & {
+  readonly recorded?: Recorded & { readonly first_sequence?: number };
+  readonly events?: readonly AddedEvent[];
+};
 
 /** The state that the journals of one agent share. */
 export interface JournalOwner {
@@ -46,22 +54,29 @@ export interface JournalOwner {
   release(size: number): void;
 }
 
-const isUnreachable = (error: unknown): boolean => error instanceof Unavailable || error instanceof OutcomeUnknown;
+/** The reasons for which the server refuses a model request because of its run or its session's history. */
+const RUN_REASONS = ["run_exists", "run_lost", "run_missing", "session_restarted"];
+
+/** Returns whether a request failed because no node answered. */
+export function isUnreachable(error: unknown): boolean {
+  return error instanceof Unavailable || error instanceof OutcomeUnknown;
+}
 
 /** One session's log and its unsent writes. Call the async methods inside `locked`, which is not reentrant. */
 export class Journal {
   log = new Log();
   isLoaded = false;
   private outbox: Write[] = [];
+  /** The sequence number of the last event in the log. */
   private count = 0;
+  /** The sequence number at which the session began, or began again after it was pruned. */
+  private first: number | undefined;
   private dropped = 0;
   private lastTask: Promise<unknown> = Promise.resolve();
 
   constructor(
     private readonly owner: JournalOwner,
     readonly id: string,
-    /** The responses that this process has returned to the agent, and whether they came from the log. */
-    readonly returned = new Map<string, boolean>(),
   ) {}
 
   get isEmpty(): boolean {
@@ -98,7 +113,7 @@ export class Journal {
   async append(write: Write): Promise<void> {
     this.addToLog(write);
     this.outbox.push(write);
-    if (this.owner.isDown && !this.owner.isStrict && write.call === undefined) {
+    if (this.owner.isDown && !this.owner.isStrict && (write.call === undefined || write.canWait)) {
       this.defer(write);
       return;
     }
@@ -114,12 +129,45 @@ export class Journal {
     }
   }
 
+  /** Records a model request like `append`, but throws if the server refuses its run. A buffered one is not fenced. */
+  async submit(write: Write): Promise<void> {
+    try {
+      if (!this.owner.isDown || this.owner.isStrict) {
+        await this.commit(write);
+        return;
+      }
+    } catch (error) {
+      if (error instanceof Refused && write.reads !== undefined && !RUN_REASONS.includes(error.details.reason ?? "")) {
+        warn(`recording a step of session ${this.id} without its read set: ${error.message}`);
+        return this.submit({ ...write, reads: undefined });
+      }
+      const canContinue = error instanceof Refused ? !RUN_REASONS.includes(error.details.reason ?? "") : isUnreachable(error);
+      if (!canContinue || this.owner.isStrict) {
+        throw error;
+      }
+      if (isUnreachable(error)) {
+        this.owner.defer(this, 0);
+      }
+    }
+    const { run } = write;
+    await this.append({ ...write, run: run?.start && { ...run, start: { ...run.start, force: true } } });
+  }
+
+  /** Calls a method that the server may hold. Call it outside `locked`: it may wait for another step of this session. */
+  async commitWaiting<T>(write: Write, serverWaitMs: number): Promise<WithRecord<T>> {
+    const response = await this.send<T>(write, { serverWaitMs });
+    if (response.recorded || response.events?.length) {
+      await this.locked(() => this.catchUp());
+    }
+    return response;
+  }
+
   /** Calls the write's method and returns its response. */
   async commit<T>(write: Write): Promise<WithRecord<T>> {
     await this.flush();
-    const response = await this.send<T>(write);
+    const response = await this.send<T>(write, { first: write.run && this.first });
     this.owner.isDown = false;
-    await this.fold(write, response.recorded).catch((error: unknown) => {
+    await this.fold(write, response).catch((error: unknown) => {
       // The method has taken effect, so its caller must get the response.
       if (!isUnreachable(error)) {
         throw error;
@@ -131,16 +179,16 @@ export class Journal {
   /** Sends the buffered writes in order. */
   async flush(): Promise<void> {
     for (let write = this.outbox[0]; write !== undefined; write = this.outbox[0]) {
-      const recorded = await this.deliver(write).catch(refusal);
-      if (recorded instanceof Refused) {
-        this.drop(`the cluster refused them: ${recorded.message}`);
+      const response = await this.deliver(write).catch(refusal);
+      if (response instanceof Refused) {
+        this.drop(`the cluster refused them: ${response.message}`);
         if (this.owner.isStrict) {
-          throw recorded;
+          throw response;
         }
       } else {
         this.outbox.shift();
         this.owner.release(write.size ?? 0);
-        await this.fold(write, recorded);
+        await this.fold(write, response);
       }
     }
     if (this.dropped > 0) {
@@ -150,7 +198,7 @@ export class Journal {
   }
 
   /** Lists `reads` in an event and returns its read set. Those beyond the limit of a commit are recorded separately. */
-  async attachReads(event: RunEvent, reads: Reads): Promise<ReadRef[] | undefined> {
+  async attachReads(event: RunEvent, reads: Reads, labels?: Write["labels"]): Promise<ReadRef[] | undefined> {
     const all = [...reads.values()];
     let first: ReadRef[] | undefined;
     for (let start = 0; start < all.length; start += READS_PER_COMMIT) {
@@ -167,11 +215,20 @@ export class Journal {
         first = readSet;
       } else {
         const key = `${event.payload.key}/reads/${start / READS_PER_COMMIT}`;
-        await this.append({ events: [newEvent("state_read", key, event.payload, { reads: listed })], reads: readSet });
+        await this.append({
+          events: [newEvent("state_read", key, event.payload, { run: event.payload.run, reads: listed })],
+          reads: readSet,
+          labels,
+        });
         event.after?.push(key);
       }
     }
     return first;
+  }
+
+  /** Forgets the cached log. */
+  reset(): void {
+    [this.log, this.count, this.first, this.isLoaded] = [new Log(), 0, undefined, false];
   }
 
   private defer(write: Write): void {
@@ -192,12 +249,8 @@ export class Journal {
     this.reset();
   }
 
-  private reset(): void {
-    [this.log, this.count, this.isLoaded] = [new Log(), 0, false];
-  }
-
   /** Sends a write. If the whole is refused, sends its parts separately. */
-  private async deliver(write: Write): Promise<Recorded | undefined> {
+  private async deliver(write: Write): Promise<WithRecord<object>> {
     if (write.call !== undefined) {
       const whole = write.events.length > 0 ? await this.send(write).catch(refusal) : undefined;
       if (whole === undefined || whole instanceof Refused) {
@@ -206,16 +259,16 @@ export class Journal {
           warn(`${write.call.method} was refused in session ${this.id}: ${alone.message}`);
         }
       } else if (whole.recorded) {
-        return whole.recorded;
+        return whole;
       }
       write.call = undefined;
     }
     if (write.events.length === 0) {
-      return undefined;
+      return {};
     }
     const response = await this.send(write).catch(refusal);
     if (!(response instanceof Refused)) {
-      return response.recorded;
+      return response;
     }
     if (write.reads === undefined) {
       throw response;
@@ -225,8 +278,11 @@ export class Journal {
     return this.deliver(write);
   }
 
-  private async send<T = object>({ events, call, reads, pause, unpause }: Write): Promise<WithRecord<T>> {
-    const { calls, labels } = this.owner;
+  private async send<T = object>(
+    { events, call, reads, run, labels = this.owner.labels }: Write,
+    { first, serverWaitMs }: { first?: number | undefined; serverWaitMs?: number } = {},
+  ): Promise<WithRecord<T>> {
+    const { calls, agent } = this.owner;
     const id = newId();
     const sent = [];
     let room = INLINE_BYTES_MAX;
@@ -240,28 +296,42 @@ export class Journal {
       const latest = [...causes].sort((one, other) => one - other).slice(-CAUSES_MAX);
       sent.push({ key: payload.key, type, metadata, after: latest, ...content });
     }
-    const record = { session_id: this.id, events: sent, create: { labels }, reads, pause, unpause };
+    const record = {
+      session_id: this.id,
+      events: sent,
+      create: { labels: { ...labels, agent } },
+      reads,
+      run,
+      first_sequence: first,
+    };
+    const hasRecord = events.length > 0 || run !== undefined;
     return call === undefined
       ? ({ recorded: await calls.execute<Recorded>("events.record", record, { id }) } as WithRecord<T>)
-      : calls.execute<WithRecord<T>>(call.method, { ...call.params, record }, { id });
+      : calls.execute<WithRecord<T>>(
+          call.method,
+          { ...call.params, record: hasRecord ? record : undefined },
+          { id },
+          { serverWaitMs },
+        );
   }
 
   /** Notes where the events were stored, and reads those that another worker stored before them. */
-  private async fold(write: Write, recorded: Recorded | undefined): Promise<void> {
+  private async fold(write: Write, { recorded, events: added = [] }: WithRecord<object>): Promise<void> {
     if (!recorded) {
-      return;
+      return added.length > 0 ? this.read() : undefined;
     }
-    const expected = this.count + write.events.length;
-    if (recorded.sequences.includes(null) || recorded.event_count < expected) {
-      // Another worker stored its own version of an event, or the session was erased.
+    const first = recorded.first_sequence ?? 1;
+    const expected = (this.count || first - 1) + write.events.length + added.length;
+    if (recorded.sequences.includes(null) || recorded.event_count < expected || (this.first ?? first) !== first) {
+      // Another worker stored its own version of an event, or the session was erased or pruned.
       this.reset();
     } else {
       for (const [index, event] of write.events.entries()) {
         event.sequence = recorded.sequences[index] ?? undefined;
       }
       if (recorded.event_count === expected) {
-        [this.count, this.isLoaded] = [expected, true];
-        this.addToLog(write);
+        [this.count, this.first, this.isLoaded] = [expected, first, true];
+        this.addToLog({ events: [...write.events, ...added.map((event) => ({ ...event }))] });
         return;
       }
     }
@@ -275,6 +345,7 @@ export class Journal {
         if (payload !== undefined) {
           this.log.add({ type: stored.type, payload, sequence: stored.sequence });
         }
+        this.first ??= stored.sequence;
         this.count = stored.sequence;
       }
     } catch (error) {

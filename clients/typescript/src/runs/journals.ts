@@ -16,6 +16,7 @@ export class Journals implements JournalOwner {
   private readonly cached = new Map<string, Journal>();
   /** The journals with buffered writes. A session can have two: a running call keeps an evicted one. */
   private readonly behind = new Set<Journal>();
+  private readonly releases = new Set<Promise<unknown>>();
   private buffered = 0;
   private isRetryScheduled = false;
 
@@ -50,8 +51,15 @@ export class Journals implements JournalOwner {
     this.buffered -= size;
   }
 
+  /** Makes `flush` wait for the release of a run, which its framework may not await. */
+  track(release: Promise<void>): Promise<void> {
+    this.releases.add(release);
+    return release.finally(() => this.releases.delete(release));
+  }
+
   /** Writes all buffered events, or throws the error that prevents it. */
   async flush(): Promise<void> {
+    await Promise.allSettled(this.releases);
     for (const journal of this.behind) {
       if (!journal.isEmpty) {
         // A run must not wait for the journal's lock while this call times out.
@@ -65,14 +73,14 @@ export class Journals implements JournalOwner {
     this.isDown = false;
   }
 
-  /** Drops the least recently used logs, which can be read again. `returned` cannot, so it stays. */
+  /** Drops the least recently used logs, which can be read again. */
   private evictLogs(bytesMax: number): void {
     const journals = [...this.cached.values()];
     let excess = journals.reduce((sum, { log }) => sum + log.size, 0) - bytesMax;
     for (const journal of journals) {
       if (excess > 0 && journal.log.size > 0 && !this.behind.has(journal)) {
         excess -= journal.log.size;
-        this.cached.set(journal.id, new Journal(this, journal.id, journal.returned));
+        this.cached.set(journal.id, new Journal(this, journal.id));
       }
     }
   }

@@ -16,6 +16,12 @@ function sizeOf(value: unknown): number {
   return BYTES_PER_VALUE + (typeof value === "string" ? value.length : 0);
 }
 
+function push<T>(lists: Map<string, T[]>, name: string, item: T): void {
+  const list = lists.get(name) ?? [];
+  list.push(item);
+  lists.set(name, list);
+}
+
 /** Folds events in order. Lanes are named by `laneName`. */
 export class Log {
   /** The approximate bytes that the events take in memory. */
@@ -31,9 +37,14 @@ export class Log {
   readonly finishedTurns = new Map<string, Set<string>>();
   /** The key of the last response inside each tool call. */
   readonly lastNested = new Map<string, string>();
-  /** The lane of each tool call that has paused and has no result. */
-  private readonly pauses = new Map<string, string>();
-  private readonly responseCounts = new Map<string, number>();
+  private readonly positions = new Map<string, number>();
+  /** The position of the last event that names a run. */
+  private lastOfRun = -1;
+  private readonly responsesByRun = new Map<string, string[]>();
+  /** By the key of each replaced response, the run that replaced it. */
+  private readonly replaced = new Map<string, string | undefined>();
+  /** The events of each tool call, by the call's key. */
+  private readonly calls = new Map<string, RunEvent[]>();
   private readonly plans = new Map<string, string[]>();
   private readonly messages = new Map<string, Message>();
   private readonly expanded = new Map<string, string[]>();
@@ -47,6 +58,8 @@ export class Log {
       known.sequence = event.sequence ?? known.sequence;
       return;
     }
+    this.lastOfRun = payload.run === undefined ? this.lastOfRun : this.events.size;
+    this.positions.set(key, this.events.size);
     this.events.set(key, event);
     this.size += sizeOf(payload);
     for (const message of payload.message ? [payload.message] : (payload.new ?? [])) {
@@ -58,10 +71,8 @@ export class Log {
       this.addRequest(event);
     } else if (type === "llm_response" && !payload.duplicate) {
       this.addResponse(event);
-    } else if (type === "approval_requested" || type === "tool_outcome_unknown") {
-      this.pauses.set(stepOf(key), laneName(payload));
-    } else if (type === "tool_result") {
-      this.pauses.delete(stepOf(key));
+    } else if (key.startsWith("tool/") && type !== "state_read") {
+      push(this.calls, stepOf(key), event);
     }
   }
 
@@ -71,17 +82,19 @@ export class Log {
     }
     this.lastRequest.set(laneName(payload), payload.key);
     this.finishedTurns.delete(laneName(payload));
-    for (const call of this.paused(laneName(payload))) {
-      this.pauses.delete(call);
-    }
   }
 
   private addResponse(event: RunEvent): void {
-    const { key, request = "", parent } = event.payload;
+    const { key, run, replaces = [], parent } = event.payload;
     const [lane, calls] = [laneName(event.payload), callDigests(event)];
-    this.responseCounts.set(request, this.responses(request) + 1);
+    if (run !== undefined) {
+      push(this.responsesByRun, run, key);
+    }
+    for (const earlier of replaces) {
+      this.replaced.set(earlier, run);
+    }
     for (const call of new Set(calls)) {
-      this.plans.set(call, [...(this.plans.get(call) ?? []), key]);
+      push(this.plans, call, key);
     }
     const turn = (this.openTurns.get(lane) ?? new Set<string>()).add(key);
     this.openTurns.delete(lane);
@@ -91,40 +104,94 @@ export class Log {
     }
   }
 
-  /** Returns the number of responses to a request digest. */
-  responses(request: string): number {
-    return this.responseCounts.get(request) ?? 0;
+  /** Returns the keys of a run's responses, in order. */
+  responsesOf(run: string): readonly string[] {
+    return this.responsesByRun.get(run) ?? [];
   }
 
-  /** Returns the keys of a lane's paused tool calls. */
-  paused(lane: string): string[] {
-    return [...this.pauses].filter(([, of]) => of === lane).map(([call]) => call);
+  isReplaced(response: string): boolean {
+    return this.replaced.has(response);
   }
 
-  /** Returns the key of a tool call. Some providers reuse call ids, so it counts the responses that planned it. */
-  callKey(call: string): string {
-    return `tool/${call}/${(this.plans.get(call)?.length ?? 1) - 1}`;
+  /** Returns the keys of the tool calls whose plan, or an enclosing call's plan, a run has replaced. */
+  displaced(run: string): string[] {
+    const plans = [...this.replaced].flatMap(([key, by]) => (by === run && this.events.get(key)) || []);
+    const steps = new Set(plans.flatMap((plan) => callDigests(plan).map((call) => this.callKey(call, plan.payload.key))));
+    // A call is recorded after the call that encloses it.
+    for (const [step, [first]] of steps.size > 0 ? this.calls : []) {
+      if (steps.has(first?.payload.parent ?? "")) {
+        steps.add(step);
+      }
+    }
+    return [...steps].filter((step) => this.calls.has(step));
   }
 
-  /** Returns the key of the latest response that planned a tool call. */
-  plan(call: string): string | undefined {
-    return this.plans.get(call)?.at(-1);
+  /** Returns the key of a tool call. Some providers reuse call ids, so it has the number of its plan, by default the latest. */
+  callKey(call: string, plan?: string): string {
+    const plans = this.plans.get(call) ?? [];
+    const number = plans.indexOf(plan ?? "");
+    return `tool/${call}/${number < 0 ? Math.max(plans.length - 1, 0) : number}`;
+  }
+
+  /** Returns the responses that planned a tool call, in order. */
+  plansOf(call: string): RunEvent[] {
+    return (this.plans.get(call) ?? []).flatMap((key) => this.events.get(key) ?? []);
+  }
+
+  /** Returns the key of a call in a conversation that has used its id `uses` times before. A new mask changes the digest. */
+  stepOfCall(call: string, id: string, uses: number): string | undefined {
+    const plansId = ({ payload }: RunEvent): boolean =>
+      payload.message?.parts.some((part) => part.type === "tool_call" && part.id === id) ?? false;
+    const plans = [...this.events.values()].filter(
+      (one) => one.type === "llm_response" && !one.payload.duplicate && plansId(one),
+    );
+    const ofCall = plans.filter((plan) => callDigests(plan).includes(call));
+    const plan = ofCall.find((one) => one === plans[uses]) ?? ofCall.at(-1);
+    return plan
+      ? this.callKey(call, plan.payload.key)
+      : [...this.calls].findLast(([, [first]]) => first?.payload.call_id === id)?.[0];
+  }
+
+  eventsOfCall(step: string): readonly RunEvent[] {
+    return this.calls.get(step) ?? [];
+  }
+
+  /** Returns whether a recorded message has a result for a call id. */
+  hasSentResult(id: string): boolean {
+    return [...this.messages.values()].some(({ parts }) =>
+      parts.some((part) => part.type === "tool_call_response" && part.id === id),
+    );
+  }
+
+  /** Returns whether the event's lane has made a model request since. */
+  isFollowedByRequest({ payload }: RunEvent): boolean {
+    return this.position(this.lastRequest.get(laneName(payload))) > this.position(payload.key);
+  }
+
+  /** Returns whether a run has recorded an event since. */
+  isFollowedByRun({ payload }: RunEvent): boolean {
+    return this.lastOfRun > this.position(payload.key);
+  }
+
+  private position(key: string | undefined): number {
+    return this.positions.get(key ?? "") ?? -1;
   }
 
   /** Returns whether one of a response's tool calls has been recorded. */
   isStarted(response: RunEvent): boolean {
-    return callDigests(response).some((call) => this.events.has(`${this.callKey(call)}/called`));
+    return callDigests(response).some((call) => this.events.has(`${this.callKey(call, response.payload.key)}/called`));
   }
 
-  /** Returns a started response of the open turn to these messages, under any setup: a prompt may include the time. */
-  startedPlan(lane: string, names: readonly string[]): RunEvent | undefined {
-    const responses = [...(this.openTurns.get(lane) ?? [])].flatMap((key) => this.events.get(key) ?? []);
-    return responses.findLast((response) => {
-      const request = stepOf(response.payload.key);
-      const pieces = this.events.get(request)?.payload.input ?? [];
-      const length = pieces.reduce((sum, piece) => sum + (typeof piece === "string" ? 1 : piece[1] - piece[0]), 0);
-      return length === names.length && this.isStarted(response) && this.digests(request).every((one, at) => one === names[at]);
-    });
+  /** Returns whether a response answers these messages, under any setup. */
+  answers(response: RunEvent, names: readonly string[]): boolean {
+    const request = stepOf(response.payload.key);
+    return this.length(request) === names.length && this.digests(request).every((one, at) => one === names[at]);
+  }
+
+  /** Returns the number of a request's messages. */
+  length(request: string): number {
+    const pieces = this.events.get(request)?.payload.input ?? [];
+    return pieces.reduce((sum, piece) => sum + (typeof piece === "string" ? 1 : piece[1] - piece[0]), 0);
   }
 
   /** Returns the number of errors of a model call or a tool call. */

@@ -14,7 +14,7 @@ export interface Message {
   readonly parts: readonly Part[];
 }
 
-/** Everything that determines a model's response. */
+/** Everything that determines a model's response, and the branch that asks. */
 export interface ModelRequest {
   readonly model: string;
   readonly messages: readonly Message[];
@@ -22,6 +22,8 @@ export interface ModelRequest {
   /** The `name`, `description` and `parameters` of each tool. */
   readonly tools?: readonly object[] | undefined;
   readonly settings?: Readonly<Record<string, unknown>> | undefined;
+  /** Tells apart the parallel branches of a graph that share an agent. It is not part of the request's digest. */
+  readonly branch?: string | undefined;
 }
 
 /** A model's response. `native` is JSON from which the binding can rebuild the framework's own object. */

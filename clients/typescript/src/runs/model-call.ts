@@ -1,33 +1,38 @@
-/** Records one model call, charges it to the budgets, and reuses a recorded response after a crash. */
+/** Records one model call, charges it to the budgets, and reuses a recorded response in a resumed run. */
 
-import { NotFound, QuotaExceeded } from "../errors.js";
+import { NotFound, QuotaExceeded, Refused } from "../errors.js";
 import { newId } from "../ids.js";
 import type { Json, JsonText } from "../json.js";
 import { exact } from "../sessions.js";
-import { type Reads, resumed, takeWaiting } from "./context.js";
+import { type Reads, takeWaiting } from "./context.js";
 import { delta, userInput } from "./delta.js";
 import { digest, isSame, toJson } from "./digest.js";
 import { callDigests, type Fields, type Lane, laneName, newEvent, type RunEvent, type Setup } from "./events.js";
+import { afterStep, runOfStep } from "./inferred.js";
 import type { Journal, Write } from "./journal.js";
 import { errorText, type Message, type ModelReply, type ModelRequest } from "./messages.js";
 import type { Usage } from "./prices.js";
+import type { Asked } from "./replay.js";
 import { currentRerun } from "./rerun.js";
+import type { Run } from "./run.js";
 import { currentLane, type Settings } from "./settings.js";
 import { warn } from "./warn.js";
 
 const USER_EVENTS_MAX = 50;
+/** A request can be refused once each for an existing run, a missing run and a restarted session. */
+const REFUSALS_MAX = 3;
 
 /** One model call. Use `run`; a streaming binding calls `begin` and then `finish` or `fail`. */
 export class ModelCall {
   private readonly journal: Journal;
   private readonly lane: Lane;
   private readonly rerun = currentRerun.getStore();
-  private readonly resumed = resumed.getStore();
+  private readonly owner: Run;
   private readonly setup: Setup;
-  private readonly messages: readonly Message[];
-  private readonly names: readonly string[];
-  private readonly digest: string;
+  private readonly asked: Asked;
   private key = "";
+  private replaces: string[] = [];
+  private leave: (() => void) | undefined;
   private reservation: string | undefined;
   private began = 0;
 
@@ -37,16 +42,18 @@ export class ModelCall {
     private readonly request: ModelRequest,
   ) {
     this.journal = settings.journals.get(sessionId);
-    this.lane = currentLane(settings);
+    this.lane = currentLane(settings, request.branch);
+    this.owner = runOfStep(settings, sessionId, request);
     this.setup = settings.masked<Setup>({
       model: request.model,
       system_instructions: request.instructions ?? null,
       tool_definitions: request.tools ?? [],
       settings: request.settings ?? {},
     });
-    this.messages = settings.masked<Message[]>(request.messages);
-    this.names = this.messages.map(digest);
-    this.digest = digest([this.lane.agent, this.lane.parent, digest(this.setup), this.names]);
+    const { lane, setup } = this;
+    const messages = settings.masked<Message[]>(request.messages);
+    const names = messages.map(digest);
+    this.asked = { lane, messages, names, digest: digest([lane.agent, lane.parent, digest(setup), names]) };
   }
 
   /** Returns the response of `invoke`, or `restore` of a recorded one. Throws `QuotaExceeded` before the call. */
@@ -75,34 +82,91 @@ export class ModelCall {
   /** Records the request. Returns the native form of a recorded response, or undefined if the model must be called. */
   async begin(): Promise<Json | undefined> {
     if (this.rerun !== undefined) {
-      return this.rerun.model(this.lane, { ...this.setup, messages: this.messages });
+      return this.rerun.model(this.lane, { ...this.setup, messages: this.asked.messages });
     }
-    const { journal } = this;
-    const reads: Reads = this.lane.parent === undefined ? takeWaiting(journal.id) : new Map();
-    return journal.locked(async () => {
-      // Another worker may have recorded the user's message.
-      if (!journal.isLoaded || this.requestEvents().length > 1) {
-        await journal.catchUp();
-      }
-      let native = this.reusable();
-      while (native === undefined) {
-        const responses = journal.log.responses(this.digest);
-        await this.recordRequest(this.requestEvents(), reads);
-        if (journal.log.responses(this.digest) <= responses) {
-          break;
-        }
-        // The commit revealed another worker's response to this request.
-        await this.release();
-        native = this.reusable();
-      }
-      this.began = performance.now();
-      return native;
-    });
+    this.leave = this.owner.hold();
+    let recorded: RunEvent | undefined;
+    try {
+      recorded = await this.owner.exclusively(() => this.open());
+    } catch (error) {
+      await this.close({ error });
+      throw error;
+    }
+    this.began = performance.now();
+    return recorded && this.give(recorded, true);
+  }
+
+  /** Tells whether a streamed response is waiting for its consumer. The run counts as idle meanwhile. */
+  setStalled(isStalled: boolean): void {
+    if (this.leave !== undefined) {
+      this.leave();
+      this.leave = isStalled ? this.leave : this.owner.hold();
+    }
   }
 
   /** Records the response. Returns undefined, or the native form of another worker's response to use instead. */
   async finish(reply: ModelReply): Promise<Json | undefined> {
+    try {
+      const { response, isOwn } = await this.recordResponse(reply);
+      const native = await this.give(response, !isOwn);
+      return isOwn ? undefined : native;
+    } catch (error) {
+      await this.close({ error });
+      throw error;
+    }
+  }
+
+  /** Records that the call failed, and releases its reservation. */
+  async fail(error: unknown): Promise<void> {
+    await this.journal.locked(() => this.release(this.errorEvent(error))).finally(() => this.close({ error }));
+  }
+
+  /** Opens the run. Returns a response of an earlier attempt, or records the request. */
+  private async open(): Promise<RunEvent | undefined> {
+    const { journal, owner, asked } = this;
+    const { ownership } = owner;
+    const reads: Reads = this.lane.parent === undefined ? takeWaiting(journal.id) : new Map();
+    const isRequired = this.settings.reserve !== undefined;
+    for (let refusals = 0; ; refusals++) {
+      // Another worker may have recorded the user's message.
+      await journal.locked(async () => (!journal.isLoaded || this.requestEvents().length > 1) && journal.catchUp());
+      await owner.open(journal, { input: this.request, asked, isRequired });
+      owner.pauses.onRequest(this.lane);
+      try {
+        return await journal.locked(async () => owner.replay.match(journal.log, asked) ?? this.recordRequest(reads));
+      } catch (error) {
+        const reason = error instanceof Refused && refusals < REFUSALS_MAX ? error.details.reason : undefined;
+        if (reason === "run_exists") {
+          await owner.acquire("new", isRequired);
+        } else if (reason === "run_missing") {
+          await ownership.acquire("continue");
+        } else if (reason === "session_restarted") {
+          await journal.locked(async () => journal.reset());
+        } else {
+          throw ownership.failed(error);
+        }
+      }
+    }
+  }
+
+  /** Hands a response to the agent, and returns its native form. */
+  private async give(response: RunEvent, isRecorded: boolean): Promise<Json> {
+    this.owner.replay.give(this.lane, response, isRecorded);
+    await this.close(callDigests(response).length === 0 ? {} : undefined);
+    return isRecorded ? structuredClone(response.payload.native ?? null) : null;
+  }
+
+  /** Ends the step. `ending` is given if the step may be the last of its run. */
+  private async close(ending: { readonly error?: unknown } | undefined): Promise<void> {
+    this.owner.inFlight.delete(this);
+    this.leave?.();
+    this.leave = undefined;
+    await afterStep(this.owner, ending);
+  }
+
+  private async recordResponse(reply: ModelReply): Promise<{ response: RunEvent; isOwn: boolean }> {
     const { journal, reservation } = this;
+    const { labels } = this.owner.ownership.info;
     const duration = Math.ceil(performance.now() - this.began);
     const model = reply.model || this.request.model;
     const { input, output, cacheRead, cacheWrite, reasoning } = reply.usage;
@@ -110,10 +174,12 @@ export class ModelCall {
     const content = { message: this.settings.masked<Message>(reply.message), native: this.settings.masked(reply.native) };
     const counts = Object.entries({ input, output, cache_read: cacheRead, cache_write: cacheWrite, reasoning });
     const fields: Fields = {
-      request: this.digest,
+      run: this.owner.id,
+      request: this.asked.digest,
       ...content,
       masked: !isSame(content, toJson({ message: reply.message, native: reply.native })),
       usage: Object.fromEntries(counts.filter(([, count]) => count)),
+      replaces: this.replaces.length > 0 ? this.replaces : undefined,
     };
     const metadata = { model, tokens_in: input, tokens_out: output, duration_ms: duration, cost_usd: cost };
     const key = `${this.key}/response`;
@@ -121,57 +187,37 @@ export class ModelCall {
     // An unknown amount is charged as it was reserved.
     const spent = { id: reservation, money: cost, tokens: input + output || undefined, model: model || undefined };
     return journal.locked(async () => {
-      await journal.append({ events: [event], call: reservation ? { method: "budget.settle", params: spent } : undefined });
+      const call = reservation ? { method: "budget.settle", params: spent } : undefined;
+      await journal.append({ events: [event], call, labels });
       const stored = journal.log.events.get(key);
       if (stored === undefined || stored === event || isSame(stored.payload, event.payload)) {
-        this.noteReturned(key, false);
-        return undefined;
+        return { response: event, isOwn: true };
       }
-      // A concurrent call was recorded first. Both count toward the cost, but only one plan may be carried out.
+      // A worker that has lost the run answered first. Both count toward the cost, but only one plan may be carried out.
       const duplicate = newEvent("llm_response", `${key}/${newId()}`, this.lane, { ...fields, duplicate: true }, metadata);
       await journal.append({ events: [duplicate] });
-      return stored.payload.masked || callDigests(stored).length === 0 ? undefined : this.reuse(stored);
+      const isOwn = stored.payload.masked || callDigests(stored).length === 0;
+      return { response: isOwn ? event : stored, isOwn };
     });
   }
 
-  /** Records that the call failed, and releases its reservation. */
-  fail(error: unknown): Promise<void> {
-    return this.journal.locked(() => this.release(this.errorEvent(error)));
-  }
-
-  /** Returns the recorded response if its turn is unfinished: a new plan would have new call ids and evade guards. */
-  private reusable(): Json | undefined {
-    const { log, returned } = this.journal;
-    const request = `llm/${this.digest}/${log.responses(this.digest) - 1}`;
-    const lane = laneName(this.lane);
-    const response = log.events.get(`${request}/response`) ?? log.startedPlan(lane, this.names);
-    if (response === undefined || response.payload.masked) {
-      return undefined;
+  /** Returns the request's key, which counts the run's answered and in-flight requests with the same digest. */
+  private nextKey(): string {
+    const { owner, journal } = this;
+    const taken = new Set(owner.inFlight.values());
+    for (let number = 0; ; number++) {
+      const key = `llm/${this.asked.digest}/${digest(owner.id).slice(0, 8)}-${number}`;
+      if (!taken.has(key) && !journal.log.events.has(`${key}/response`)) {
+        return key;
+      }
     }
-    const { key } = response.payload;
-    // A middleware that asks again because it rejects the response must get a new one.
-    const isUnfinished = log.openTurns.get(lane)?.has(key) && (!returned.has(key) || log.isStarted(response));
-    // Without a checkpoint, a resumed run repeats its whole turn.
-    const isResumed =
-      this.resumed?.has(key) === false && (log.lastRequest.get(lane) === request || log.finishedTurns.get(lane)?.has(key));
-    return isUnfinished || isResumed ? this.reuse(response) : undefined;
-  }
-
-  private reuse({ payload }: RunEvent): Json {
-    this.noteReturned(payload.key, true);
-    return structuredClone(payload.native ?? null);
-  }
-
-  private noteReturned(key: string, isRecorded: boolean): void {
-    this.journal.returned.set(key, isRecorded);
-    this.resumed?.add(key);
   }
 
   /** Returns the new user messages, and the request as a delta against the lane's previous one. */
   private requestEvents(): RunEvent[] {
     const { log } = this.journal;
-    const { lane, messages, names } = this;
-    const key = `llm/${this.digest}/${log.responses(this.digest)}`;
+    const { lane, messages, names } = this.asked;
+    const [key, run] = [this.nextKey(), this.owner.id];
     this.key = key;
     if (log.events.has(key)) {
       return [];
@@ -186,32 +232,46 @@ export class ModelCall {
     const unseen = new Map(others.filter(([name]) => !log.carriers.has(name) && !sent.has(name)));
     const setup = digest(this.setup);
     const setups = log.setups.has(setup) ? undefined : { [setup]: this.setup };
-    const fields = { base: base ?? null, input: pieces, new: [...unseen.values()], setup, setups };
+    const fields = { run, base: base ?? null, input: pieces, new: [...unseen.values()], setup, setups };
     const causes = [`${base}/response`, ...others.map(([name]) => log.carriers.get(name))];
     return [
-      ...users.map((at) => newEvent("user_message", `${key}/user/${at}`, lane, { message: messages[at] as Message })),
+      ...users.map((at) => newEvent("user_message", `${key}/user/${at}`, lane, { run, message: messages[at] as Message })),
       newEvent("llm_request", key, lane, fields, { model: this.setup.model }, causes),
     ];
   }
 
-  private async recordRequest(events: RunEvent[], reads: Reads): Promise<void> {
+  private async recordRequest(reads: Reads): Promise<undefined> {
+    const { journal, owner } = this;
+    const { ownership } = owner;
+    const { labels } = ownership.info;
+    const events = this.requestEvents();
+    const request = events.at(-1);
+    this.replaces = owner.replay.replacedBy(journal.log, owner.id, this.asked);
+    const write = {
+      events,
+      labels,
+      run: ownership.record,
+      reads: request && (await journal.attachReads(request, reads, labels)),
+    };
+    await (this.settings.reserve === undefined ? request && journal.submit(write) : this.reserve(write));
+    ownership.own();
+    owner.inFlight.set(this, this.key);
+    return undefined;
+  }
+
+  private async reserve(write: Write): Promise<void> {
     const { journal } = this;
     const { reserve, journals } = this.settings;
-    const request = events.at(-1);
-    // The conversation has moved past any call that is still paused.
-    const unpause = journal.log.paused(laneName(this.lane));
-    const write: Write = { events, unpause, reads: request && (await journal.attachReads(request, reads)) };
-    if (reserve === undefined) {
-      return request && journal.append(write);
-    }
-    const labels = Object.entries(journals.labels).map(([name, value]) => `${name}=${value}`);
+    const all = { ...journals.labels, ...write.labels, agent: journals.agent };
+    const labels = Object.entries(all).map(([name, value]) => `${name}=${value}`);
     const spender = { agent: journals.agent, session: journal.id, model: this.request.model || undefined, labels };
     try {
       const call = { method: "budget.reserve", params: { ...spender, ...reserve, calls: 1 } };
       this.reservation = (await journal.commit<{ id: string }>({ ...write, call })).id;
     } catch (error) {
       if (error instanceof QuotaExceeded) {
-        await journal.append({ ...write, events: [...events, this.errorEvent(error)] });
+        await journal.submit({ ...write, events: [...write.events, this.errorEvent(error)] });
+        this.owner.ownership.own();
       }
       if (error instanceof NotFound) {
         const remedy = `set one, such as db.budgets.set("agent:${journals.agent}", { period: "day", money: "10" }), or omit reserve`;
@@ -233,7 +293,7 @@ export class ModelCall {
 
   private errorEvent(error: unknown): RunEvent {
     const key = `${this.key}/error/${this.journal.log.errors(this.key)}`;
-    const fields = { error: this.settings.masked<string>(errorText(error)) };
+    const fields = { run: this.owner.id, error: this.settings.masked<string>(errorText(error)) };
     return newEvent("error", key, this.lane, fields, { model: this.request.model }, [this.key]);
   }
 

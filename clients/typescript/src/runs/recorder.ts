@@ -7,19 +7,26 @@ import { NotFound } from "../errors.js";
 import type { Json } from "../json.js";
 import { exact, type Money } from "../sessions.js";
 import { namedSession, observeReads } from "./context.js";
+import { type DanglingCall, danglingCalls } from "./dangling.js";
 import { toJson } from "./digest.js";
 import { stepOf } from "./events.js";
 import { checkGuard, type Guard, GuardError } from "./guard.js";
 import { Journals } from "./journals.js";
 import { type Mask, maskSecrets } from "./masking.js";
-import type { ModelRequest } from "./messages.js";
+import type { Message, ModelRequest } from "./messages.js";
 import { ModelCall } from "./model-call.js";
+import type { RunInput } from "./ownership.js";
 import { listPrice, type Price } from "./prices.js";
+import type { RunStatus, StoredRun } from "./protocol.js";
 import { entryOf, runEvents } from "./recording.js";
 import { currentRerun } from "./rerun.js";
+import { checkLabels, type RunInfo, runInfo } from "./run-info.js";
+import { isSameStore, type RunScope } from "./scope.js";
 import type { Settings } from "./settings.js";
-import { ToolCall, type ToolRequest } from "./tool-call.js";
+import { ToolCall } from "./tool-call.js";
+import type { ToolRequest } from "./tool-request.js";
 
+const LEASE_MS = 15_000;
 const POLL_MS = 1000;
 const REPEAT_MS = 60_000;
 
@@ -34,7 +41,7 @@ export interface RecorderOptions {
   reserve?: Money | undefined;
   /** The number of tokens that each model call reserves. Required if a budget limits tokens. */
   reserveTokens?: number | undefined;
-  /** Labels for new sessions. Each also selects the budget `label:NAME=VALUE`. */
+  /** Labels for every run and for new sessions. Each also selects the budget `label:NAME=VALUE`. */
   labels?: Readonly<Record<string, string>> | undefined;
   /** Default: `listPrice`. */
   price?: Price | undefined;
@@ -42,6 +49,22 @@ export interface RecorderOptions {
   mask?: Mask | undefined;
   /** With "warn", the default, a run continues if its events cannot be stored. Guards and budgets always throw. */
   onError?: "warn" | "throw" | undefined;
+  /** How long after its last heartbeat a worker's runs can be taken over. Default: 15,000. */
+  leaseMs?: number | undefined;
+  /**
+   * What a new message does to a paused run of its session. "supersede", the default, ends that run and withdraws its
+   * approvals. "refuse" throws `RunPaused`.
+   */
+  onMessage?: "supersede" | "refuse" | undefined;
+  /** The application's release, which is stored with each run. */
+  version?: string | undefined;
+}
+
+/** For bindings: a run that an invocation owns. */
+export interface AcquiredRun {
+  readonly run: RunInfo;
+  /** Its status before it was acquired; undefined if it is new. */
+  readonly previous: RunStatus | undefined;
 }
 
 /** A value that a conversation had read. */
@@ -61,6 +84,7 @@ export interface Source {
 /** Records and guards the runs of one agent. Share one among all its conversations. */
 export class Recorder {
   readonly guards: ReadonlyMap<string, Guard>;
+  readonly onMessage: "supersede" | "refuse";
   private readonly db: Statehouse;
   private readonly settings: Settings;
 
@@ -81,10 +105,13 @@ export class Recorder {
       price = listPrice,
       mask = maskSecrets,
       onError = "warn",
+      leaseMs = LEASE_MS,
+      onMessage = "supersede",
+      version,
       ...unknown
     } = options;
     if (Object.keys(unknown).length > 0) {
-      const known = "guards, reserve, reserveTokens, labels, price, mask, onError";
+      const known = "guards, reserve, reserveTokens, labels, price, mask, onError, leaseMs, onMessage, version";
       throw new TypeError(`unknown option ${Object.keys(unknown).join(", ")}; the options are ${known}`);
     }
     if (typeof agent !== "string" || agent === "") {
@@ -99,19 +126,30 @@ export class Recorder {
     if (reserveTokens !== undefined && !(Number.isSafeInteger(reserveTokens) && reserveTokens > 0)) {
       throw new TypeError(`reserveTokens is '${reserveTokens}'; it must be a positive integer`);
     }
-    if (!Object.values(labels).every((value) => typeof value === "string")) {
-      throw new TypeError("the values of labels must be strings");
+    if (!(Number.isFinite(leaseMs) && leaseMs > 0)) {
+      throw new TypeError(`leaseMs is '${leaseMs}'; it must be a positive number`);
     }
+    if (onMessage !== "supersede" && onMessage !== "refuse") {
+      throw new TypeError(`onMessage is '${onMessage}'; it must be 'supersede' or 'refuse'`);
+    }
+    if (version !== undefined && typeof version !== "string") {
+      throw new TypeError(`version is '${version}'; it must be a string`);
+    }
+    checkLabels(labels);
+    this.onMessage = onMessage;
     this.guards = guards instanceof Map ? new Map(guards) : new Map(Object.entries(guards));
     for (const [tool, guard] of this.guards) {
       checkGuard(tool, guard);
     }
     this.db = db.with({ role: "recorder" });
     this.settings = {
-      journals: new Journals(callsOf(this.db), agent, { ...labels, agent }, onError === "throw"),
+      journals: new Journals(callsOf(this.db), agent, { ...labels }, onError === "throw"),
       guards: this.guards,
       reserve: (reserve ?? reserveTokens) === undefined ? undefined : { money: exact(reserve), tokens: reserveTokens },
       price,
+      leaseMs: Math.ceil(leaseMs),
+      onMessage,
+      version,
       masked: <T>(value: unknown) => mask(toJson(value)) as T,
     };
     observeReads(() => currentRerun.getStore() !== undefined);
@@ -132,6 +170,23 @@ export class Recorder {
       yield* await this.newlyReady(seen);
       await pause(POLL_MS, signal);
     }
+  }
+
+  /** Returns the runs of a session, oldest first, or without a session this agent's unfinished runs. */
+  async runs(sessionId?: string, o: { status?: RunStatus | undefined } & CallOptions = {}): Promise<RunInfo[]> {
+    const filter = { session_id: sessionId, agent: sessionId === undefined ? this.agent : undefined, status: o.status };
+    const runs: RunInfo[] = [];
+    let after: string | undefined;
+    do {
+      const page = await callsOf(this.db).query<{ runs: StoredRun[]; next: string | null }>(
+        "runs.list",
+        { ...filter, after },
+        o,
+      );
+      runs.push(...page.runs.map(runInfo));
+      after = page.next ?? undefined;
+    } while (after !== undefined);
+    return runs;
   }
 
   /** Runs `task` in a session, so that the values it reads before a model call are recorded as that call's reads. */
@@ -185,7 +240,7 @@ export class Recorder {
     return [...sessions].sort();
   }
 
-  /** Stores the events that were buffered during an outage, or throws. Call it before the process exits. */
+  /** Awaits the release of ended runs and stores what an outage has buffered, or throws. Call it before the process exits. */
   flush(): Promise<void> {
     return this.settings.journals.flush();
   }
@@ -197,6 +252,44 @@ export class Recorder {
       const tools = `the tools are: ${names.join(", ") || "none"}${remedy && `. ${remedy}`}`;
       throw new GuardError(`the guard for ${missing.join(", ")} matches no tool that runs in this process; ${tools}`);
     }
+  }
+
+  /**
+   * For bindings: starts or acquires a scope's run before its first step, waiting while another worker owns it. Returns
+   * undefined in a rerun, and if the scope is a lane of an enclosing run. Throws `RunPaused` or `RunSuperseded`.
+   */
+  async acquire(scope: RunScope, sessionId: string, input?: RunInput): Promise<AcquiredRun | undefined> {
+    const run = currentRerun.getStore() ? undefined : scope.runOf(this.settings, sessionId);
+    if (run === undefined || !scope.owns(run)) {
+      return undefined;
+    }
+    const step = { input, isRequired: this.settings.reserve !== undefined };
+    await run.exclusively(() => run.open(this.settings.journals.get(sessionId), step));
+    return { run: run.ownership.info, previous: run.ownership.previous };
+  }
+
+  /** For bindings: returns the masked user messages with which a run began. */
+  async inputOf({ sessionId, id }: RunInfo): Promise<Message[]> {
+    return (await callsOf(this.db).query<{ input?: Message[] }>("runs.get", { session_id: sessionId, id })).input ?? [];
+  }
+
+  /** For bindings: returns the native form of a run's last outermost response, unless the mask has changed it. */
+  async lastResponse({ sessionId, id }: RunInfo): Promise<Json | undefined> {
+    const journal = this.settings.journals.get(sessionId);
+    await journal.locked(() => journal.catchUp(true));
+    const responses = journal.log.responsesOf(id).map((key) => journal.log.events.get(key)?.payload);
+    const last = responses.findLast((payload) => payload?.parent === undefined);
+    return last?.masked ? undefined : structuredClone(last?.native);
+  }
+
+  /** For bindings: returns the results to insert for the calls in `messages` that have none. They do not change later. */
+  danglingCalls(sessionId: string, messages: readonly Message[]): Promise<DanglingCall[]> {
+    return danglingCalls(this.settings, sessionId, messages);
+  }
+
+  /** For bindings: returns whether another recorder uses the same namespace of the same cluster. */
+  sharesStoreWith(other: Recorder): boolean {
+    return isSameStore(this.settings, other.settings);
   }
 
   /** For bindings: starts a model call. */

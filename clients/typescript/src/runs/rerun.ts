@@ -32,8 +32,18 @@ export class Diverged extends Error {
   }
 }
 
-/** Thrown during a rerun in place of a model's or a tool's recorded error, with the same name and message. */
-export class RecordedError extends Error {}
+/** Thrown during a rerun or a resumed run in place of a model's or a tool's recorded error, with the same name and message. */
+export class RecordedError extends Error {
+  /** The value that the tool threw, if it was not an `Error`. */
+  thrown: Json | undefined;
+}
+
+/** Returns the error of an event. Frameworks show an error's name and message to the model, so both are restored. */
+export function recordedError(event: RunEvent | undefined): RecordedError {
+  const text = event?.payload.error ?? "RecordedError: the recording ends during this call";
+  const [name = "", ...message] = text.split(": ");
+  return Object.assign(new RecordedError(message.join(": ")), { name, thrown: event?.payload.thrown });
+}
 
 /** An event in a recording. */
 export interface RecordedEvent {
@@ -55,9 +65,9 @@ export const currentRerun = new AsyncLocalStorage<Rerun>();
 
 /** One rerun of a recording. */
 export class Rerun {
-  private readonly log = new Log();
-  /** The responses returned so far, which determine the keys of tool calls. */
-  private readonly returned = new Log();
+  readonly log = new Log();
+  /** By the digest of a tool call, the latest returned response that planned it. */
+  private readonly plans = new Map<string, string>();
   private readonly times: ReadonlyMap<string, string>;
   private readonly requests: readonly RunEvent[];
   private readonly pending: Set<RunEvent>;
@@ -79,7 +89,8 @@ export class Rerun {
     if (gap !== undefined) {
       throw new Error(`session ${sessionId} cannot be rerun: events were lost before event ${gap.sequence}`);
     }
-    this.requests = this.ofType("llm_request");
+    // A rerun follows the path that each run finally took.
+    this.requests = this.ofType("llm_request").filter((request) => !this.isReplaced(request));
     this.pending = new Set(this.requests);
     if (this.pending.size === 0) {
       throw new Error(`session ${sessionId} has no recorded model call`);
@@ -89,7 +100,12 @@ export class Rerun {
   /** The user's messages to the outermost agent. */
   get messages(): Message[] {
     const lane = this.requests[0] && laneName(this.requests[0].payload);
-    return this.ofType("user_message").flatMap(({ payload }) => (laneName(payload) === lane && payload.message) || []);
+    const sent = this.ofType("user_message").filter(({ payload }) => laneName(payload) === lane);
+    const firsts = new Map(sent.toReversed().map(({ payload }) => [payload.run, stepOf(payload.key)]));
+    // An attempt that replaces responses records their input again.
+    const isRepeated = ({ key, run }: Payload): boolean =>
+      this.log.events.get(`${stepOf(key)}/response`)?.payload.replaces !== undefined && firsts.get(run) !== stepOf(key);
+    return sent.flatMap(({ payload }) => (!isRepeated(payload) && payload.message) || []);
   }
 
   /** Runs a function against the recording. Throws `Diverged` if the agent differed or stopped early. */
@@ -131,7 +147,9 @@ export class Rerun {
     if (response === undefined) {
       throw this.recordedError(match.payload.key);
     }
-    this.returned.add(response);
+    for (const call of callDigests(response)) {
+      this.plans.set(call, response.payload.key);
+    }
     return structuredClone(response.payload.native ?? null);
   }
 
@@ -142,7 +160,7 @@ export class Rerun {
     isGuarded: boolean,
   ): { key: string; recorded?: { substitute: ToolResult } | { pause: Pause } | Error } {
     this.requireNoDifference();
-    const key = this.returned.callKey(digest);
+    const key = this.log.callKey(digest, this.plans.get(digest));
     if (!this.log.events.has(`${key}/called`)) {
       const then = this.ofType("tool_called").find(({ payload }) => payload.call_id === call.call_id);
       const recorded = then && { call_id: call.call_id, name: then.payload.name, arguments: then.payload.arguments };
@@ -203,11 +221,12 @@ export class Rerun {
     return turn;
   }
 
-  /** Frameworks show an error's name and message to the model, so both are restored. */
   private recordedError(step: string): RecordedError {
-    const text = this.log.events.get(`${step}/error/0`)?.payload.error ?? "RecordedError: the recording ends during this call";
-    const [name = "", ...message] = text.split(": ");
-    return Object.assign(new RecordedError(message.join(": ")), { name });
+    return recordedError(this.log.events.get(`${step}/error/0`));
+  }
+
+  private isReplaced({ payload }: RunEvent): boolean {
+    return this.log.isReplaced(`${payload.key}/response`);
   }
 
   private response(request: RunEvent): RunEvent | undefined {

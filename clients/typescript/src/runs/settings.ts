@@ -15,11 +15,14 @@ export interface Settings {
   /** The amounts that a model call reserves from the budgets; undefined if budgets do not apply. */
   readonly reserve: { readonly money: JsonText | undefined; readonly tokens: number | undefined } | undefined;
   readonly price: Price;
+  readonly leaseMs: number;
+  readonly onMessage: "supersede" | "refuse";
+  readonly version: string | undefined;
   /** Converts a value to JSON and masks it. */
   readonly masked: <T = ReturnType<Mask>>(value: unknown) => T;
 }
 
 /** Returns the lane of the calling code. */
-export function currentLane({ journals }: Settings): Lane {
-  return { agent: journals.agent, parent: runningTool.getStore()?.key };
+export function currentLane({ journals }: Settings, branch: string | undefined): Lane {
+  return { agent: journals.agent, parent: runningTool.getStore()?.key, branch };
 }

@@ -1,13 +1,16 @@
-/** Writes the events of one tool call. */
+/** Writes the events of one tool call, and runs code as that call. */
 
 import type { Params } from "../calls.js";
-import type { NewPause } from "../contract.js";
-import type { Reads } from "./context.js";
-import { isSame, toJson } from "./digest.js";
+import { type Reads, runningTool } from "./context.js";
+import { digest, isSame, toJson } from "./digest.js";
 import { type Fields, type Lane, newEvent, type RunEvent } from "./events.js";
-import type { Journal, WithRecord, Write } from "./journal.js";
+import { enclosingTools, type Frame, frames } from "./frames.js";
+import { type Pause, RunPaused } from "./guard.js";
+import type { Journal, WithRecord } from "./journal.js";
 import { errorText, type ToolResult, toolMessage } from "./messages.js";
+import type { Run } from "./run.js";
 import type { Settings } from "./settings.js";
+import type { ToolRequest } from "./tool-request.js";
 
 /** Collects events until a commit can carry them, so that a call takes as few commits as possible. */
 export class ToolEvents {
@@ -16,14 +19,16 @@ export class ToolEvents {
   /** The key in the tool ledger, if the call is guarded. */
   ledger: string | undefined;
   private readonly began = performance.now();
-  readonly reads: Reads = new Map();
+  private readonly reads: Reads = new Map();
+  private readonly outer = enclosingTools();
   private unsent: RunEvent[] = [];
 
   constructor(
-    private readonly settings: Settings,
-    private readonly journal: Journal,
-    private readonly lane: Lane,
-    private readonly call: { readonly id: string; readonly name: string },
+    readonly settings: Settings,
+    readonly journal: Journal,
+    readonly run: Run,
+    readonly lane: Lane,
+    readonly call: ToolRequest,
   ) {}
 
   /** Adds an event to the next commit, unless it is already recorded. */
@@ -31,37 +36,43 @@ export class ToolEvents {
     const key = `${this.key}/${suffix}`;
     if (!this.journal.log.events.has(key) && !this.unsent.some(({ payload }) => payload.key === key)) {
       const about = { tool_name: this.call.name, ...metadata };
-      this.unsent.push(
-        newEvent(type, key, this.lane, { call_id: this.call.id, ...fields }, about, [cause, `${this.key}/called`]),
-      );
+      const all = { run: this.run.id, call_id: this.call.id, ...fields };
+      this.unsent.push(newEvent(type, key, this.lane, all, about, [cause, `${this.key}/called`]));
     }
   }
 
   stageError(error: unknown): void {
+    const { masked } = this.settings;
     this.stage("error", `error/${this.journal.log.errors(this.key)}`, {
-      error: this.settings.masked<string>(errorText(error)),
+      error: masked<string>(errorText(error)),
+      thrown: error instanceof Error ? undefined : masked(error),
     });
   }
 
   /** Calls a method that must succeed, with the staged events. They stay staged if it records nothing. */
-  async commit<T>(method: string, params: Params, more: Pick<Write, "pause" | "unpause">): Promise<WithRecord<T>> {
-    const write = { events: this.unsent, call: { method, params }, ...more };
-    const response = await this.journal.locked(() => this.journal.commit<T>(write));
+  async commit<T>(method: string, params: Params, waitMs: number): Promise<WithRecord<T>> {
+    const { journal } = this;
+    const write = { events: this.unsent, call: { method, params }, labels: this.run.ownership.info.labels };
+    const response = await (waitMs > 0
+      ? journal.commitWaiting<T>(write, waitMs)
+      : journal.locked(() => journal.commit<T>(write)));
     if (response.recorded) {
       this.unsent = [];
     }
     return response;
   }
 
-  /** Records the staged events and the tool's reads, with `tools.finish` if its parameters are given. */
-  async append(finish?: Params, more: Pick<Write, "pause" | "unpause"> = {}): Promise<void> {
+  /** Records the staged events and the tool's reads, with `guard.finish` if its parameters are given. */
+  async append(finish?: Params): Promise<void> {
     const { journal, unsent: events } = this;
+    const { labels } = this.run.ownership.info;
     const last = events.at(-1);
     this.unsent = [];
     if (last !== undefined || finish !== undefined) {
       await journal.locked(async () => {
-        const reads = last && (await journal.attachReads(last, this.reads));
-        await journal.append({ events, reads, call: finish && { method: "tools.finish", params: finish }, ...more });
+        const reads = last && (await journal.attachReads(last, this.reads, labels));
+        const call = finish && { method: "guard.finish", params: finish };
+        await journal.append({ events, reads, call, labels });
       });
     }
   }
@@ -80,12 +91,41 @@ export class ToolEvents {
     };
     const duration = { duration_ms: Math.ceil(performance.now() - this.began) };
     this.stage("tool_result", "result", fields, this.journal.log.lastNested.get(this.key), duration);
-    await this.append(finish, { unpause: this.ledger === undefined ? undefined : [this.key] });
+    await this.append(finish);
     return result;
   }
 
-  /** Returns the call's entry in the index of paused sessions. */
-  pauseEntry(kind: NewPause["kind"], ref: string): NewPause {
-    return { id: this.key, agent: this.lane.agent, kind, ref };
+  /** Returns a pause of this call. */
+  pause(kind: Pause["kind"], id: string): Pause {
+    return { kind, id, session: this.journal.id, tool: this.call.name, arguments: this.settings.masked(this.call.arguments) };
+  }
+
+  /**
+   * Runs a function as this call, so that its reads and subagents are attributed to it. Throws the pause or the
+   * `GuardError` of a call inside it, even if the function has caught that.
+   */
+  async inside<T>(task: () => PromiseLike<T> | T, guardedKey?: string): Promise<T> {
+    const { settings, journal, run, lane, key, call, reads, outer } = this;
+    const idempotencyKey = guardedKey ?? digest([settings.journals.calls.options.namespace, journal.id, key]);
+    const info = { sessionId: journal.id, callId: call.id, tool: call.name, idempotencyKey };
+    const entered = guardedKey === undefined ? undefined : new Set<object>();
+    const tool: Frame = { key, name: call.name, lane, run, settings, entered };
+    const throwHidden = (): void => {
+      const pause = run.pauses.inside(key);
+      if (tool.violation !== undefined || pause !== undefined) {
+        throw tool.violation ?? (pause && new RunPaused(pause));
+      }
+    };
+    let result: T;
+    try {
+      result = await frames.run([tool, ...outer], () => runningTool.run({ key, info, reads }, task));
+    } catch (error) {
+      if (!call.isControlFlow?.(error)) {
+        throwHidden();
+      }
+      throw error;
+    }
+    throwHidden();
+    return result;
   }
 }

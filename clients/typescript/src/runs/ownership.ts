@@ -1,0 +1,186 @@
+/** Starts, acquires and releases the record of a run. */
+
+import type { Params } from "../calls.js";
+import { Fenced, Refused } from "../errors.js";
+import { newId } from "../ids.js";
+import { digest, toJson } from "./digest.js";
+import { RunPaused } from "./guard.js";
+import { isUnreachable, type Journal, type Write } from "./journal.js";
+import { errorText, type ModelRequest } from "./messages.js";
+import { type Acquisition, type RunStatus, SERVER_WAIT_MS } from "./protocol.js";
+import { type RunInfo, RunLost, type RunOptions, RunSuperseded, runInfo } from "./run-info.js";
+import type { Settings } from "./settings.js";
+import { Worker } from "./worker.js";
+
+/** Which unfinished runs an invocation may continue: one with equal input, any, or also one that has just ended. */
+export type Mode = "new" | "continue" | "resume";
+
+/** The statuses with which a worker releases a run. */
+export type FinalStatus = "completed" | "failed" | "paused";
+
+/** The options of a run, and those that its binding adds. */
+export interface OwnershipOptions extends RunOptions {
+  /** Whether a new run supersedes the paused runs of its agent (the default) or of the whole session. */
+  readonly supersede?: "agent" | "session" | undefined;
+  /** Ends the wait for a run that another worker owns. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The part of a model request by which the server recognizes a repeated invocation. */
+export type RunInput = Pick<ModelRequest, "messages" | "instructions">;
+
+/** Returns the digests of a run's input, from the real values. */
+export function inputDigests({ messages, instructions }: RunInput): { input?: string; history?: string; instructions: string } {
+  const spoken = messages.filter(({ role }) => role !== "system");
+  const history = spoken.slice(0, spoken.findLastIndex(({ role }) => role === "user") + 1);
+  const input = history.slice(history.findLastIndex(({ role }) => role !== "user") + 1);
+  const digests = input.length > 0 && { input: digest(toJson(input)), history: digest(toJson(history)) };
+  return { ...digests, instructions: digest(instructions ?? null) };
+}
+
+/** One invocation's hold on a run. */
+export class Ownership {
+  info: RunInfo;
+  /** The run's status before this invocation acquired it; undefined if this invocation started it. */
+  previous: RunStatus | undefined;
+  isOwned = false;
+  private invocation = newId();
+  private isNamed: boolean;
+  private worker: Worker;
+  private digests: Params = {};
+
+  constructor(
+    private readonly settings: Settings,
+    sessionId: string,
+    private readonly options: OwnershipOptions,
+  ) {
+    const { journals, version, leaseMs, masked } = settings;
+    this.isNamed = options.runId !== undefined;
+    this.worker = Worker.of(journals.calls, leaseMs);
+    this.info = {
+      id: options.runId ?? newId(),
+      sessionId,
+      agent: journals.agent,
+      status: "running",
+      labels: { ...journals.labels, ...options.labels },
+      context: options.context === undefined ? null : masked(options.context),
+      version,
+      attempt: 1,
+      owner: this.worker.id,
+      started: new Date(),
+      updated: new Date(),
+      error: undefined,
+    };
+  }
+
+  /** Whether the first model request can start the run in its own commit. */
+  get canStart(): boolean {
+    return !this.isNamed;
+  }
+
+  get fence(): { id: string; invocation: string } {
+    return { id: this.info.id, invocation: this.invocation };
+  }
+
+  /** The run in a model request's record: its fence, and its start unless it is already owned. */
+  get record(): Write["run"] {
+    return { ...this.fence, start: this.isOwned ? undefined : this.spec() };
+  }
+
+  identify(digests: Params): void {
+    this.digests = digests;
+  }
+
+  /** Notes that the run's start has been stored or buffered. */
+  own(): void {
+    if (!this.isOwned) {
+      // Any later acquisition by this invocation is of this same run.
+      [this.isOwned, this.isNamed] = [true, true];
+      this.worker.add();
+    }
+  }
+
+  /** Acquires or starts a run, waiting while another worker owns it. Throws `RunPaused` or `RunSuperseded`. */
+  async acquire(mode: Mode, mayWait = true): Promise<void> {
+    const { journal } = this;
+    const { signal } = this.options;
+    await journal.locked(() => journal.flush());
+    let answer: Acquisition = { verdict: "wait" };
+    for (let waitMs = 0; answer.verdict === "wait"; waitMs = SERVER_WAIT_MS) {
+      signal?.throwIfAborted();
+      if (waitMs > 0 && !mayWait) {
+        throw new RunLost(`another worker owns run ${this.info.id}`, "FENCED");
+      }
+      const params = { ...this.request(mode), wait_ms: waitMs };
+      answer = await this.settings.journals.calls
+        .execute<Acquisition>("runs.acquire", params, {}, { serverWaitMs: waitMs })
+        .catch((error: unknown) => Promise.reject(this.failed(error)));
+    }
+    if (answer.verdict === "paused") {
+      const { kind, ref = answer.run?.id ?? "", tool = "", arguments: args = null } = answer.pause ?? {};
+      const session = this.info.sessionId;
+      throw new RunPaused({ kind: kind === "tool" ? "outcome_unknown" : "approval", id: ref, session, tool, arguments: args });
+    }
+    if (answer.verdict === "superseded") {
+      throw new RunSuperseded(runInfo(answer.run));
+    }
+    this.info = runInfo(answer.run);
+    this.previous ??= answer.previous ?? undefined;
+    this.own();
+  }
+
+  /** Takes the run as a new one, and buffers its creation until the cluster is reachable. */
+  async assume(mode: Mode): Promise<void> {
+    const { journal } = this;
+    this.own();
+    this.settings.journals.defer(journal, 0);
+    const call = { method: "runs.acquire", params: this.request(mode) };
+    await journal.locked(() => journal.append({ events: [], call, canWait: true }));
+  }
+
+  /** Returns the error to throw for a request that carried this run. */
+  failed(error: unknown): unknown {
+    if (isUnreachable(error) && !this.isOwned) {
+      this.worker.retire();
+    }
+    return error instanceof Fenced && error.details.reason === "run_lost"
+      ? new RunLost(error.message, error.code, error.details)
+      : error;
+  }
+
+  /** Returns whether a request was refused because the run has no record: its session was pruned, or its start dropped. */
+  isMissing(error: unknown): boolean {
+    return error instanceof Refused && error.details.reason === "run_missing";
+  }
+
+  async release(status: FinalStatus, error?: unknown): Promise<void> {
+    if (!this.isOwned) {
+      return;
+    }
+    const { journal, worker } = this;
+    const text = status === "failed" ? this.settings.masked<string>(errorText(error)) : undefined;
+    const call = { method: "runs.release", params: { session_id: journal.id, ...this.fence, status, error: text } };
+    [this.isOwned, this.invocation] = [false, newId()];
+    const released = journal.locked(() => journal.append({ events: [], call, canWait: true }));
+    await this.settings.journals.track(released).finally(() => worker.remove());
+  }
+
+  private get journal(): Journal {
+    return this.settings.journals.get(this.info.sessionId);
+  }
+
+  private request(mode: Mode): Params {
+    const { sessionId, labels, agent } = this.info;
+    const create = { labels: { ...labels, agent } };
+    return { session_id: sessionId, ...this.fence, is_named: this.isNamed, mode, ...this.spec(), create };
+  }
+
+  private spec(): Params {
+    const { agent, labels, context, version } = this.info;
+    const { journals, leaseMs, onMessage } = this.settings;
+    this.worker = this.isOwned ? this.worker : Worker.of(journals.calls, leaseMs);
+    const policy = { supersede: this.options.supersede, on_message: onMessage };
+    const owner = { worker: this.worker.id, lease_ms: leaseMs };
+    return { agent, labels, context: context ?? undefined, version, ...this.digests, ...policy, ...owner };
+  }
+}

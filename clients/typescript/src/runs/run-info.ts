@@ -1,0 +1,99 @@
+/** The description of a run, its options, and the errors that end an attempt at it. */
+
+import { Fenced, StatehouseError } from "../errors.js";
+import type { Json } from "../json.js";
+import { canonical, toJson } from "./digest.js";
+import type { RunStatus, StoredRun } from "./protocol.js";
+
+const CONTEXT_BYTES_MAX = 64 << 10;
+
+/** Options of one run. A resumed run gets its stored labels and context back. */
+export interface RunOptions {
+  /**
+   * Added to the recorder's labels. They select budgets, appear on approvals and label a new session. The label `user`
+   * keeps a keyed result from other users. Labels are not masked.
+   */
+  readonly labels?: Readonly<Record<string, string>> | undefined;
+  /** An idempotency key: invocations with the same id in one session are the same run. */
+  readonly runId?: string | undefined;
+  /** JSON of up to 64 KiB that another process needs to continue the run. It is masked and stored. */
+  readonly context?: unknown;
+}
+
+/** One outermost invocation of an agent, across pauses and crashes. */
+export interface RunInfo {
+  readonly id: string;
+  readonly sessionId: string;
+  readonly agent: string;
+  readonly status: RunStatus;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly context: Json;
+  /** The application's release, if its recorder names one. */
+  readonly version: string | undefined;
+  /** The number of times that a worker has owned the run. */
+  readonly attempt: number;
+  /** The id of the worker that owns the run. */
+  readonly owner: string | undefined;
+  readonly started: Date;
+  readonly updated: Date;
+  readonly error: string | undefined;
+}
+
+/** Another worker has taken over the run, or a newer run has superseded it. This worker can start no further step. */
+export class RunLost extends Fenced {
+  override name = "RunLost";
+}
+
+/** The run cannot be resumed, because a newer run of its session has superseded it. */
+export class RunSuperseded extends StatehouseError {
+  override name = "RunSuperseded";
+
+  constructor(readonly run: RunInfo) {
+    super(`run ${run.id} of session ${run.sessionId} was superseded by a newer run; send its input again to start a new one`);
+  }
+}
+
+/** Converts the server's form of a run. */
+export function runInfo(run: StoredRun): RunInfo {
+  return {
+    id: run.id,
+    sessionId: run.session_id,
+    agent: run.agent,
+    status: run.status,
+    labels: run.labels,
+    context: run.context ?? null,
+    version: run.version ?? undefined,
+    attempt: run.attempt,
+    owner: run.owner ?? undefined,
+    started: new Date(run.started_at),
+    updated: new Date(run.updated_at),
+    error: run.error ?? undefined,
+  };
+}
+
+/** For bindings: returns a run's options, or throws `TypeError` if one is invalid or misspelled. */
+export function checkRunOptions(options: unknown = {}): RunOptions {
+  if (typeof options !== "object" || options === null) {
+    throw new TypeError(`the options of a run are '${options}'; pass an object with labels, runId or context`);
+  }
+  const { labels, runId, context, ...unknown } = options as RunOptions;
+  if (Object.keys(unknown).length > 0) {
+    throw new TypeError(`unknown run option ${Object.keys(unknown).join(", ")}; the options are labels, runId, context`);
+  }
+  checkLabels(labels ?? {});
+  if (runId !== undefined && (typeof runId !== "string" || runId === "")) {
+    throw new TypeError(`runId is '${runId}'; it must be a non-empty string`);
+  }
+  const bytes = Buffer.byteLength(canonical(toJson(context)));
+  if (bytes > CONTEXT_BYTES_MAX) {
+    throw new TypeError(`context is ${bytes} bytes; the limit is ${CONTEXT_BYTES_MAX}`);
+  }
+  return { labels, runId, context };
+}
+
+/** Throws `TypeError` unless the labels map names to strings. */
+export function checkLabels(labels: object): void {
+  if (typeof labels !== "object" || !Object.values(labels).every((value) => typeof value === "string")) {
+    throw new TypeError("the values of labels must be strings");
+  }
+}

@@ -1,0 +1,215 @@
+/** The state that the steps of one run share in this process. */
+
+import { StatehouseError } from "../errors.js";
+import { whenIdle } from "./idle.js";
+import { isUnreachable, type Journal } from "./journal.js";
+import { errorText } from "./messages.js";
+import { type FinalStatus, inputDigests, type Mode, Ownership, type OwnershipOptions, type RunInput } from "./ownership.js";
+import { OpenPauses } from "./pauses.js";
+import { type Asked, Replay, repeatsTurnWithoutRun } from "./replay.js";
+import { RunLost } from "./run-info.js";
+import type { Settings } from "./settings.js";
+import { warn } from "./warn.js";
+
+/** How a run was invoked. */
+export interface Invocation extends OwnershipOptions {
+  /** Whether the framework continues by itself. If undefined, it does unless its first request ends in a user message. */
+  readonly isContinuation?: boolean | undefined;
+  readonly isResuming: boolean;
+  /** The status with which the run is released once it has been idle for a lease period. By default it never is. */
+  readonly idleStatus?: FinalStatus | undefined;
+}
+
+/** How an invocation ended. An open pause takes precedence over both. */
+export interface Ending {
+  /** Set if the invocation threw, or was aborted or dropped. */
+  readonly error?: unknown;
+  /** Whether the application's own interrupt stopped it. */
+  readonly isInterrupted?: boolean | undefined;
+}
+
+/** The step that needs the run. */
+export interface FirstStep {
+  readonly input?: RunInput | undefined;
+  /** Set for a model request, which can start the run in its own commit. */
+  readonly asked?: Asked | undefined;
+  /** Whether the step must fail if the cluster is unreachable. */
+  readonly isRequired: boolean;
+}
+
+/** Opens a run at its first step, tracks its steps, and releases it. */
+export class Run {
+  readonly ownership: Ownership;
+  readonly replay = new Replay();
+  pauses = new OpenPauses();
+  /** The keys of the model requests that await a response, by their call. */
+  readonly inFlight = new Map<object, string>();
+  /** The number of times that each tool call has been entered. */
+  readonly entries = new Map<string, number>();
+  /** The final status, once the invocation has ended. */
+  ended: FinalStatus | undefined;
+  /** The status with which the run was released while its invocation might still continue. */
+  suspended: FinalStatus | undefined;
+  /** The journals that have read the log since the run was acquired. Undefined if the run is new. */
+  private informed: WeakSet<Journal> | undefined;
+  private opening: Promise<unknown> = Promise.resolve();
+  private openers = 0;
+  private steps = 0;
+  private cancelIdle: (() => void) | undefined;
+
+  constructor(
+    readonly settings: Settings,
+    readonly sessionId: string,
+    readonly invocation: Invocation,
+  ) {
+    this.ownership = new Ownership(settings, sessionId, invocation);
+  }
+
+  get id(): string {
+    return this.ownership.info.id;
+  }
+
+  get isBusy(): boolean {
+    return this.steps > 0;
+  }
+
+  /** Whether this attempt continues work that may be in the log. */
+  get isResumed(): boolean {
+    return this.informed !== undefined;
+  }
+
+  /** Counts a step as in progress until the returned function is called. */
+  hold(): () => void {
+    let isHeld = true;
+    this.steps++;
+    this.cancelIdle?.();
+    return () => {
+      this.steps -= isHeld ? 1 : 0;
+      isHeld = false;
+      this.watchIdle();
+    };
+  }
+
+  /** Runs the start of a step. Until the run is owned, parallel branches take turns, so that only one opens it. */
+  exclusively<T>(task: () => Promise<T>): Promise<T> {
+    if (this.ownership.isOwned && this.openers === 0) {
+      return task();
+    }
+    this.openers++;
+    const result = this.opening.then(task).finally(() => this.openers--);
+    this.opening = result.catch(() => undefined);
+    return result;
+  }
+
+  /** Acquires the run, unless it is owned or the step's own commit can start it. Call it inside `exclusively`. */
+  async open(journal: Journal, step: FirstStep): Promise<void> {
+    if (this.ended !== undefined) {
+      throw new RunLost(`run ${this.id} has ended as ${this.ended}, so it can start no further step`, "FENCED");
+    }
+    if (!this.ownership.isOwned) {
+      const mode = this.modeOf(journal, step);
+      if (mode !== "new" || step.asked === undefined || !this.ownership.canStart) {
+        await this.acquire(mode, step.isRequired);
+      }
+    }
+    if (this.informed?.has(journal) === false) {
+      await journal.locked(() => journal.catchUp(step.isRequired));
+      this.informed.add(journal);
+    }
+  }
+
+  /** Acquires the run, and reads what earlier attempts have recorded. */
+  async acquire(mode: Mode, isRequired: boolean): Promise<void> {
+    const { ownership, settings } = this;
+    const { isResuming } = this.invocation;
+    // Without the log, a repeated turn would plan its guarded calls again.
+    const mustSucceed = isRequired || settings.journals.isStrict || settings.guards.size > 0;
+    this.suspended = undefined;
+    try {
+      await (settings.journals.isDown && !mustSucceed ? ownership.assume(mode) : ownership.acquire(mode));
+    } catch (error) {
+      if (mustSucceed || !isUnreachable(error)) {
+        throw error;
+      }
+      await ownership.assume(mode);
+    }
+    if (ownership.previous !== undefined || mode !== "new") {
+      const journal = settings.journals.get(this.sessionId);
+      await journal.locked(() => journal.catchUp(mustSucceed));
+      // A turn of version 0.2 stays open in the log after a run has completed it without a new event.
+      if (isResuming || mode !== "resume" || ownership.previous !== "completed") {
+        this.replay.load(journal.log, this.id, { isResuming, isLoose: mode === "resume" });
+      }
+      this.informed = ownership.previous !== undefined || mode === "resume" ? new WeakSet([journal]) : undefined;
+    }
+    this.watchIdle();
+  }
+
+  /** Releases the run, although its invocation may continue. A later step acquires it again. */
+  async suspend(ending: Ending): Promise<void> {
+    this.cancelIdle?.();
+    if (this.ownership.isOwned) {
+      this.suspended = this.statusOf(ending);
+      await this.ownership.release(this.suspended, ending.error);
+    }
+  }
+
+  /** Releases the run at the end of its invocation. */
+  async end(ending: Ending): Promise<void> {
+    if (this.ended !== undefined) {
+      return;
+    }
+    const status = this.statusOf(ending);
+    this.ended = status;
+    this.cancelIdle?.();
+    if (!this.ownership.isOwned) {
+      // An aborted invocation may end while its first step is still opening the run.
+      await this.opening;
+    }
+    if (this.suspended === "failed" && status !== "failed") {
+      // The consumer of a stream was only slow. If another worker has taken the run since, its status stands.
+      await this.ownership.acquire("continue", false).catch((error: unknown) => {
+        if (!(error instanceof StatehouseError)) {
+          throw error;
+        }
+      });
+    }
+    await this.ownership.release(status, ending.error);
+  }
+
+  private modeOf(journal: Journal, { input, asked }: FirstStep): Mode {
+    const { isResuming, isContinuation } = this.invocation;
+    // A framework that continues from its own checkpoint may do so in the middle of any conversation of the run.
+    this.ownership.identify(input === undefined || isContinuation ? {} : inputDigests(input));
+    if (isResuming || (asked !== undefined && repeatsTurnWithoutRun(journal.log, asked))) {
+      return "resume";
+    }
+    return (isContinuation ?? !endsInUserMessage(input)) ? "continue" : "new";
+  }
+
+  private statusOf(ending: Ending): FinalStatus {
+    if (this.pauses.all.length > 0 || ending.isInterrupted) {
+      return "paused";
+    }
+    return "error" in ending ? "failed" : "completed";
+  }
+
+  private watchIdle(): void {
+    const { idleStatus } = this.invocation;
+    this.cancelIdle?.();
+    if (idleStatus !== undefined && !this.isBusy && this.ownership.isOwned && this.ended === undefined) {
+      const ending = idleStatus === "failed" ? { error: new Error("the invocation was dropped before it ended") } : {};
+      this.cancelIdle = whenIdle(this.settings.leaseMs, () => inBackground(this.suspend(ending)));
+    }
+  }
+}
+
+/** Returns whether a request starts a turn. */
+export function endsInUserMessage(input: RunInput | undefined): boolean {
+  return input?.messages.findLast(({ role }) => role !== "system")?.role === "user";
+}
+
+/** Reports the failure of a release that nobody awaits. */
+export function inBackground(release: Promise<void>): void {
+  release.catch((error: unknown) => warn(`a run could not be released: ${errorText(error)}`));
+}

@@ -1,0 +1,162 @@
+/** Ties the steps of an invocation to their run. */
+
+import { AsyncLocalStorage } from "node:async_hooks";
+import { resumed } from "./context.js";
+import { enclosingTools } from "./frames.js";
+import type { Pause } from "./guard.js";
+import type { OwnershipOptions } from "./ownership.js";
+import { currentRerun } from "./rerun.js";
+import { type Ending, type Invocation, Run } from "./run.js";
+import type { RunInfo } from "./run-info.js";
+import type { Settings } from "./settings.js";
+
+/** Options of a run scope. */
+export interface ScopeOptions extends OwnershipOptions {
+  /** The session, if it is known before the first step. */
+  readonly session?: string | undefined;
+  /**
+   * Whether the framework continues by itself, from a checkpoint or a saved state. If undefined, it does unless its first
+   * step is a model request that ends in a user message.
+   */
+  readonly isContinuation?: boolean | undefined;
+  /** Set if `end` may never be called. A run without a step for one lease period is then released as failed. */
+  readonly mayBeDropped?: boolean | undefined;
+  /** Set if the binding cannot see the end at all. The scope then only passes its options to an inferred run. */
+  readonly isInferred?: boolean | undefined;
+  /** Called when the scope gets a run of its own. */
+  readonly onRun?: (() => void) | undefined;
+}
+
+const scopes = new AsyncLocalStorage<RunScope>();
+
+/**
+ * For bindings: one invocation of an agent. Its first step starts or acquires a run, and `end` releases it.
+ *
+ * Inside another invocation of the same session, it is a lane of that run and owns nothing. A scope without steps never
+ * contacts the cluster.
+ */
+export class RunScope {
+  private readonly parent = activeScope();
+  private readonly isResuming = resumed.getStore() !== undefined;
+  private readonly owned: Run[] = [];
+  /** The runs of enclosing invocations that this one has joined. */
+  private readonly joined = new Set<Run>();
+  private hasEnded = false;
+
+  constructor(readonly options: ScopeOptions = {}) {}
+
+  /** The open pauses of the scope's own runs. */
+  get pauses(): Pause[] {
+    return this.owned.flatMap((run) => run.pauses.all);
+  }
+
+  /** Whether `end` has not been called. */
+  get isActive(): boolean {
+    return !this.hasEnded;
+  }
+
+  /** Runs `task`, whose model calls and tool calls become steps of this invocation. */
+  enter<T>(task: () => T): T {
+    return scopes.run(this, task);
+  }
+
+  /** Enters the scope, and ends it when `task` settles. */
+  async run<T>(task: () => PromiseLike<T> | T): Promise<T> {
+    let result: T;
+    try {
+      result = await this.enter(task);
+    } catch (error) {
+      await this.end({ error }).catch(() => undefined);
+      throw error;
+    }
+    await this.end();
+    return result;
+  }
+
+  /** Releases the run: as paused if a pause is open, and otherwise as `ending` says. Only the first call counts. */
+  async end(ending: Ending = {}): Promise<void> {
+    this.hasEnded = true;
+    await Promise.all(this.owned.map((run) => run.end(ending)));
+  }
+
+  /** Releases the run like `end`, if the invocation is probably over. Another step acquires the run again. */
+  async suspend(ending: Ending = {}): Promise<void> {
+    await Promise.all(this.owned.map((run) => run.suspend(ending)));
+  }
+
+  /** @internal Returns the run of a step, or undefined if it must be inferred. */
+  runOf(settings: Settings, session: string): Run | undefined {
+    const chain = this.chain();
+    const isHere = (run: Run): boolean => run.sessionId === session && isSameStore(run.settings, settings);
+    const inTools = this.hasEnded ? [] : enclosingTools().flatMap(({ run }) => (run.ended ? [] : run));
+    // Work that outlives a completed invocation is not part of it.
+    const known = [...this.runs(), ...inTools].find((run) => isHere(run) && run.ended !== "completed");
+    if (known !== undefined) {
+      this.joined.add(known);
+      return known;
+    }
+    const open = chain.filter((scope) => !scope.hasEnded && !scope.options.isInferred);
+    const owner = open.findLast(({ options }) => options.session === session) ?? open.find((scope) => scope === this);
+    if (owner === undefined) {
+      return undefined;
+    }
+    const run = new Run(settings, session, owner.invocation());
+    owner.owned.push(run);
+    owner.options.onRun?.();
+    return run;
+  }
+
+  /** @internal Returns whether a run is this scope's own. */
+  owns(run: Run): boolean {
+    return this.owned.includes(run);
+  }
+
+  /** @internal Returns the runs of this scope and the enclosing ones, innermost first. */
+  runs(): Run[] {
+    return this.chain().flatMap((scope) => [...scope.owned, ...scope.joined]);
+  }
+
+  private chain(): RunScope[] {
+    return [this, ...(this.parent?.chain() ?? [])];
+  }
+
+  private invocation(): Invocation {
+    return { ...this.options, isResuming: this.isResuming, idleStatus: this.options.mayBeDropped ? "failed" : undefined };
+  }
+}
+
+function activeScope(): RunScope | undefined {
+  const scope = scopes.getStore();
+  return scope?.isActive ? scope : undefined;
+}
+
+/** Returns whether two recorders write to the same namespace of the same cluster. */
+export function isSameStore(one: Settings, other: Settings): boolean {
+  const [first, second] = [one.journals.calls.options, other.journals.calls.options];
+  return first.namespace === second.namespace && first.nodes.inOrder().some((url) => second.nodes.inOrder().includes(url));
+}
+
+/** Returns the unfinished runs that enclose the calling code, innermost first. */
+export function enclosingRuns(): Run[] {
+  const runs = [...enclosingTools().map(({ run }) => run), ...(scopes.getStore()?.runs() ?? [])];
+  return runs.filter((run) => run.ended !== "completed");
+}
+
+/** Returns the run of a step if an invocation encloses it, and otherwise the options for an inferred one. */
+export function findRun(settings: Settings, session: string): Run | ScopeOptions {
+  const scope = scopes.getStore();
+  const inTool = enclosingTools().find(({ run }) => run.sessionId === session && isSameStore(run.settings, settings))?.run;
+  const run = scope?.runOf(settings, session) ?? (inTool?.ended === undefined ? inTool : undefined);
+  const options = scope?.options.isInferred ? scope.options : {};
+  // A rerun opens no run, so nothing needs to be inferred.
+  return run ?? (currentRerun.getStore() ? new Run(settings, session, { ...options, isResuming: false }) : options);
+}
+
+/** Returns the run of the calling code. Throws if it is called outside a recorded run, or before its first step. */
+export function currentRun(): RunInfo {
+  const run = enclosingTools()[0]?.run ?? enclosingRuns()[0];
+  if (run === undefined) {
+    throw new Error("currentRun() is available only inside a run of a recorded agent");
+  }
+  return run.ownership.info;
+}

@@ -1,0 +1,33 @@
+/** The values that a binding exchanges with a tool call. */
+
+import type { CheckedArguments } from "./arguments.js";
+import type { Pause } from "./guard.js";
+import type { ToolResult } from "./messages.js";
+
+/** A tool call as the model planned it. */
+export interface ToolRequest {
+  readonly id: string;
+  readonly name: string;
+  readonly arguments: unknown;
+  /** Returns the arguments as the tool will receive them, or throws if they are invalid. */
+  readonly validate?: (() => unknown) | undefined;
+  /** Recognizes the errors with which the framework interrupts a tool. They are not recorded as errors. */
+  readonly isControlFlow?: ((error: unknown) => boolean) | undefined;
+  /** Returns false if a layer between the binding and the tool answered in its place, so that its error had no effect. */
+  readonly hasStarted?: (() => boolean) | undefined;
+  /** Tells apart the parallel branches of a graph that share an agent. */
+  readonly branch?: string | undefined;
+}
+
+/** How a call ended without the tool's own output: with a result that replaces it, or with a pause. */
+export type Verdict = { readonly substitute: ToolResult } | { readonly pause: Pause };
+
+/** How a call ended. The binding converts a substitute result, and turns a pause into the framework's interrupt. */
+export type ToolOutcome<T> = { readonly output: T } | Verdict;
+
+/** The framework's side of a call. */
+export interface Execution<T> {
+  /** Runs the tool. `checked` is given if the tool is guarded and its schema added defaults. */
+  readonly execute: (checked?: CheckedArguments) => PromiseLike<T> | T;
+  readonly describe: (output: T) => ToolResult;
+}
