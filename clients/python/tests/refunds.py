@@ -9,8 +9,9 @@ from decimal import Decimal
 from functools import cached_property
 from pathlib import Path
 
-from statehouse import Client
+from statehouse import Client, Unavailable
 from statehouse.runs import NOT_DONE
+from statehouse.runs._worker import Workers
 
 PAUSED = "paused"
 CRASH_POINTS = ["request recorded", "response recorded", "tool claimed", "tool ran", "result stored"]
@@ -23,6 +24,32 @@ class Declined(Exception):
 def commits(db):
     """Counts the commits in the client's namespace."""
     return sum(1 for _ in db.replay())
+
+
+def approvals(db):
+    """Returns all approvals of the client's namespace, as the server describes them."""
+    return db.query("approval.list", {"status": "all"})["approvals"]
+
+
+def approval_statuses(db):
+    return sorted("withdrawn" if one.get("withdrawal") else one["status"] for one in approvals(db))
+
+
+def isolated(house, beside=None):
+    """Gives a recorder a lease of its own, as if it ran in another process, or in that of the recorder `beside`."""
+    house._settings.workers = beside._settings.workers if beside else Workers()
+    return house
+
+
+def kill(house):
+    """Makes an isolated recorder send nothing more, as if its process had died."""
+
+    def fail(*_, **__):
+        raise Unavailable("the worker is dead")
+
+    house._db._calls.send = fail
+    for worker in house._settings.workers._workers.values():
+        worker._runs.clear()
 
 
 def plan(messages):

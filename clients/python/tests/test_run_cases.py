@@ -1,23 +1,26 @@
 """The cases that the Python, TypeScript and Java clients share for recorded runs."""
 
 import json
+import math
+import time
 from collections import defaultdict
 from contextlib import nullcontext
 from decimal import Decimal
 from pathlib import Path
 
 import pytest
-from refunds import Declined, commits
+from refunds import Declined, approval_statuses, commits, isolated, kill
 
 from statehouse import QuotaExceeded
 from statehouse.erasure import Target
-from statehouse.runs import NOT_DONE, Guard, Pause, Recorder, Usage, mask_secrets
+from statehouse.runs import NOT_DONE, ErrorResult, Guard, Pause, Recorder, Usage, mask_secrets
 from statehouse.runs._digest import canonical, digest
 from statehouse.runs._log import delta, expand, user_input
-from statehouse.runs.binding import ModelReply, ModelRequest, ToolResult, resuming
+from statehouse.runs.binding import ModelReply, ModelRequest, RunScope, ToolResult, resuming
 
 CASES = json.loads((Path(__file__).resolve().parents[2] / "run-cases.json").read_text(encoding="utf-8"))
 MESSAGES = CASES["messages"]
+SETTLE_AFTER = 0.3
 
 
 @pytest.mark.parametrize("case", CASES["digests"])
@@ -47,35 +50,45 @@ class Timeout(Exception):
 
 class Scenario:
     def __init__(self, db, case):
-        self.db, self.session, self.worker, self.pause = db, "s", "a", None
+        self.db, self.session, self.worker, self.pause, self.scope = db, "s", "a", None, None
+        self.thrown = math.inf
         guards = {"refund": self.guard(case["guard"])} if "guard" in case else {}
         options = {"guards": guards, "reserve": case.get("reserve"), "price": lambda *_: Decimal("0.01")}
-        self.workers = defaultdict(lambda: Recorder(db, "support", **options))
+        options["lease"] = 3600 if "commits" in case else 0.3
+        self.workers = defaultdict(lambda: isolated(Recorder(db, "support", **options)))
         if "budget" in case:
             db.budgets.set("agent:support", money=case["budget"])
 
     def guard(self, given):
-        self.answers = [NOT_DONE if one == "NOT_DONE" else one for one in given.get("reconcile", ())]
+        answers = [NOT_DONE if one == "NOT_DONE" else one for one in given.get("reconcile", ())]
+
+        def reconcile(_):
+            if "lands" in given and time.monotonic() - self.thrown >= SETTLE_AFTER:
+                return given["lands"]
+            return answers.pop(0) if len(answers) > 1 else answers[0]
+
         return Guard(
             key=(lambda arguments: arguments[given["key"]]) if "key" in given else None,
             approval=given.get("approval", False),
-            reconcile=(lambda _: self.answers.pop(0)) if self.answers else None,
-            safe_errors=(Declined,),
-            settle_after=0.01,
+            reconcile=reconcile if answers else None,
+            safe_errors=(Declined, ErrorResult) if given.get("safe_results") else (Declined,),
+            settle_after=SETTLE_AFTER,
         )
 
     def run(self, step):
         self.session, self.worker = step.get("session", self.session), step.get("worker", self.worker)
         house = self.workers[self.worker]
         if "restart" in step:
-            del self.workers[self.worker]
-        elif "model" in step:
-            with resuming() if step.get("resuming") else nullcontext():
-                assert self.model(house, step) == step["expect"], step
-        elif "tool" in step:
-            self.tool(house, step)
-        elif "ready" in step:
-            assert house.ready() == step["ready"]
+            kill(self.workers.pop(self.worker))
+            self.scope = None
+        elif "open" in step:
+            self.scope = RunScope(self.session, house, mode=step["open"])
+        elif "close" in step:
+            self.scope.release(Timeout() if step["close"] == "failed" else None)
+            self.scope = None
+        elif "model" in step or "tool" in step:
+            with self.scope.active() if self.scope else resuming() if step.get("resuming") else nullcontext():
+                (self.model if "model" in step else self.tool)(house, step)
         elif "decide" in step:
             approvals = self.db.approvals("")
             decide = approvals.approve if step["decide"] == "approved" else approvals.refuse
@@ -84,6 +97,15 @@ class Scenario:
             self.db.tools("ada").reconcile(self.pause.id, step["reconcile"])
         elif "erase" in step:
             self.db.erasures.erase(Target.tool_call(step["erase"]), reason="test")
+        elif "history" in step:
+            missing = house.missing_results(self.session, [MESSAGES[name] for name in step["history"]])
+            assert [one.result.content for one in missing] == step["missing"]
+        elif "ready" in step:
+            assert house.ready() == step["ready"]
+        elif "runs" in step:
+            assert [run.status for run in house.runs(self.session)] == step["runs"]
+        elif "approvals" in step:
+            assert approval_statuses(self.db) == step["approvals"]
 
     def model(self, house, step):
         def invoke():
@@ -91,34 +113,46 @@ class Scenario:
                 raise Timeout("no response")
             return "called"
 
-        messages = [MESSAGES[name] for name in step["model"]]
-        call = house.model_call(self.session, ModelRequest("m", messages, step.get("instructions", "Be kind.")))
-        reply = MESSAGES.get(step["reply"])
+        def restore(native):
+            assert native == MESSAGES.get(step.get("content"), native), step
+            return "reused"
+
+        messages, reply = [MESSAGES[name] for name in step["model"]], MESSAGES.get(step["reply"])
+        request = ModelRequest("m", messages, step.get("instructions", "Be kind."))
+        call = house.model_call(self.session, request, branch=step.get("branch"))
         try:
-            return call.run(invoke, lambda _: ModelReply(reply, reply, "m", Usage(100, 10)), lambda _: "reused")
+            outcome = call.run(invoke, lambda _: ModelReply(reply, reply, "m", Usage(100, 10)), restore)
         except Timeout:
-            return "error"
+            outcome = "error"
         except QuotaExceeded:
-            return "quota"
+            outcome = "quota"
+        assert outcome == step["expect"], step
 
     def tool(self, house, step):
-        ran = []
+        received, defaults, planned = [], step.get("defaults", {}), step["tool"]
 
         def execute():
-            ran.append(True)
-            if step["does"] != "return":
+            received.append(defaults | call.arguments)
+            if step["does"] in ("timeout", "decline"):
+                self.thrown = time.monotonic()
                 raise Timeout("no response") if step["does"] == "timeout" else Declined("declined")
-            return ToolResult("sent")
+            return ToolResult("sent") if step["does"] == "return" else ToolResult("not yours", "error")
 
-        call = house.tool_call(self.session, *(step["tool"][name] for name in ("id", "name", "arguments")))
+        call = house.tool_call(
+            self.session,
+            *(planned[name] for name in ("id", "name", "arguments")),
+            validate=lambda: defaults | planned["arguments"],
+            branch=step.get("branch"),
+        )
         try:
             result = call.run(execute, lambda result: result, lambda result: result)
         except Timeout:
             result = ToolResult(None, "error_raised")
         if isinstance(result, Pause):
             self.pause, result = result, ToolResult(None, result.kind)
-        assert (result.status, len(ran)) == (step["expect"], step["ran"]), step
+        assert (result.status, len(received)) == (step["expect"], step["ran"]), step
         assert result.content == step.get("content", result.content)
+        assert "received" not in step or received == [step["received"]]
 
 
 @pytest.mark.parametrize("case", CASES["scenarios"], ids=lambda case: case["name"])
@@ -127,8 +161,15 @@ def test_scenario(db, case):
     for step in case["steps"]:
         scenario.run(step)
     events = list(db.sessions.events("s"))
-    assert [event.type for event in events] == case["events"]
+    if "events" in case:
+        assert [event.type for event in events] == case["events"]
     if "payloads" in case:
-        assert [event.payload for event in events] == case["payloads"]
+        run = events[0].payload["run"]
+        text = json.dumps(case["payloads"]).replace("RUN", run).replace("TAG", digest(run)[:8])
+        assert [event.payload for event in events] == json.loads(text)
+    if "replaces" in case:
+        responses = [event.payload for event in events if event.type == "llm_response"]
+        keys = [one["key"] for one in responses]
+        assert [[keys.index(key) for key in one.get("replaces", ())] for one in responses] == case["replaces"]
     if "commits" in case:
-        assert commits(db) - sum("decide" in step for step in case["steps"]) == case["commits"]
+        assert commits(db) == case["commits"]

@@ -4,8 +4,10 @@ Applications use it through a framework binding: `StatehouseMiddleware` for Lang
 OpenAI Agents SDK, or `StatehouseCapability` for Pydantic AI. `statehouse.runs.binding` has the parts for writing another.
 """
 
+from ._scope import current_run
 from ._settings import current_call
-from .guard import NOT_DONE, UNKNOWN, CallInfo, Guard, GuardError, Pause, RunPaused
+from .guard import NOT_DONE, UNKNOWN, CallInfo, ErrorResult, Guard, GuardError, Pause, RunPaused
+from .info import RunInfo, RunLost, RunOptions, RunStatus, RunSuperseded
 from .masking import mask_secrets
 from .prices import Usage, list_price
 from .recorder import Recorder, Source
@@ -17,6 +19,7 @@ __all__ = [
     "UNKNOWN",
     "CallInfo",
     "Diverged",
+    "ErrorResult",
     "Guard",
     "GuardError",
     "Pause",
@@ -24,10 +27,16 @@ __all__ = [
     "Recorder",
     "Recording",
     "Rerun",
+    "RunInfo",
+    "RunLost",
+    "RunOptions",
     "RunPaused",
+    "RunStatus",
+    "RunSuperseded",
     "Source",
     "Usage",
     "current_call",
+    "current_run",
     "list_price",
     "mask_secrets",
 ]

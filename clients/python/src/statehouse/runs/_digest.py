@@ -4,37 +4,42 @@ import base64
 import dataclasses
 import json
 import math
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from decimal import Decimal
 from enum import Enum
 from hashlib import sha256
 from typing import Any
 
 
-def to_json(value: Any) -> Any:
-    """Returns the nearest JSON value. Recording must not fail on a type, so an unknown one becomes its text."""
+def text_of(value: Any) -> str:
+    """Returns the text of a value that has no JSON form."""
+    return str(value.isoformat() if hasattr(value, "isoformat") else value)
+
+
+def to_json(value: Any, convert: Callable[[Any], Any] = text_of) -> Any:
+    """Returns the nearest JSON value. Recording must not fail on a type, so `convert` turns an unknown one into text."""
     if isinstance(value, Enum):
-        return to_json(value.value)
+        return to_json(value.value, convert)
     if value is None or isinstance(value, str | int):
         return value
     if isinstance(value, float):
         return value if math.isfinite(value) else str(value)
     if isinstance(value, Mapping):
-        return {str(name): to_json(part) for name, part in value.items()}
+        return {str(name): to_json(part, convert) for name, part in value.items()}
     if isinstance(value, list | tuple):
-        return [to_json(part) for part in value]
+        return [to_json(part, convert) for part in value]
     if isinstance(value, set | frozenset):
-        return sorted((to_json(part) for part in value), key=canonical)
+        return sorted((to_json(part, convert) for part in value), key=canonical)
     if isinstance(value, bytes | bytearray):
         return base64.b64encode(value).decode()
     if callable(value) and hasattr(value, "__qualname__"):
         # Its text would contain an address, which differs in every process.
         return value.__qualname__
     if hasattr(value, "model_dump"):
-        return to_json(value.model_dump())
+        return to_json(value.model_dump(), convert)
     if dataclasses.is_dataclass(value):
-        return {field.name: to_json(getattr(value, field.name)) for field in dataclasses.fields(value)}
-    return value.isoformat() if hasattr(value, "isoformat") else str(value)
+        return {field.name: to_json(getattr(value, field.name), convert) for field in dataclasses.fields(value)}
+    return convert(value)
 
 
 def digest(value: Any) -> str:

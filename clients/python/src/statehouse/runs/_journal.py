@@ -27,9 +27,12 @@ CACHED_SESSIONS_MAX = 256
 CACHED_BYTES_MAX = 128 << 20
 BUFFER_BYTES_MAX = 32 << 20
 RETRY_SECONDS = 5.0
+WAIT_SECONDS = 1.0
+"""How long the server may hold a request whose verdict is to wait."""
 _READS_PER_COMMIT = 900
 """A commit's read set holds 1,000 entries; the rest is for the event's causes."""
 _CAUSES_MAX = 100
+_RUN_REASONS = ("run_exists", "run_lost", "run_missing", "session_restarted")
 _INLINE_BYTES_MAX = 512 << 10
 
 
@@ -41,8 +44,12 @@ class Write:
     method: str | None = None
     params: Json = field(default_factory=dict)
     reads: Sequence[Json] = ()
-    pause: Json | None = None
-    unpause: Sequence[str] = ()
+    labels: Mapping[str, str] | None = None
+    """The labels of the session if this write creates it; by default those of the recorder."""
+    run: Json | None = None
+    """The fence or the start of the run that makes a model request."""
+    first_sequence: int | None = None
+    """Refuses a model request that was encoded against the events of a session that has since been removed."""
     size: int = 0
     """The bytes that it takes in the outage buffer."""
 
@@ -78,15 +85,14 @@ class Journals:
             return journal
 
     def _evict_logs(self, bytes_max: int) -> None:
-        """Drops the least recently used logs, which can be read again. `returned` cannot, so it stays."""
+        """Drops the least recently used logs, which can be read again."""
         excess = sum(journal.log.size for journal in self._cached.values()) - bytes_max
         for journal in list(self._cached.values()):
             if excess <= 0:
                 return
             if journal.log.size and journal not in self._behind:
                 excess -= journal.log.size
-                self._cached[journal.id] = unloaded = Journal(self, journal.id)
-                unloaded.returned = journal.returned
+                self._cached[journal.id] = Journal(self, journal.id)
 
     def defer(self, journal: "Journal", size: int) -> bool:
         """Schedules a retry for a journal whose buffer grew by `size` bytes. Returns False if the buffers are full."""
@@ -129,20 +135,20 @@ class Journals:
 
 
 class Journal:
-    """One session's log and its unsent writes. Callers hold `lock`."""
+    """One session's log and its unsent writes. Callers hold `lock`, except for `commit` and `call`."""
 
     def __init__(self, owner: Journals, session_id: str) -> None:
         self.id: str = session_id
         self.lock: threading.RLock = threading.RLock()
         self.log: Log = Log()
         self.is_loaded: bool = False
-        self.returned: dict[str, bool] = {}
-        """The responses that this process has returned to the agent, and whether they came from the log."""
-        self.digests: dict[bytes, str] = {}
-        """The digests of masked messages, by a cheaper hash of the originals."""
+        self.count: int = 0
+        """The sequence number up to which the log is complete."""
+        self.first_sequence: int | None = None
+        self.digests: dict[bytes, tuple[str, str]] = {}
+        """The digests of each message with and without the mask, by a cheaper hash."""
         self._owner, self._db = owner, owner.db
         self._outbox: deque[Write] = deque()
-        self._count = 0
         self._dropped = 0
 
     @property
@@ -163,12 +169,13 @@ class Journal:
             if isinstance(error, UNREACHABLE):
                 self._owner.defer(self, 0)
 
-    def append(self, write: Write) -> None:
-        """Records a write now, or later if the cluster is unreachable. A refusal of its method is ignored."""
-        for event in write.events:
-            self.log.add(event)
-        self._outbox.append(write)
-        if self._owner.is_strict or write.method or not self._owner.is_down:
+    def append(self, write: Write, is_urgent: bool = True) -> None:
+        """Records a write now, or later if the cluster is unreachable. A refusal of its method is ignored.
+
+        During a known outage, only an urgent method is attempted.
+        """
+        self._enqueue(write)
+        if self._owner.is_strict or (write.method and is_urgent) or not self._owner.is_down:
             try:
                 self.flush()
                 return
@@ -178,22 +185,50 @@ class Journal:
                     raise
         self._defer(write)
 
-    def commit(self, write: Write) -> Json:
+    def append_fenced(self, write: Write) -> None:
+        """Like `append`, but raises a refusal that concerns the run. A write that must be buffered loses its fence."""
+        if self._owner.is_down and not self._owner.is_strict:
+            self.append(_unfenced(write))
+            return
+        try:
+            self.commit(write)
+        except UNREACHABLE:
+            self._enqueue(_unfenced(write))
+            self._defer(write)
+            if self._owner.is_strict:
+                raise
+        except Refused as refusal:
+            if refusal.details.get("reason") in _RUN_REASONS:
+                raise
+            self.append(_unfenced(write))
+
+    def commit(self, write: Write, wait: float = 0.0) -> Json:
         """Calls the write's method and returns its response, which has `recorded` only if the events were written."""
-        self.flush()
-        response = self._send(write)
+        with self.lock:
+            self.flush()
+        response = self._send(write, wait)
         self._owner.is_down = False
-        with suppress(*UNREACHABLE):
+        with self.lock, suppress(*UNREACHABLE):
             # The method has taken effect, so its caller must get the response.
-            self._fold(write, response.get("recorded"))
+            self._fold(write, response)
         return response
+
+    def call(self, method: str, params: Json, wait: float = 0.0) -> Json:
+        """Calls a method that records no events of the client, after the buffered writes."""
+        with self.lock:
+            self.flush()
+        return self._execute(method, params, None, wait)
+
+    def reset(self) -> None:
+        """Drops the cached log."""
+        self.log, self.count, self.first_sequence, self.is_loaded = Log(), 0, None, False
 
     def flush(self) -> None:
         """Sends the buffered writes in order."""
         while self._outbox:
             write = self._outbox[0]
             try:
-                recorded = self._deliver(write)
+                response = self._deliver(write)
             except Refused as refusal:
                 self._drop(f"the cluster refused them: {refusal}")
                 if self._owner.is_strict:
@@ -201,7 +236,7 @@ class Journal:
                 continue
             self._outbox.popleft()
             self._owner.release(write.size)
-            self._fold(write, recorded)
+            self._fold(write, response)
         if self._dropped:
             gap = Write([new_event("gap", f"gap/{new_id()}", (self._owner.agent, None), {"dropped": self._dropped})])
             with suppress(Refused):
@@ -227,9 +262,15 @@ class Journal:
                 event.payload |= {"reads": listed, "as_of": min(filter(None, reads.values()), default=0)}
                 write.reads = read_set
             else:
-                extra = new_event("state_read", f"{event.key}/reads/{number}", event.lane, {"reads": listed})
-                self.append(Write([extra], reads=read_set))
+                fields = {"run": event.run, "reads": listed}
+                extra = new_event("state_read", f"{event.key}/reads/{number}", event.lane, fields)
+                self.append(Write([extra], reads=read_set, labels=write.labels))
                 event.after = [*event.after, extra.key]
+
+    def _enqueue(self, write: Write) -> None:
+        for event in write.events:
+            self.log.add(event)
+        self._outbox.append(write)
 
     def _defer(self, write: Write) -> None:
         write.size = sum(len(_json.encode(event.payload)) for event in write.events)
@@ -243,29 +284,28 @@ class Journal:
         self._dropped += count
         self._owner.release(sum(write.size for write in self._outbox))
         self._outbox = deque(Write((), write.method, write.params) for write in self._outbox if write.method)
-        self._reset()
+        self.reset()
 
-    def _reset(self) -> None:
-        self.log, self._count, self.is_loaded = Log(), 0, False
-
-    def _deliver(self, write: Write) -> Json | None:
+    def _deliver(self, write: Write) -> Json:
         """Sends a write. If the whole is refused, sends its parts separately."""
         if write.method:
             if write.events:
                 with suppress(Refused):
-                    if recorded := self._send(write).get("recorded"):
-                        return dict(recorded)
+                    if (response := self._send(write)).get("recorded"):
+                        return response
                     write.method = None
             if write.method:
                 try:
-                    self._db.execute(write.method, write.params)
+                    response = self._execute(write.method, write.params, None)
+                    if not write.events:
+                        return response
                 except Refused as refusal:
                     _log.warning("%s was refused in session %s: %s", write.method, self.id, refusal)
             write.method = None
         if not write.events:
-            return None
+            return {}
         try:
-            return dict(self._send(write)["recorded"])
+            return self._send(write)
         except Refused as refusal:
             if not write.reads:
                 raise
@@ -273,9 +313,11 @@ class Journal:
             write.reads = ()
             return self._deliver(write)
 
-    def _send(self, write: Write) -> Json:
+    def _send(self, write: Write, wait: float = 0.0) -> Json:
         call = new_id()
-        events, room = [], _INLINE_BYTES_MAX
+        if write.method and not (write.events or write.run):
+            return self._execute(write.method, write.params, call, wait)
+        events, room, known = [], _INLINE_BYTES_MAX, self.log.events
         for event in write.events:
             text = _json.encode(event.payload, "the event")
             content: Json = {"payload": event.payload}
@@ -283,46 +325,71 @@ class Journal:
                 content = {"payload_parts": _large.upload_payload(self._db._calls, call, text)}
             else:
                 room -= len(text)
-            causes = (self.log.events[key].sequence for key in event.after if key in self.log.events)
+            causes = (known[key].sequence for key in event.after if key in known)
             after = sorted(set(filter(None, causes)))[-_CAUSES_MAX:]
             events.append({"key": event.key, "type": event.type, "metadata": event.metadata, "after": after} | content)
-        record: Json = {"session_id": self.id, "events": events, "create": {"labels": self._owner.labels}}
-        optional: dict[str, Any] = {"reads": list(write.reads), "pause": write.pause, "unpause": list(write.unpause)}
+        record: Json = {"session_id": self.id, "events": events}
+        record["create"] = {"labels": write.labels or self._owner.labels}
+        optional: Json = {"reads": list(write.reads), "run": write.run, "first_sequence": write.first_sequence}
         record |= {name: value for name, value in optional.items() if value}
         if write.method is None:
-            return {"recorded": self._db.execute("events.record", record, id=call)}
-        return dict(self._db.execute(write.method, write.params | {"record": record}, id=call))
+            return {"recorded": self._execute("events.record", record, call)}
+        return self._execute(write.method, write.params | {"record": record}, call, wait)
 
-    def _fold(self, write: Write, recorded: Json | None) -> None:
+    def _execute(self, method: str, params: Json, id: str | None, wait: float = 0.0) -> Json:
+        if wait:
+            return dict(self._db._calls.execute(method, params | {"wait_ms": int(wait * 1000)}, id, wait))
+        return dict(self._db.execute(method, params, id=id))
+
+    def _fold(self, write: Write, response: Json) -> None:
         """Notes where the events were stored, and reads those that another worker stored before them."""
-        if recorded is None:
+        recorded = response.get("recorded") or {}
+        added = [Event(one["type"], one["payload"], sequence=one["sequence"]) for one in response.get("events") or ()]
+        if not (recorded or added):
             return
-        expected = self._count + len(write.events)
-        if None in recorded["sequences"] or recorded["event_count"] < expected:
-            # Another worker stored its own version of an event, or the session was erased.
-            self._reset()
-        else:
-            for event, sequence in zip(write.events, recorded["sequences"], strict=True):
-                event.sequence = sequence
-            if recorded["event_count"] == expected:
-                self._count, self.is_loaded = expected, True
-                for event in write.events:
-                    self.log.add(event)
-                return
+        sequences = recorded.get("sequences") or []
+        first = (recorded.get("first_sequence") or 1) if recorded else self.first_sequence or 1
+        if None in sequences or self.first_sequence not in (None, first):
+            # Another worker stored its own version of an event, or the session has started again.
+            self.reset()
+            self._read()
+            return
+        events = list(write.events) if recorded else []
+        for event, sequence in zip(events, sequences, strict=True):
+            event.sequence = sequence
+        events = sorted([*events, *added], key=lambda one: one.sequence or 0)
+        stored, start = [one.sequence or 0 for one in events], max(self.count + 1, first)
+        last = recorded.get("event_count") or max(stored, default=0)
+        if stored == list(range(start, last + 1)) and last >= self.count:
+            self.count, self.first_sequence, self.is_loaded = last, first, True
+            for event in events:
+                self.log.add(event)
+            return
+        if min(stored, default=last + 1) <= self.count:
+            # The session was erased, or another thread has read these events meanwhile.
+            self.reset()
         self._read()
 
     def _read(self) -> None:
         try:
-            for stored in self._db.sessions.events(self.id, start=self._count + 1):
+            for stored in self._db.sessions.events(self.id, start=self.count + 1):
                 if is_run_event(stored.payload):
                     self.log.add(Event(stored.type, stored.payload, sequence=stored.sequence))
-                self._count = stored.sequence
+                self.count, self.first_sequence = stored.sequence, self.first_sequence or stored.sequence
         except NotFound:
-            self._reset()
+            self.reset()
         self.is_loaded = True
         for write in self._outbox:
             for event in write.events:
                 self.log.add(event)
+
+
+def _unfenced(write: Write) -> Write:
+    """Makes a model request acceptable whatever happens to its run before it is sent."""
+    start = (write.run or {}).get("start")
+    write.run = write.run | {"start": start | {"force": True}} if write.run and start else None
+    write.first_sequence = None
+    return write
 
 
 def is_run_event(payload: Any) -> bool:

@@ -1,85 +1,109 @@
-"""The identity of one guarded call in the tool ledger and among the approvals."""
+"""The identity of one guarded call in the tool ledger, and the stored form of its result."""
 
 import os
 import socket
-from contextlib import AbstractContextManager
+from collections.abc import Callable
+from contextlib import AbstractContextManager, suppress
+from copy import deepcopy
 from functools import partial
+from hashlib import sha256
+from inspect import signature
 from typing import Any
 
 from .. import _json
 from .._contract import RESULT_NOT_STORED
-from ..exceptions import NotFound, StatehouseError
+from ..exceptions import StatehouseError
 from ..sync._io import repeating
 from ..sync.leases import SIGNS, sign
+from ._arguments import Arguments
 from ._digest import digest
 from ._settings import Settings
 from .guard import Guard, GuardError
+from .info import RunInfo
+from .masking import MASK
 from .messages import Json
-
-REPORTED = "outcome unknown: "
-"""Starts the error of a call whose worker survived, so that its request may still be in flight."""
-
-_ATTEMPTS_MAX = 1000
 
 
 class Effect:
-    """Builds the requests for one guarded call, and reads its record."""
+    """Describes one guarded call to the server."""
 
-    def __init__(self, settings: Settings, guard: Guard, tool: str, arguments: Any, call: str) -> None:
+    def __init__(self, settings: Settings, guard: Guard, tool: str, arguments: Arguments, call: str) -> None:
         self.guard, self.tool, self.arguments = guard, tool, arguments
-        self._db, self._agent = settings.journals.db, settings.journals.agent
-        self._tools = self._db.tools(self._agent)
-        self.approval_id = self.key = f"{tool}@{call}"
-        masked = settings.masked(arguments)
-        # The digest binds the approval and the key to the real arguments.
-        self.input = masked if masked == arguments else masked | {"@digest": digest(arguments)}
-        if guard.key:
-            key = guard.key(arguments)
-            if isinstance(key, bool) or not isinstance(key, str | int) or key == "":
-                raise GuardError(f"the key of {tool} is {key!r}; it must be a non-empty string or an integer")
-            shown = settings.masked(str(key))
-            self.key = f"{tool}/{shown}" + ("" if shown == str(key) else f"#{digest(str(key))}")
-        self.needs_approval = bool(guard.approval(arguments) if callable(guard.approval) else guard.approval)
+        self.key: str = f"{tool}@{call}"
+        """The key in the ledger, as of the last verdict."""
+        self._id, self._settings, self._db = self.key, settings, settings.journals.db
+        self._tools = self._db.tools(settings.journals.agent)
 
-    def approval_request(self, session_id: str) -> Json:
-        action = {"id": self.approval_id, "action": self.tool, "arguments": self.input}
-        return action | {"requester": self._agent, "session": session_id}
-
-    def claim_request(self) -> Json:
+    def describe(self, run: RunInfo) -> Json:
+        """Applies the guard's functions, and returns the members of `guard.begin` that depend on guard and arguments."""
+        guard, visible = self.guard, self.arguments.visible
+        masked = self._settings.masked(visible)
         return {
-            "key": self.key,
             "tool": self.tool,
-            "input": self.input,
-            "holder": f"{self._agent}@{socket.gethostname()}:{os.getpid()}",
-            "ttl_ms": int(self.guard.claim * 1000),
-            "keep_ms": int(self.guard.keep * 1000),
-            "attempts_max": _ATTEMPTS_MAX,
-            "replace_failed": True,
-            "approval": self.approval_id if self.needs_approval else None,
+            "holder": f"{self._settings.journals.agent}@{socket.gethostname()}:{os.getpid()}",
+            "id": self._id,
+            **({"key": self._business_key(guard.key, run)} if guard.key else {}),
+            "input": masked if masked == visible else masked | {"@digest": digest(visible)},
+            **self.arguments.describe(),
+            "approval": bool(guard.approval(self.values) if callable(guard.approval) else guard.approval),
+            "approval_ttl_ms": _milliseconds(guard.approval_ttl),
+            "claim_ms": _milliseconds(guard.claim),
+            "keep_ms": _milliseconds(guard.keep),
+            "settle_after_ms": int(guard.settle_after * 1000),
+            "can_reconcile": guard.reconcile is not None,
         }
 
-    def is_claimable(self) -> bool:
-        """Whether a claim would run the tool. Nobody is asked to approve a call that gets a stored result."""
-        try:
-            return bool(self._db.query("tools.get", {"key": self.key})["status"] == "failed")
-        except NotFound:
-            return True
+    @property
+    def values(self) -> Json:
+        """A copy of the arguments for a function of the application, which might change it."""
+        return deepcopy(self.arguments.real)
 
-    def heartbeat(self, token: int) -> AbstractContextManager[None]:
+    def heartbeat(self, claim: int) -> AbstractContextManager[None]:
         """Renews the claim from a thread, so that a blocked event loop does not lose it."""
-        renewal = {"key": self.key, "token": token, "ttl_ms": int(self.guard.claim * 1000)}
+        renewal = {"key": self.key, "token": claim, "ttl_ms": _milliseconds(self.guard.claim)}
         return repeating(self.guard.claim / SIGNS, sign(partial(self._db.execute, "tools.renew", renewal)))
 
-    def output(self, content: Any) -> Any:
-        """Returns the ledger's form of a result. A large one is uploaded first."""
+    def succeeded(self, content: Any) -> Json:
+        """Returns the outcome for a result. A large one is uploaded first."""
         try:
-            return self._tools._kept(_json.encode(content).decode())
+            output = self._tools._kept(_json.encode(self._settings.masked(content)).decode(), self.guard.keep)
         except StatehouseError as error:
-            return f"{self.tool} succeeded, but its result could not be stored: {error}"
+            output = f"{self.tool} succeeded, but its result could not be stored: {error}"
+        return {"outcome": "succeeded", "output": output}
 
-    def result(self, claim: Json) -> Any:
+    def result(self, verdict: Json) -> Any:
         """Returns the result of a call that has succeeded, or an explanation for the model if the result is gone."""
-        error = claim["error"] or ""
-        if claim["output"] is None and error.startswith(RESULT_NOT_STORED):
+        error = verdict.get("error") or ""
+        if verdict.get("output") is None and error.startswith(RESULT_NOT_STORED):
             return f"Already executed, but the result is unavailable: {error.removeprefix(RESULT_NOT_STORED)}"
-        return self._tools._whole(claim["output"])
+        return self._tools._whole(verdict.get("output"))
+
+    def _business_key(self, function: Callable[..., str | int], run: RunInfo) -> Json:
+        extra = [run] if _requires_two(function) else []
+        key = function(self.values, *extra)
+        if isinstance(key, bool) or not isinstance(key, str | int) or key == "":
+            raise GuardError(f"the key of {self.tool} is {key!r}; it must be a non-empty string or an integer")
+        real = shown = str(key)
+        if self.arguments.visible != self.arguments.real:
+            # The key may contain a secret argument in any form, so its name is derived from the placeholder.
+            shown = MASK
+            with suppress(Exception):
+                shown = str(function(self.arguments.disguised, *extra))
+        shown = self._settings.masked(shown)
+        return {
+            "name": f"{self.tool}/{shown}" + ("" if shown == real else f"#{digest(real)}"),
+            "sha256": sha256(f"{self.tool}/{real}".encode(errors="backslashreplace")).hexdigest(),
+        }
+
+
+def _requires_two(function: Callable[..., Any]) -> bool:
+    try:
+        parameters = signature(function).parameters.values()
+    except ValueError:
+        return False
+    positional = (one for one in parameters if one.kind in (one.POSITIONAL_ONLY, one.POSITIONAL_OR_KEYWORD))
+    return sum(one.default is one.empty for one in positional) == 2
+
+
+def _milliseconds(seconds: float) -> int:
+    return max(int(seconds * 1000), 1)

@@ -1,9 +1,11 @@
 """The events of one session, indexed for recording, resuming and rerunning."""
 
 from bisect import bisect_left
-from collections import Counter, defaultdict
-from collections.abc import Sequence
+from collections import defaultdict
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
+from functools import cached_property
+from typing import Any
 
 from ._digest import digest
 from .messages import Json, ToolResult
@@ -13,9 +15,11 @@ _BYTES_PER_VALUE = 64
 
 Lane = tuple[str, str | None]
 """An agent, and the tool call inside which it runs. The requests of a lane form one conversation."""
+Track = tuple[Lane, str | None]
+"""A lane, and the branch of it in a framework that runs one agent several times at once."""
 
 
-@dataclass
+@dataclass(eq=False)
 class Event:
     """An event of a run. `sequence` is None until it is stored, and `after` has the keys of its causes."""
 
@@ -24,6 +28,8 @@ class Event:
     metadata: Json = field(default_factory=dict)
     after: Sequence[str | None] = ()
     sequence: int | None = None
+    position: int = 0
+    """The event's index in its log, which includes unsent events."""
 
     @property
     def key(self) -> str:
@@ -34,6 +40,19 @@ class Event:
         return self.payload["agent"], self.payload.get("parent")
 
     @property
+    def track(self) -> Track:
+        return self.lane, self.payload.get("branch")
+
+    @property
+    def run(self) -> str | None:
+        """None for an event of release 0.2."""
+        return self.payload.get("run")
+
+    @property
+    def call_ids(self) -> list[str]:
+        return [one["id"] for one in self.payload["message"]["parts"] if one["type"] == "tool_call"]
+
+    @cached_property
     def call_digests(self) -> list[str]:
         """Identifies the tool calls of a response."""
         parts = self.payload["message"]["parts"]
@@ -63,17 +82,25 @@ class Log:
         """The key of the latest event that holds each message, by the message's digest."""
         self.setups: dict[str, Json] = {}
         self.last_request: dict[Lane, str] = {}
-        self.responses: Counter[str] = Counter()
-        """The number of responses by request digest."""
+        self.responses: defaultdict[str | None, list[str]] = defaultdict(list)
+        """The keys of the responses, by run."""
+        self.replaced: set[str] = set()
+        """The responses whose path a later attempt has left."""
         self.open_turns: defaultdict[Lane, list[str]] = defaultdict(list)
         """The keys of the responses since the lane's last one without tool calls."""
         self.last_turns: defaultdict[Lane, list[str]] = defaultdict(list)
         """The keys of the responses of the lane's last turn, which stay after its end until the next request."""
-        self.pauses: dict[str, Lane] = {}
-        """The tool calls that have paused and have no result."""
+        self.seen_errors: dict[str, Any] = {}
+        """What the model was told about each tool call that raised."""
         self.last_nested: dict[str, str] = {}
         """The key of the last response inside each tool call."""
-        self._plans: defaultdict[str, list[str]] = defaultdict(list)
+        self.plans: defaultdict[str, list[str]] = defaultdict(list)
+        """The responses that planned each tool call, by the call's digest."""
+        self.planners: defaultdict[str, list[str]] = defaultdict(list)
+        """The responses that used each call id."""
+        self._unseen_errors: dict[tuple[Lane, str], str] = {}
+        self._last_requests: dict[str, int] = {}
+        """The position of each run's last request."""
         self._messages: dict[str, Json] = {}
         self._expanded: dict[str, list[str]] = {}
 
@@ -82,58 +109,74 @@ class Log:
         if known := self.events.get(key):
             known.sequence = event.sequence or known.sequence
             return
+        event.position = len(self.events)
         self.events[key] = event
         self.size += _size_of(payload)
         for message in [payload["message"]] if "message" in payload else payload.get("new", ()):
             name = digest(message)
             self._messages[name], self.carriers[name] = message, key
         if event.type == "llm_request":
-            self.setups.update(payload.get("setups", {}))
-            self.last_request[event.lane] = key
-            if not self.open_turns[event.lane]:
-                self.last_turns[event.lane].clear()
-            self.pauses = {call: lane for call, lane in self.pauses.items() if lane != event.lane}
+            self._add_request(event)
         elif event.type == "llm_response" and not payload.get("duplicate"):
             self._add_response(event)
-        elif event.type in ("approval_requested", "tool_outcome_unknown"):
-            self.pauses[step_of(key)] = event.lane
+        elif event.type == "error" and "call_id" in payload:
+            self._unseen_errors[event.lane, payload["call_id"]] = step_of(key)
         elif event.type == "tool_result":
-            self.pauses.pop(step_of(key), None)
+            self._unseen_errors.pop((event.lane, payload["call_id"]), None)
+
+    def _add_request(self, event: Event) -> None:
+        self.setups.update(event.payload.get("setups", {}))
+        self.last_request[event.lane] = event.key
+        if event.run:
+            self._last_requests[event.run] = event.position
+        if not self.open_turns[event.lane]:
+            self.last_turns[event.lane].clear()
+        for piece in event.payload["input"] if self._unseen_errors else ():
+            for part in self._messages.get(piece, {}).get("parts", ()) if isinstance(piece, str) else ():
+                if part.get("type") == "tool_call_response" and (event.lane, part["id"]) in self._unseen_errors:
+                    self.seen_errors[self._unseen_errors.pop((event.lane, part["id"]))] = part["response"]
 
     def _add_response(self, event: Event) -> None:
-        self.responses[event.payload["request"]] += 1
+        self.responses[event.run].append(event.key)
+        self.replaced.update(event.payload.get("replaces", ()))
         self.last_turns[event.lane].append(event.key)
-        calls = event.call_digests
-        for call in dict.fromkeys(calls):
-            self._plans[call].append(event.key)
-        if calls:
+        for call in dict.fromkeys(event.call_digests):
+            self.plans[call].append(event.key)
+        for call_id in dict.fromkeys(event.call_ids):
+            self.planners[call_id].append(event.key)
+        if event.call_digests:
             self.open_turns[event.lane].append(event.key)
         else:
             self.open_turns[event.lane].clear()
         if parent := event.lane[1]:
             self.last_nested[parent] = event.key
 
-    def call_key(self, call: str) -> str:
+    def call_key(self, call: str, plan: str | None) -> str:
         """Returns the key of a tool call. Some providers reuse call ids, so it counts the responses that planned it."""
-        return f"tool/{call}/{max(len(self._plans.get(call, ())) - 1, 0)}"
+        plans = self.plans.get(call, [])
+        return f"tool/{call}/{plans.index(plan) if plan in plans else max(len(plans) - 1, 0)}"
 
-    def plan(self, call: str) -> str | None:
-        """Returns the key of the latest response that planned a tool call."""
-        return self._plans[call][-1] if call in self._plans else None
+    def plan_of(self, step: str, call_id: str) -> Event | None:
+        """Returns the response that planned a tool call. If the mask has changed since, only a unique id finds it."""
+        _, call, number = step.split("/")
+        plans, planners = self.plans.get(call, [])[int(number) :], self.planners.get(call_id, [])
+        return self.events[plans[0]] if plans else self.events[planners[0]] if len(planners) == 1 else None
 
     def is_started(self, response: Event) -> bool:
         """Whether one of a response's tool calls has been recorded."""
-        return any(f"{self.call_key(call)}/called" in self.events for call in response.call_digests)
+        return any(f"{self.call_key(call, response.key)}/called" in self.events for call in response.call_digests)
 
-    def started_plan(self, lane: Lane, names: list[str]) -> Event | None:
-        """Returns a started response of the last turn to these messages under any setup: a prompt may include the time."""
-        for key in reversed(self.last_turns[lane]):
-            request = self.events.get(step_of(key))
-            pieces = request.payload["input"] if request else ()
-            length = sum(1 if isinstance(piece, str) else piece[1] - piece[0] for piece in pieces)
-            if length == len(names) and self.is_started(self.events[key]) and self.digests(step_of(key)) == names:
-                return self.events[key]
-        return None
+    def runless(self, responses: Iterable[str], run: str | None) -> list[str]:
+        """Selects the responses that have no run, and that no run other than this one has moved past."""
+        keys = [key for key in responses if not self.events[key].run]
+        passed = max((at for other, at in self._last_requests.items() if other != run), default=-1) if keys else -1
+        return [key for key in keys if self.events[key].position > passed]
+
+    def has_messages(self, request: str, names: list[str]) -> bool:
+        """Whether a request consists of the messages with these digests."""
+        pieces = self.events[request].payload["input"] if request in self.events else ()
+        length = sum(1 if isinstance(piece, str) else piece[1] - piece[0] for piece in pieces)
+        return length == len(names) and self.digests(request) == names
 
     def error_key(self, step: str) -> str:
         """Returns the key for the next error of a model call or a tool call."""

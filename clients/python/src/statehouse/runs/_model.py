@@ -1,26 +1,33 @@
-"""Records one model call, charges it to the budgets, and reuses a recorded response after a crash."""
+"""Records one model call, charges it to the budgets, and replays a recorded response in a resumed run."""
 
 import json
 import logging
 import math
 import time
 from collections.abc import Awaitable, Callable
-from dataclasses import asdict
+from contextlib import nullcontext
+from dataclasses import asdict, replace
 from decimal import Decimal
 from functools import partial
 from hashlib import blake2b
-from typing import Any, TypeVar
+from itertools import count
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from .. import _ambient
 from .._ids import new_id
-from ..exceptions import NotFound, QuotaExceeded
+from ..exceptions import NotFound, QuotaExceeded, Refused
 from ._digest import digest, to_json
 from ._journal import Write
 from ._log import Event, delta, new_event, user_input
-from ._settings import RESUMED, Settings
+from ._path import repeats_runless_turn
+from ._run import End, Run
+from ._scope import Membership, ends_with_user
 from ._threads import offload
 from .messages import Json, ModelReply, ModelRequest, error_text
 from .rerun import current_rerun
+
+if TYPE_CHECKING:
+    from .recorder import Recorder
 
 T = TypeVar("T")
 
@@ -32,10 +39,14 @@ _USER_EVENTS_MAX = 50
 class ModelCall:
     """One model call. Use `run` or `arun`; a streaming binding calls `abegin` and then `afinish` or `afail`."""
 
-    def __init__(self, settings: Settings, session_id: str, request: ModelRequest) -> None:
-        self._settings, self._request = settings, request
-        self._journal = settings.journals.get(session_id)
-        self._lane, self._rerun, self._resumed = settings.lane(), current_rerun(), RESUMED.get()
+    _run: Run
+
+    def __init__(self, recorder: "Recorder", session_id: str, request: ModelRequest, branch: str | None) -> None:
+        self._settings, self._request = recorder._settings, request
+        self._journal = self._settings.journals.get(session_id)
+        self._lane, self._rerun = self._settings.lane(), current_rerun()
+        self._track, self._membership = (self._lane, branch), Membership(recorder, session_id)
+        self._names: list[str] = []
         self._key = self._digest = ""
         self._reservation: str | None = None
         self._began = 0.0
@@ -68,7 +79,7 @@ class ModelCall:
 
     async def abegin(self) -> Any:
         """Records the request. Returns the native form of a recorded response, or None if the model must be called."""
-        return await offload(self._begin, lambda _: self._release())
+        return await offload(self._begin, lambda _: self._abandon())
 
     async def afinish(self, reply: ModelReply) -> Any:
         """Records the response. Returns None, or the native form of another worker's response to use instead."""
@@ -90,72 +101,107 @@ class ModelCall:
         )
         if self._rerun:
             return self._rerun._model(self._lane, setup | {"messages": self._settings.masked(request.messages)})
-        reads = {} if self._lane[1] else _ambient.take_waiting(journal.id)
-        with journal.lock:
-            names = [self._message_digest(message) for message in request.messages]
-            self._digest = digest([*self._lane, digest(setup), names])
-            # Another worker may have recorded the user's message.
-            if not journal.is_loaded or len(self._events(setup, names)) > 1:
-                journal.catch_up()
-            while (native := self._reusable(names)) is None:
-                responses = journal.log.responses[self._digest]
-                self._record_request(self._events(setup, names), reads)
-                if journal.log.responses[self._digest] <= responses:
-                    break
-                # The commit revealed another worker's response to this request.
-                self._release()
+        is_new_turn = ends_with_user(request.messages)
+        run = self._run = self._membership.join(is_new_turn)
+        try:
+            with journal.lock:
+                digests = [self._message_digests(message) for message in request.messages]
+            self._names = [masked for masked, _ in digests]
+            self._digest = digest([*self._lane, digest(setup), self._names])
+            reads = {} if self._lane[1] else _ambient.take_waiting(journal.id)
+            with nullcontext() if run.is_started else run.starting:
+                if not run.is_started:
+                    run.identify(request.messages, [real for _, real in digests], request.instructions)
+                    self._prepare_start(is_new_turn)
+                recorded = self._replay_or_record(setup, reads)
+        except BaseException as error:
+            self._membership.leave("failed", error)
+            raise
+        run.close_pauses(track=self._track)
         self._began = time.monotonic()
-        return native
+        if recorded is None:
+            return None
+        self._membership.leave(None if recorded.call_digests else "completed")
+        return to_json(recorded.payload["native"])
 
-    def _message_digest(self, message: Json) -> str:
+    def _message_digests(self, message: Json) -> tuple[str, str]:
         """Masks and hashes each message once per session, although every request repeats it."""
         try:
             original = blake2b(json.dumps(message).encode(), digest_size=16).digest()
         except (TypeError, ValueError):
-            return digest(self._settings.masked(message))
+            return digest(self._settings.masked(message)), digest(to_json(message))
         if original not in self._journal.digests:
-            self._journal.digests[original] = digest(self._settings.masked(message))
+            masked = self._settings.masked(message)
+            name = digest(masked)
+            self._journal.digests[original] = name, name if masked == message else digest(to_json(message))
         return self._journal.digests[original]
 
-    def _reusable(self, names: list[str]) -> Any:
-        """Returns the recorded response if its turn is unfinished: a new plan would have new call ids and evade guards."""
-        journal, log = self._journal, self._journal.log
-        request = f"llm/{self._digest}/{log.responses[self._digest] - 1}"
-        response = log.events.get(f"{request}/response") or log.started_plan(self._lane, names)
-        if response is None or response.payload["masked"]:
-            return None
-        # A middleware that asks again because it rejects the response must get a new one.
-        is_unfinished = response.key in log.open_turns[self._lane] and (
-            response.key not in journal.returned or log.is_started(response)
-        )
-        # A framework without checkpoints resumes from the turn's first request, even if the turn had ended.
-        is_resumed = (
-            self._resumed is not None
-            and response.key not in self._resumed
-            and response.key in log.last_turns[self._lane]
-        )
-        if not (is_unfinished or is_resumed):
-            return None
-        self._note_returned(response.key, is_recorded=True)
-        return to_json(response.payload["native"])
+    def _prepare_start(self, is_new_turn: bool) -> None:
+        """Acquires the run, unless it can start in the commit of this request."""
+        run, journal = self._run, self._journal
+        mode = run.mode or ("new" if is_new_turn else "continue")
+        if mode == "new":
+            with journal.lock:
+                journal.catch_up()
+                if repeats_runless_turn(journal.log, self._lane, self._digest, self._names):
+                    mode = "resume"
+        if mode != "new" or run.is_named:
+            run.acquire(mode)
 
-    def _note_returned(self, key: str, is_recorded: bool) -> None:
-        self._journal.returned[key] = is_recorded
-        if self._resumed is not None:
-            self._resumed.add(key)
+    def _replay_or_record(self, setup: Json, reads: _ambient.Reads) -> Event | None:
+        """Returns the response to replay, or else records the request."""
+        run, journal, is_missing = self._run, self._journal, False
+        while True:
+            with journal.lock:
+                run.synchronize(journal)
+                # Another worker may have recorded the user's message.
+                if run.is_started and (not journal.is_loaded or len(self._events(setup)) > 1):
+                    journal.catch_up()
+                is_resuming = self._membership.is_resuming
+                if recorded := run.path.replay(journal.log, self._track, self._digest, self._names, is_resuming):
+                    return recorded
+                fence = run.fence if run.is_started and not is_missing else run.start_request(is_missing)
+                try:
+                    self._record_request(self._events(setup), reads, fence)
+                    run.path.in_flight.add(self._key)
+                    return None
+                except Refused as refusal:
+                    reason = refusal.details.get("reason")
+                    if reason == "run_lost":
+                        raise run.lost() from None
+                    if reason == "session_restarted":
+                        journal.reset()
+                        journal.catch_up(is_required=True)
+                    elif reason == "run_missing" and not is_missing:
+                        is_missing = True
+                    elif reason != "run_exists" or run.is_started:
+                        raise
+            if reason == "run_exists":
+                run.acquire("new")
 
-    def _events(self, setup: Json, names: list[str]) -> list[Event]:
+    def _next_key(self) -> str:
+        """Returns the first key of the run for this request that is neither answered nor in flight."""
+        keys = (f"llm/{self._digest}/{digest(self._run.info.id)[:8]}-{number}" for number in count())
+        events, in_flight = self._journal.log.events, self._run.path.in_flight
+        return next(key for key in keys if f"{key}/response" not in events and key not in in_flight)
+
+    def _event(self, type: str, key: str, fields: Json, metadata: Json = {}, *after: str | None) -> Event:
+        branch = {"branch": self._track[1]} if self._track[1] and type.startswith("llm_") else {}
+        return new_event(type, key, self._lane, {"run": self._run.info.id, **branch, **fields}, metadata, *after)
+
+    def _events(self, setup: Json) -> list[Event]:
         """Returns the new user messages, and the request as a delta against the lane's previous one."""
-        log, messages = self._journal.log, self._request.messages
-        key = self._key = f"llm/{self._digest}/{log.responses[self._digest]}"
+        log, messages, names = self._journal.log, self._request.messages, self._names
+        key = self._key = self._next_key()
         if key in log.events:
             return []
         base, roles = log.last_request.get(self._lane), [message["role"] for message in messages]
-        is_new_turn = roles[-1:] == ["user"] and f"{base}/response" in log.events
+        is_over = f"{base}/response" in log.events or (base and log.events[base].run not in (None, self._run.info.id))
+        is_new_turn = roles[-1:] == ["user"] and bool(is_over)
         pieces, literals = delta(log.digests(base), names, is_new_turn)
         users = user_input(roles, literals)[-_USER_EVENTS_MAX:]
         events = [
-            new_event("user_message", f"{key}/user/{at}", self._lane, {"message": self._settings.masked(messages[at])})
+            self._event("user_message", f"{key}/user/{at}", {"message": self._settings.masked(messages[at])})
             for at in users
         ]
         sent = {names[at] for at in users}
@@ -164,60 +210,75 @@ class ModelCall:
         if fields["setup"] not in log.setups:
             fields["setups"] = {fields["setup"]: setup}
         causes = [f"{base}/response", *(log.carriers.get(names[at]) for at in literals if at not in users)]
-        return [*events, new_event("llm_request", key, self._lane, fields, {"model": setup["model"]}, *causes)]
+        return [*events, self._event("llm_request", key, fields, {"model": setup["model"]}, *causes)]
 
-    def _record_request(self, events: list[Event], reads: _ambient.Reads) -> None:
-        journal, reserve = self._journal, self._settings.reserve
-        # The conversation has moved past any call that is still paused.
-        write = Write(events, unpause=[call for call, lane in journal.log.pauses.items() if lane == self._lane])
+    def _record_request(self, events: list[Event], reads: _ambient.Reads, fence: Json) -> None:
+        journal, run = self._journal, self._run
+        write = Write(events, labels=run.labels(self._settings), run=fence, first_sequence=journal.first_sequence)
         if events:
             journal.attach_reads(write, events[-1], reads)
-        if not reserve:
-            if events:
-                journal.append(write)
-            return
-        write.method = "budget.reserve"
-        write.params = {"agent": self._lane[0], "session": journal.id, "model": self._request.model or None}
-        write.params |= {"labels": [f"{name}={value}" for name, value in self._settings.journals.labels.items()]}
-        write.params |= {**reserve, "calls": 1}
+        if self._settings.reserve:
+            self._reserve(write)
+        elif events:
+            journal.append_fenced(write)
+        run.is_started = True
+
+    def _reserve(self, write: Write) -> None:
+        params: Json = {"agent": self._lane[0], "session": self._journal.id, "model": self._request.model or None}
+        params |= {"labels": [f"{name}={value}" for name, value in (write.labels or {}).items()]}
+        params |= {**self._settings.reserve, "calls": 1}
         try:
-            self._reservation = journal.commit(write)["id"]
+            self._reservation = self._journal.commit(replace(write, method="budget.reserve", params=params))["id"]
         except QuotaExceeded as refusal:
-            journal.append(Write([*events, self._error(refusal)], reads=write.reads, unpause=write.unpause))
+            self._journal.append_fenced(replace(write, events=[*write.events, self._error(refusal)]))
+            self._run.is_started = True
             raise
         except NotFound as refusal:
             remedy = f"set one, such as db.budgets.set('agent:{self._lane[0]}', 'day', money='10'), or omit reserve"
             raise NotFound(f"reserve is set, but no budget applies; {remedy}", refusal.code, refusal.details) from None
 
     def _finish(self, reply: ModelReply) -> Any:
+        try:
+            response, is_own = self._record_response(reply)
+        except BaseException as error:
+            self._leave("failed", error)
+            raise
+        self._run.path.give(response, self._track)
+        self._leave(None if response.call_digests else "completed")
+        return None if is_own else to_json(response.payload["native"])
+
+    def _record_response(self, reply: ModelReply) -> tuple[Event, bool]:
+        """Returns the response with which the run continues, and whether that is this call's own."""
         journal, usage, model = self._journal, reply.usage, reply.model or self._request.model
         cost = self._cost(model, reply)
         original = to_json({"message": reply.message, "native": reply.native})
         content = {name: self._settings.mask(value) for name, value in original.items()}
         fields = {"request": self._digest, **content, "masked": content != original}
-        fields["usage"] = {name: count for name, count in asdict(usage).items() if count}
+        fields["usage"] = {name: tokens for name, tokens in asdict(usage).items() if tokens}
         metadata: Json = {"model": model, "tokens_in": usage.input, "tokens_out": usage.output}
         metadata["duration_ms"] = math.ceil(1000 * (time.monotonic() - self._began))
         metadata |= {} if cost is None else {"cost_usd": cost}
         key = f"{self._key}/response"
-        write = Write([new_event("llm_response", key, self._lane, fields, metadata, self._key)])
+        write = Write([self._event("llm_response", key, fields, metadata, self._key)])
+        own = write.events[0]
         if self._reservation:
             # An unknown amount is charged as it was reserved.
             spent = {"money": cost, "tokens": usage.input + usage.output or None, "model": model or None}
             write.method, write.params = "budget.settle", {"id": self._reservation} | spent
         with journal.lock:
-            journal.append(write)
+            if left := self._run.path.left(journal.log, self._track, self._names, self._request.messages):
+                own.payload["replaces"] = left
+            is_taken = key in journal.log.events
+            journal.append(replace(write, events=()) if is_taken else write)
             stored = journal.log.events.get(key)
-            if stored is None or stored.payload == write.events[0].payload:
-                self._note_returned(key, is_recorded=False)
-                return None
-            # A concurrent call was recorded first. Both count toward the cost, but only one plan may be carried out.
-            fields["duplicate"] = True
-            journal.append(Write([new_event("llm_response", f"{key}/{new_id()}", self._lane, fields, metadata)]))
-            if stored.payload["masked"] or not stored.call_digests:
-                return None
-            self._note_returned(key, is_recorded=True)
-            return to_json(stored.payload["native"])
+            if stored is None or stored.payload == own.payload:
+                return own, True
+            # An overtaken worker's response was recorded first. Both cost money, but only one plan may be carried out.
+            is_usable = bool(stored.call_digests) and not stored.payload["masked"]
+            fields |= {"duplicate": True} if is_usable else {"replaces": [*left, key]}
+            second = self._event("llm_response", f"{key}/{new_id()}", fields, metadata)
+            journal.append(Write([second]))
+            return (stored, False) if is_usable else (second, True)
 
     def _cost(self, model: str, reply: ModelReply) -> Decimal | None:
         if not (reply.usage.input or reply.usage.output):
@@ -231,12 +292,26 @@ class ModelCall:
             return None
 
     def _fail(self, error: BaseException) -> None:
-        with self._journal.lock:
-            self._release(self._error(error))
+        self._run.path.broken.add(self._track)
+        try:
+            with self._journal.lock:
+                self._release(self._error(error))
+        finally:
+            self._leave("failed", error)
+
+    def _abandon(self) -> None:
+        if self._reservation:
+            self._release()
+        if not self._rerun:
+            self._leave("failed")
+
+    def _leave(self, end: End | None, error: BaseException | None = None) -> None:
+        self._run.path.in_flight.discard(self._key)
+        self._membership.leave(end, error)
 
     def _error(self, error: BaseException) -> Event:
         key, fields = self._journal.log.error_key(self._key), {"error": self._settings.masked(error_text(error))}
-        return new_event("error", key, self._lane, fields, {"model": self._request.model}, self._key)
+        return self._event("error", key, fields, {"model": self._request.model}, self._key)
 
     def _release(self, *events: Event) -> None:
         reservation, self._reservation = self._reservation, None

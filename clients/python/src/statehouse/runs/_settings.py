@@ -1,24 +1,24 @@
 """The configuration and the ambient state that model calls and tool calls share."""
 
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import contextmanager
-from contextvars import ContextVar
 from dataclasses import dataclass, field
 from decimal import Decimal
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from .._ambient import STEP, Reads
 from ._digest import to_json
 from ._journal import Journals
-from ._log import Lane
+from ._log import Lane, Track
+from ._worker import PROCESS, Workers
 from .guard import CallInfo, Guard
 from .prices import Usage
 
-RESUMED: ContextVar[set[str] | None] = ContextVar("statehouse_resumed", default=None)
-"""Inside `resuming`, the keys of the responses that have been returned."""
+if TYPE_CHECKING:
+    from ._run import Run
+    from .recorder import Recorder
 
 
-@dataclass(frozen=True)
+@dataclass(eq=False)
 class Settings:
     """The validated options of a recorder."""
 
@@ -28,6 +28,17 @@ class Settings:
     """The amounts that a model call holds, by unit; empty if budgets do not apply."""
     price: Callable[[str, Usage], Decimal | None]
     mask: Callable[[Any], Any]
+    labels: Mapping[str, str]
+    lease: float
+    on_message: str
+    version: str | None
+    workers: Workers = PROCESS
+    inferred: dict[str, "Run"] = field(default_factory=dict)
+    """The runs of steps that are made outside a scope, by session."""
+
+    @property
+    def namespace(self) -> str:
+        return self.journals.db.options.namespace
 
     def masked(self, value: Any) -> Any:
         return self.mask(to_json(value))
@@ -44,6 +55,12 @@ class RunningTool:
 
     key: str
     info: CallInfo
+    recorder: "Recorder"
+    run: "Run | None"
+    """None during a rerun."""
+    track: Track
+    outer: "RunningTool | None"
+    is_guarded: bool
     reads: Reads = field(default_factory=dict)
 
 
@@ -52,19 +69,16 @@ def running_tool() -> RunningTool | None:
     return step if isinstance(step, RunningTool) else None
 
 
+def outward(tool: RunningTool | None) -> Iterator[RunningTool]:
+    """Yields a running tool and those inside which it runs."""
+    while tool:
+        yield tool
+        tool = tool.outer
+
+
 def current_call() -> CallInfo:
     """Returns the call that the calling tool or `reconcile` function serves. Raises `LookupError` elsewhere."""
     step = running_tool()
     if step is None:
         raise LookupError("current_call() is available only inside a tool of a recorded agent")
     return step.info
-
-
-@contextmanager
-def resuming() -> Iterator[None]:
-    """Marks a run as the continuation of an interrupted one, so that even a recorded final response is reused."""
-    token = RESUMED.set(set())
-    try:
-        yield
-    finally:
-        RESUMED.reset(token)

@@ -1,53 +1,68 @@
-"""Records one tool call and applies its guard."""
+"""Records one tool call, and carries out the server's verdict on a guarded one."""
 
 import logging
 import math
 import time
-from collections.abc import Awaitable, Callable, Generator, Sequence
-from contextlib import suppress
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass, replace
 from functools import partial
-from typing import Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 
-from ..exceptions import EffectFailed, Fenced, RuleBroken
+from ..exceptions import Refused
+from ._arguments import Arguments
 from ._digest import digest, to_json
-from ._journal import Write
-from ._ledger import REPORTED, Effect
-from ._log import Event, new_event
-from ._settings import RESUMED, RunningTool, Settings
+from ._journal import WAIT_SECONDS, Write
+from ._ledger import Effect
+from ._log import Event, Track, new_event
+from ._run import Run
+from ._scope import Membership
+from ._settings import RunningTool, running_tool
 from ._steps import Flow, Invoke, NotStarted, Outcome, adrive, drive
 from ._threads import offload
-from .guard import NOT_DONE, UNKNOWN, CallInfo, Finding, Guard, Pause
-from .messages import Json, ToolResult, error_text, tool_message
+from .guard import NOT_DONE, UNKNOWN, CallInfo, ErrorResult, Finding, Guard, GuardError, Pause, RunPaused
+from .messages import Json, ToolResult, call_part, error_text, tool_message
 from .rerun import Rerun, current_rerun
+
+if TYPE_CHECKING:
+    from .recorder import Recorder
 
 T = TypeVar("T")
 
+Describe = Callable[[Any], ToolResult]
+
 _log = logging.getLogger("statehouse.runs")
 
-_POLL_SECONDS = 0.25
+
+@dataclass(frozen=True)
+class PlannedCall:
+    """The parameters of `Recorder.tool_call`."""
+
+    id: str
+    name: str
+    arguments: Any
+    validate: Callable[[], Any] | None
+    control_flow: tuple[type[BaseException], ...]
+    branch: str | None
 
 
 class ToolCall:
     """One tool call. `run` returns the framework's result, or a `Pause` that the binding turns into an interrupt."""
 
-    def __init__(
-        self,
-        settings: Settings,
-        session_id: str,
-        call_id: str,
-        name: str,
-        arguments: Any,
-        validate: Callable[[], Any] | None,
-        control_flow: tuple[type[BaseException], ...],
-    ) -> None:
-        self.guard: Guard | None = settings.guards.get(name)
-        self._settings, self._journal = settings, settings.journals.get(session_id)
-        self._id, self._name, self._arguments = call_id, name, arguments
-        self._validate, self._control_flow = validate, control_flow
-        self._lane, self._rerun, self._is_resumed = settings.lane(), current_rerun(), RESUMED.get() is not None
-        self._shown = settings.masked(arguments)
-        self._digest = digest([call_id, name, self._shown])
+    _run: Run
+
+    def __init__(self, recorder: "Recorder", session_id: str, call: PlannedCall, guard: Guard | None) -> None:
+        self.guard: Guard | None = guard
+        self.arguments: Any = call.arguments
+        """Inside `execute`, the arguments to give the tool: the model's, plus the generated defaults that the guard saw.
+        It is the object that was passed to `tool_call` unless a default had to be added."""
+        self._recorder, self._settings, self._call = recorder, recorder._settings, call
+        self._journal, self._membership = self._settings.journals.get(session_id), Membership(recorder, session_id)
+        self._lane, self._outer, self._rerun = self._settings.lane(), running_tool(), current_rerun()
+        self._track: Track = (self._lane, call.branch)
+        self._shown = self._settings.masked(call.arguments)
+        self._digest = digest([call.id, call.name, self._shown])
         self._key = ""
+        self._plan: str | None = None
         self._effect: Effect | None = None
         self._step: RunningTool | None = None
         self._unsent: list[Event] = []
@@ -72,249 +87,295 @@ class ToolCall:
 
     async def awaits_approval(self) -> Pause | None:
         """Requests the approval if the call needs one, and returns the pause while it is pending."""
+        verdict = await offload(self._check)
+        return verdict if isinstance(verdict, Pause) and verdict.kind == "approval" else None
 
-        def check() -> Pause | None:
-            if self._rerun:
-                verdict: object = self._rerun._tool(self._digest, self._call(), is_guarded=True)[1]
-            else:
-                verdict = self._open() or (self._effect and self._approve(self._effect))
-            return verdict if isinstance(verdict, Pause) and verdict.kind == "approval" else None
+    def _check(self) -> object:
+        if self._rerun:
+            return self._rerun._tool(self._digest, self._summary(), is_guarded=True)[1]
+        self._run = self._membership.join()
+        try:
+            if self._open() or not self._effect:
+                return None
+            verdict = self._decide(self._effect, {"check_only": True})
+            return self._pause("approval", verdict["id"]) if verdict.get("kind") == "approval" else None
+        finally:
+            self._membership.leave()
 
-        return await offload(check)
-
-    def _flow(self, describe: Callable[[Any], ToolResult]) -> Flow:
+    def _flow(self, describe: Describe) -> Flow:
         if self._rerun:
             return (yield from self._replay(self._rerun, describe))
-        if result := self._open():
-            return Outcome(result)
-        if self._effect:
-            return (yield from self._guarded(self._effect, describe))
-        if self._unsent:
-            self._append([])
-        outcome = yield Invoke(self._enter())
-        if outcome.error is None:
-            self._done(describe(outcome.value))
-        elif not isinstance(outcome.error, self._control_flow):
-            self._append([self._error(outcome.error)], has_reads=True)
-        return outcome
+        run = self._run = self._membership.join()
+        try:
+            if result := self._open():
+                return Outcome(result)
+            outcome = yield from (self._guarded(self._effect, describe) if self._effect else self._unguarded(describe))
+            if outcome.error or isinstance(outcome.value, Pause):
+                run.path.broken.add(self._track)
+            return outcome
+        finally:
+            self._membership.leave()
 
-    def _replay(self, rerun: Rerun, describe: Callable[[Any], ToolResult]) -> Flow:
-        self._key, recorded = rerun._tool(self._digest, self._call(), self.guard is not None)
+    def _replay(self, rerun: Rerun, describe: Describe) -> Flow:
+        self._key, recorded = rerun._tool(self._digest, self._summary(), self.guard is not None)
         if isinstance(recorded, Exception):
             return Outcome(error=recorded)
         if recorded is not None:
             return Outcome(recorded)
         outcome = yield Invoke(self._enter())
         if outcome.error is None:
-            rerun._compare(self._key, self._name, self._settings.masked(describe(outcome.value).content))
+            rerun._compare(self._key, self._call.name, self._settings.masked(describe(outcome.value).content))
         return outcome
 
     def _open(self) -> ToolResult | None:
         """Identifies the call. Returns a result if the tool must not run: a recorded one, or a validation error."""
-        journal = self._journal
-        with journal.lock:
-            is_own_plan = journal.log.plan(self._digest) in journal.returned
-            is_started = f"{journal.log.call_key(self._digest)}/called" in journal.log.events
-            if not (journal.is_loaded and is_own_plan) or is_started:
-                journal.catch_up(is_required=self.guard is not None)
-            log = journal.log
-            self._key, plan = log.call_key(self._digest), log.plan(self._digest)
-            if recorded := log.events.get(f"{self._key}/result"):
-                # A different result would change the next request, and with it the call ids that guards rely on.
-                is_replay = self._is_resumed or journal.returned.get(plan or "", False)
-                if self.guard or (is_replay and not recorded.payload["masked"]):
-                    return recorded.result
-            fields = {"name": self._name, "arguments": self._shown}
-            self._unsent = self._missing(self._event("tool_called", "called", fields, plan))
+        run, call = self._run, self._call
+        with run.starting:
+            if not run.is_started and run.mode == "new":
+                run.identify([{"role": "user"}], [digest(to_json(call_part("", call.name, call.arguments)))])
+            run.acquire(run.mode or "continue")
+        with self._journal.lock:
+            self._locate()
+            run.close_pauses(step=self._key)
+            if recorded := self._recorded():
+                return recorded
+            fields = {"name": call.name, "arguments": self._shown}
+            self._unsent = self._missing(self._event("tool_called", "called", fields, self._plan))
         if self.guard is None:
             return None
         try:
-            arguments = to_json(self._validate() if self._validate else self._arguments)
-            if not isinstance(arguments, dict):
-                raise ValueError("they must be a JSON object")
+            arguments = Arguments(call.arguments, call.validate, self._settings.mask)
+        except GuardError:
+            raise
         except ValueError as error:
             return self._done(ToolResult(f"Not executed: invalid arguments: {error}", "error"))
-        self._effect = Effect(self._settings, self.guard, self._name, arguments, digest([journal.id, self._key]))
+        self._effect = Effect(self._settings, self.guard, call.name, arguments, digest([self._journal.id, self._key]))
         return None
 
-    def _guarded(self, effect: Effect, describe: Callable[[Any], ToolResult]) -> Flow:
-        while True:
-            claim = self._approve(effect) or self._claim(effect)
-            if not isinstance(claim, dict):
-                return Outcome(claim)
-            if claim.get("token") is not None:
-                with effect.heartbeat(claim["token"]):
-                    return (yield from self._execute(effect, claim, describe))
-            if claim["status"] == "succeeded":
-                return Outcome(self._reuse(effect.result(claim)))
-            if claim["status"] == "failed":
-                raise EffectFailed(f"{effect.key} has no attempts left: {claim['error']}", effect.key)
-            if claim["status"] == "running":
-                yield _POLL_SECONDS
-            elif outcome := (yield from self._resolve(effect, claim)):
-                return outcome
+    def _locate(self) -> None:
+        """Finds the call's plan and key. The log is read again unless this attempt has just been given that plan."""
+        journal, path = self._journal, self._run.path
+        self._run.synchronize(journal)
+        plan = path.plan(journal.log, self._digest, self._track)
+        is_fresh = path.is_given(plan) and plan in journal.log.events
+        if (
+            not (journal.is_loaded and is_fresh)
+            or f"{journal.log.call_key(self._digest, plan)}/called" in journal.log.events
+        ):
+            journal.catch_up(is_required=self.guard is not None)
+        self._plan = path.plan(journal.log, self._digest, self._track)
+        self._key = journal.log.call_key(self._digest, self._plan)
+        response = journal.log.plan_of(self._key, self._call.id)
+        if response and response.lane == self._lane:
+            if not path.is_given(response.key) or response.key not in path.replayed:
+                self._track = response.track
+            path.reach(response)
 
-    def _approve(self, effect: Effect) -> Pause | ToolResult | None:
-        """Returns None if the call may be claimed."""
-        if not (effect.needs_approval and effect.is_claimable()):
-            return None
-        requested = self._event("approval_requested", "requested", {"id": effect.approval_id})
-        write = Write([*self._unsent, *self._missing(requested)], pause=self._index("approval", effect.approval_id))
-        write.method, write.params = "approval.request", effect.approval_request(self._journal.id)
-        approval = self._commit(write)
-        if approval["status"] == "pending":
-            return Pause("approval", effect.approval_id, self._journal.id, self._name, self._shown)
-        status, decision = (
-            "approved" if approval["status"] == "used" else approval["status"],
-            approval["decision"] or {},
+    def _recorded(self) -> ToolResult | None:
+        """Returns the recorded outcome to reuse. A different one would change the next request, and so the run's path."""
+        log, path = self._journal.log, self._run.path
+        result, called = log.events.get(f"{self._key}/result"), log.events.get(f"{self._key}/called")
+        if self.guard:
+            return result.result if result else None
+        is_earlier = (
+            called and called.run in (None, self._run.info.id) and (called.sequence or math.inf) <= path.horizon
         )
-        by, reason = decision.get("by") or "", self._settings.masked(decision.get("reason") or "")
-        fields = {"id": effect.approval_id, "status": status, "by": by, "reason": reason}
-        self._unsent += self._missing(self._event("approval_decided", "decided", fields))
-        if status == "approved":
+        if not (is_earlier or self._plan in path.replayed):
             return None
-        text = f"Not executed: the approval was {status}." + (f" Reason: {reason}" if reason else "")
-        return self._done(ToolResult(text, "rejected"))
+        if result:
+            return None if result.payload["masked"] else result.result
+        return ToolResult(log.seen_errors[self._key], "error") if self._key in log.seen_errors else None
 
-    def _claim(self, effect: Effect) -> Json | ToolResult:
-        try:
-            return self._commit(Write(self._unsent, "tools.claim", effect.claim_request(), unpause=[self._key]))
-        except Fenced as refusal:
-            text = f"Not executed: the approval was {refusal.details.get('reason', 'not usable')}."
-            return self._done(ToolResult(text, "rejected"))
-        except RuleBroken as refusal:
-            if refusal.details.get("reason") != "other_input":
-                raise
-            text = f"Not executed: {effect.key} was already requested with different arguments."
-            return self._done(ToolResult(text, "conflict"))
-
-    def _execute(self, effect: Effect, claim: Json, describe: Callable[[Any], ToolResult]) -> Flow:
-        """Runs the tool under a claim. Its outcome is buffered if need be: until it is stored, the ledger says unknown."""
-        finish = {"key": effect.key, "token": claim["token"]}
+    def _unguarded(self, describe: Describe) -> Flow:
+        if self._unsent:
+            self._append([])
         outcome = yield Invoke(self._enter())
-        if (error := outcome.error) is None:
-            result = describe(outcome.value)
-            self._done(result, finish | self._succeeded(effect, result.content))
+        if outcome.error is None:
+            # A subagent's pause must reach the application even if the tool treats it as an answer.
+            if pause := self._run.pause_inside(self._key):
+                return Outcome(pause)
+            self._done(describe(outcome.value))
+        elif not isinstance(outcome.error, (RunPaused, *self._call.control_flow)):
+            self._append([self._error(outcome.error)], has_reads=True)
+        return outcome
+
+    def _guarded(self, effect: Effect, describe: Describe) -> Flow:
+        extra: Json = {}
+        wait = 0.0
+        while True:
+            verdict = self._decide(effect, extra, wait)
+            wait = 0.0
+            match verdict["verdict"]:
+                case "execute":
+                    with effect.heartbeat(verdict["claim"]):
+                        return (yield from self._execute(effect, {"claim": verdict["claim"]}, describe))
+                case "reuse":
+                    return Outcome(self._reuse(effect.result(verdict)))
+                case "refuse":
+                    return Outcome(self._done(ToolResult(verdict["text"], verdict["status"]), {}))
+                case "pause":
+                    return Outcome(self._pause(verdict["kind"], verdict["id"]))
+                case "wait":
+                    wait = WAIT_SECONDS
+                    yield 0.0
+                case "reconcile":
+                    found = yield from self._reconcile(effect)
+                    if found.error:
+                        return found
+                    finding = {name: verdict[name] for name in ("claim", "asked_at_ms")}
+                    if isinstance(found.value, Finding):
+                        finding["outcome"] = "not_done" if found.value is NOT_DONE else "unknown"
+                    else:
+                        finding |= effect.succeeded(found.value)
+                    extra["finding"] = finding
+                case other:
+                    raise GuardError(f"the server's verdict on {effect.tool} is {other!r}; upgrade this client")
+
+    def _decide(self, effect: Effect, extra: Json, wait: float = 0.0) -> Json:
+        """Returns the server's verdict, after any revisions that it asks for."""
+        run, is_recreated = self._run, False
+        while True:
+            with self._journal.lock:
+                optional = {"plan": self._plan, "displaced": run.path.displaced(self._journal.log)}
+            request = self._place() | effect.describe(run.info) | extra
+            request |= {name: value for name, value in optional.items() if value}
+            if "check_only" in extra and not (request["approval"] or optional["displaced"]):
+                return {}
+            write = Write(self._unsent, "guard.begin", request, labels=run.labels(self._settings))
+            try:
+                verdict = self._journal.commit(write, wait)
+            except Refused as refusal:
+                if refusal.details.get("reason") == "run_lost":
+                    raise run.lost() from None
+                if refusal.details.get("reason") != "run_missing" or is_recreated:
+                    raise
+                run.recreate()
+                is_recreated = True
+                continue
+            self._unsent = [] if verdict.get("recorded") else self._unsent
+            effect.key = verdict.get("key") or effect.key
+            if verdict["verdict"] != "revise":
+                return verdict
+            effect.arguments.revise(verdict.get("defaults") or ())
+            if verdict.get("reason") is not None:
+                extra["reason"] = self._settings.masked(verdict["reason"])
+
+    def _execute(self, effect: Effect, claim: Json, describe: Describe) -> Flow:
+        """Runs the tool under a claim. Its outcome is buffered if need be: until it is stored, the ledger says unknown."""
+        try:
+            self.arguments = effect.arguments.for_tool
+        except GuardError as refusal:
+            return (yield from self._failed(effect, claim, NotStarted(str(refusal))))
+        outcome = yield Invoke(self._enter())
+        if outcome.error:
+            return (yield from self._failed(effect, claim, outcome.error))
+        if pause := self._run.pause_inside(self._key):
+            ended = yield from self._failed(effect, claim, RunPaused(pause))
+            return Outcome(pause) if isinstance(ended.error, RunPaused) else ended
+        result = describe(outcome.value)
+        if not result.is_error:
+            self._done(result, claim | effect.succeeded(result.content))
             return outcome
-        text = self._settings.masked(error_text(error))
-        is_control_flow = isinstance(error, self._control_flow)
+        error = ErrorResult(result.content)
+        if result.status == "error" and not isinstance(error, effect.guard.safe_errors):
+            return (yield from self._failed(effect, claim | {"is_error_result": True}, error))
+        self._done(result, claim | {"outcome": "failed", "error": self._text(error)})
+        return outcome
+
+    def _failed(self, effect: Effect, claim: Json, error: BaseException) -> Flow:
+        """Settles a claim whose tool raised."""
+        text, is_control_flow = self._text(error), isinstance(error, (RunPaused, *self._call.control_flow))
         if isinstance(error, (NotStarted, *effect.guard.safe_errors)):
-            finish |= {"outcome": "failed", "error": text}
+            finish = claim | {"outcome": "failed", "error": text}
             if is_control_flow or isinstance(error, NotStarted) or not isinstance(error, Exception):
                 self._append([], finish)
-                return outcome
+                return Outcome(error=error)
             self._unsent.append(self._error(error))
             return Outcome(self._done(ToolResult(error_text(error), "error"), finish))
-        if is_control_flow:
-            text += f" (if the tool raises this before its effect, add {type(error).__name__} to safe_errors)"
+        if is_control_flow or isinstance(error, ErrorResult):
+            text += f" (if this happens before the tool's effect, add {type(error).__name__} to safe_errors)"
         self._unsent.append(self._error(error))
-        found = (yield from self._call_reconcile(effect)) if isinstance(error, Exception) else outcome
+        found = (yield from self._reconcile(effect)) if isinstance(error, Exception) else Outcome(error=error)
         # NOT_DONE is not trusted here, because the request that just failed may still be in flight.
         if found.error is None and not isinstance(found.value, Finding):
             result = ToolResult(to_json(found.value), "reused")
-            return Outcome(self._done(result, finish | self._succeeded(effect, result.content)))
-        pause = self._pause(effect, claim, text, finish | {"outcome": "unknown", "error": REPORTED + text})
+            return Outcome(self._done(result, {"claim": claim["claim"]} | effect.succeeded(result.content)))
+        self._append([], claim | {"outcome": "unknown", "error": text}, has_reads=True)
+        pause = self._pause("outcome_unknown", effect.key)
         return found if found.error else Outcome(pause)
 
-    def _resolve(self, effect: Effect, claim: Json) -> Generator[Invoke | float, Outcome, Outcome | None]:
-        """Settles an unknown outcome through `reconcile`. Returns None if the call can be claimed again."""
-        error = claim["error"] or ""
-        found = yield from self._call_reconcile(effect)
-        if found.value is NOT_DONE and error.startswith(REPORTED) and effect.guard.settle_after:
-            yield max(effect.guard.settle_after - (claim.get("ambiguous_ms") or 0) / 1000, 0.0)
-            found = yield from self._call_reconcile(effect)
-        if found.error:
-            return found
-        if found.value is UNKNOWN:
-            return Outcome(self._pause(effect, claim, error.removeprefix(REPORTED)))
-        not_done = {"outcome": "failed", "error": "reconciled: the effect did not happen"}
-        settled = not_done if found.value is NOT_DONE else self._succeeded(effect, found.value)
-        # Another worker may have settled this attempt; the next claim shows how.
-        with suppress(RuleBroken):
-            attempt = {"key": effect.key, "attempt": claim["attempt"]}
-            self._settings.journals.db.execute("tools.reconcile", attempt | settled)
-        return None
-
-    def _call_reconcile(self, effect: Effect) -> Flow:
+    def _reconcile(self, effect: Effect) -> Flow:
         """Returns the answer of `reconcile`. The outcome has an error only if the run is being stopped."""
         if effect.guard.reconcile is None:
             return Outcome(UNKNOWN)
-        found = yield Invoke(self._step or self._enter(), partial(effect.guard.reconcile, effect.arguments))
+        found = yield Invoke(self._step or self._enter(), partial(effect.guard.reconcile, effect.values))
         if isinstance(found.error, Exception):
-            _log.warning("reconcile failed for %s: %s", effect.key, self._settings.masked(error_text(found.error)))
+            _log.warning("reconcile failed for %s: %s", effect.key, self._text(found.error))
             return Outcome(UNKNOWN)
         return Outcome(UNKNOWN) if found.error is None and found.value is None else found
-
-    def _succeeded(self, effect: Effect, content: Any) -> Json:
-        return {"outcome": "succeeded", "output": effect.output(self._settings.masked(content))}
 
     def _reuse(self, content: Any) -> ToolResult:
         """Prefers the event of a worker that ran this same call, since it has the framework's whole result."""
         with self._journal.lock:
             self._journal.catch_up()
             recorded = self._journal.log.events.get(f"{self._key}/result")
-        return recorded.result if recorded else self._done(ToolResult(content, "reused"))
+        return self._done(recorded.result if recorded else ToolResult(content, "reused"), {})
 
-    def _pause(self, effect: Effect, claim: Json, error: str, finish: Json | None = None) -> Pause:
-        event = self._event("tool_outcome_unknown", f"unknown/{claim['attempt']}", {"id": effect.key, "error": error})
-        self._append([event], finish, has_reads=True, pause=self._index("tool", effect.key))
-        return Pause("outcome_unknown", effect.key, self._journal.id, self._name, self._shown)
+    def _pause(self, kind: str, id: str) -> Pause:
+        place = (id, self._journal.id, self._call.name, self._shown)
+        pause = Pause("approval" if kind == "approval" else "outcome_unknown", *place)
+        self._run.open_pause(self._key, pause, self._track, self._outer)
+        return pause
 
     def _done(self, result: ToolResult, finish: Json | None = None) -> ToolResult:
         original = to_json({"content": result.content, "native": result.native})
         masked = {name: self._settings.mask(value) for name, value in original.items()}
-        fields = {"message": tool_message(self._id, masked["content"]), "status": result.status}
+        fields = {"message": tool_message(self._call.id, masked["content"]), "status": result.status}
         fields |= {"masked": masked != original} | ({"ledger": self._effect.key} if self._effect else {})
         fields |= {} if result.native is None else {"native": masked["native"]}
         event = self._event("tool_result", "result", fields, self._journal.log.last_nested.get(self._key))
         event.metadata["duration_ms"] = math.ceil(1000 * (time.monotonic() - self._began))
-        self._append(self._missing(event), finish, has_reads=True, unpause=[self._key] if self.guard else [])
+        self._append(self._missing(event), finish, has_reads=True)
         return result
+
+    def _text(self, error: BaseException) -> str:
+        return str(self._settings.masked(error_text(error)))
 
     def _error(self, error: BaseException) -> Event:
         suffix = self._journal.log.error_key(self._key).removeprefix(f"{self._key}/")
-        return self._event("error", suffix, {"error": self._settings.masked(error_text(error))})
+        return self._event("error", suffix, {"error": self._text(error)})
 
     def _enter(self) -> RunningTool:
-        effect = [self._effect.key, self._effect.input] if self._effect else [self._journal.id, self._key]
-        unique = digest([self._settings.journals.db.options.namespace, *effect])
-        self._step = RunningTool(self._key, CallInfo(self._journal.id, self._id, self._name, unique))
+        effect = [self._effect.key, self._effect.arguments.identity] if self._effect else [self._journal.id, self._key]
+        info = CallInfo(self._journal.id, self._call.id, self._call.name, digest([self._settings.namespace, *effect]))
+        run = None if self._rerun else self._run
+        self._step = RunningTool(self._key, info, self._recorder, run, self._track, self._outer, bool(self.guard))
         self._began = time.monotonic()
         return self._step
 
-    def _call(self) -> Json:
-        return {"call_id": self._id, "name": self._name, "arguments": self._shown}
+    def _summary(self) -> Json:
+        return {"call_id": self._call.id, "name": self._call.name, "arguments": self._shown}
+
+    def _place(self) -> Json:
+        """Returns the members that identify the call in `guard.begin` and `guard.finish`."""
+        place = {"session_id": self._journal.id, "run": self._run.fence, "agent": self._lane[0], "step": self._key}
+        return place | {"call_id": self._call.id} | ({"parent": self._lane[1]} if self._lane[1] else {})
 
     def _event(self, type: str, suffix: str, fields: Json, cause: str | None = None) -> Event:
-        key, metadata = f"{self._key}/{suffix}", {"tool_name": self._name}
-        return new_event(type, key, self._lane, {"call_id": self._id} | fields, metadata, cause, f"{self._key}/called")
+        key, metadata = f"{self._key}/{suffix}", {"tool_name": self._call.name}
+        fields = {"run": self._run.info.id, "call_id": self._call.id} | fields
+        return new_event(type, key, self._lane, fields, metadata, cause, f"{self._key}/called")
 
     def _missing(self, event: Event) -> list[Event]:
         is_known = event.key in self._journal.log.events or any(one.key == event.key for one in self._unsent)
         return [] if is_known else [event]
 
-    def _index(self, kind: str, ref: str) -> Json:
-        return {"id": self._key, "agent": self._lane[0], "kind": kind, "ref": ref}
-
-    def _commit(self, write: Write) -> Json:
+    def _append(self, events: list[Event], finish: Json | None = None, *, has_reads: bool = False) -> None:
         with self._journal.lock:
-            response = self._journal.commit(write)
-        if "recorded" in response:
-            self._unsent = []
-        return response
-
-    def _append(
-        self,
-        events: list[Event],
-        finish: Json | None = None,
-        *,
-        has_reads: bool = False,
-        pause: Json | None = None,
-        unpause: Sequence[str] = (),
-    ) -> None:
-        write = Write([*self._unsent, *events], "tools.finish" if finish else None, finish or {}, (), pause, unpause)
-        self._unsent = []
-        with self._journal.lock:
-            if has_reads and events and self._step:
-                self._journal.attach_reads(write, events[-1], dict(self._step.reads))
+            unsent, self._unsent = [one for one in self._unsent if one.key not in self._journal.log.events], []
+            write = Write([*unsent, *events], labels=self._run.labels(self._settings))
+            if finish is not None and self._effect:
+                write = replace(write, method="guard.finish", params=self._place() | {"key": self._effect.key} | finish)
+            if has_reads and write.events and self._step:
+                self._journal.attach_reads(write, write.events[-1], dict(self._step.reads))
             self._journal.append(write)

@@ -1,13 +1,16 @@
 """The parts from which a framework binding is built. Applications do not need this module.
 
-A binding extends `Recorder`, converts the framework's messages, and passes each model call to `Recorder.model_call` and each
-tool call to `Recorder.tool_call`.
+A binding extends `Recorder`, opens a `RunScope` around each invocation, converts the framework's messages, and passes each
+model call to `Recorder.model_call` and each tool call to `Recorder.tool_call`. Without a scope, runs are inferred
+from the steps.
 """
 
 from .._ambient import locate_session_with
+from ._dangling import MissingResult
 from ._digest import to_json
 from ._model import ModelCall
-from ._settings import resuming, running_tool
+from ._scope import RecordedResponse, RunScope, current_scope, guarding_recorder, resuming
+from ._settings import running_tool
 from ._steps import NotStarted
 from ._threads import offload
 from ._tool import ToolCall
@@ -17,16 +20,21 @@ from .rerun import current_rerun
 
 __all__ = [
     "Json",
+    "MissingResult",
     "ModelCall",
     "ModelReply",
     "ModelRequest",
     "NotStarted",
+    "RecordedResponse",
     "RecorderOptions",
+    "RunScope",
     "ToolCall",
     "ToolResult",
     "call_part",
     "current_rerun",
+    "current_scope",
     "enclosing_session",
+    "guarding_recorder",
     "locate_session_with",
     "media_part",
     "offload",

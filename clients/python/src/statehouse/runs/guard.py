@@ -7,6 +7,7 @@ from inspect import iscoroutinefunction
 from typing import Any, Final, Literal
 
 from ..exceptions import StatehouseError
+from .info import RunInfo
 
 
 class Finding(Enum):
@@ -26,21 +27,27 @@ UNKNOWN: Final = Finding.UNKNOWN
 class Guard:
     """Runs a tool at most once per call.
 
-    Each function that you pass to a guard receives the call's validated arguments as a dict of JSON values.
+    Each function that you pass to a guard receives the call's validated arguments as a dict of JSON values. A
+    `Decimal` is its text, which also compares and computes as a number; a `SecretStr` is its content.
     """
 
-    key: Callable[[dict[str, Any]], str | int] | None = None
+    key: Callable[[dict[str, Any]], str | int] | Callable[[dict[str, Any], RunInfo], str | int] | None = None
     """Returns a business key. The tool then runs at most once per key, across sessions: a later call with the same
-    arguments gets the stored result, and one with different arguments is rejected."""
+    arguments gets the stored result, and one with different arguments is rejected. Another agent, or a run with another
+    `user` label, learns only that the action was requested. A function that requires two parameters also gets the run."""
     approval: bool | Callable[[dict[str, Any]], bool] = False
     """Whether a person must approve the call first. The approval is valid for exactly these arguments."""
+    approval_ttl: float = 7 * 86400.0
+    """Seconds after which a request for approval expires."""
     reconcile: Callable[[dict[str, Any]], Any] | None = None
     """Looks up an unknown outcome, and returns the tool's result, `NOT_DONE` or `UNKNOWN`. None and an exception count as
     `UNKNOWN`. It may be a coroutine function if the agent runs asynchronously."""
     safe_errors: tuple[type[BaseException], ...] = ()
-    """Exceptions that prove that nothing happened. After any other one, including a timeout, the outcome is unknown."""
+    """Exceptions that prove that nothing happened. After any other one, including a timeout, the outcome is unknown.
+    A result with an error status counts as `ErrorResult`."""
     settle_after: float = 30.0
-    """Seconds for which a request that failed may still take effect. `NOT_DONE` counts only after this time."""
+    """Seconds for which the request of a call that failed or crashed may still take effect. `NOT_DONE` counts only
+    after this time."""
     claim: float = 30.0
     """Seconds after its last heartbeat at which a worker counts as dead."""
     keep: float = 30 * 86400.0
@@ -57,8 +64,8 @@ class Guard:
             isinstance(kind, type) and issubclass(kind, BaseException) for kind in self.safe_errors
         ):
             raise TypeError(f"safe_errors is {self.safe_errors!r}; it must be a tuple of exception classes")
-        if not (self.claim > 0 and self.keep > 0 and self.settle_after >= 0):
-            raise ValueError("claim and keep must be positive, and settle_after must not be negative")
+        if not (self.claim > 0 and self.keep > 0 and self.approval_ttl > 0 and self.settle_after >= 0):
+            raise ValueError("claim, keep and approval_ttl must be positive, and settle_after must not be negative")
 
 
 @dataclass(frozen=True)
@@ -74,9 +81,12 @@ class CallInfo:
 
 @dataclass(frozen=True)
 class Pause:
-    """The reason why a run waits. `id` names the approval, or the tool call to pass to `tools.reconcile`."""
+    """The reason why a run waits. `id` names the approval, or the tool call to pass to `tools.reconcile`.
 
-    kind: Literal["approval", "outcome_unknown"]
+    The kind is "interrupt" only if a message was refused because the application's own interrupt has paused the run.
+    """
+
+    kind: Literal["approval", "outcome_unknown", "interrupt"]
     id: str
     session: str
     tool: str
@@ -94,8 +104,14 @@ class RunPaused(StatehouseError):
         self.pause: Pause = pause
 
     def __str__(self) -> str:
+        if self.pause.kind == "interrupt":
+            return f"session {self.pause.session} is paused: its run waits for the answer to an interrupt"
         need = "needs the approval" if self.pause.kind == "approval" else "has an unknown outcome; reconcile"
         return f"session {self.pause.session} is paused: {self.pause.tool} {need} {self.pause.id}"
+
+
+class ErrorResult(Exception):
+    """Stands for a result with an error status. In `safe_errors`, it declares that such a result means nothing happened."""
 
 
 class GuardError(StatehouseError, ValueError):

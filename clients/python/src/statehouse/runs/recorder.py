@@ -1,27 +1,34 @@
 """The framework-neutral part of every binding."""
 
 import asyncio
+import math
 import time
-from collections.abc import AsyncIterator, Callable, Iterable, Iterator, Mapping
+from collections.abc import AsyncIterator, Callable, Iterable, Iterator, Mapping, Sequence
+from contextvars import copy_context
 from dataclasses import dataclass
 from decimal import Decimal, InvalidOperation
+from functools import partial
 from typing import Any, Literal, TypedDict, overload
 
 from ..aio.client import AsyncClient
 from ..exceptions import NotFound
 from ..sync.client import Client
 from ._clients import blocking_client
+from ._dangling import MissingResult, dangling_calls, explanation, settled_result, step_of_call
 from ._journal import Journals, is_run_event
 from ._log import step_of
 from ._model import ModelCall
+from ._scope import caller_guarding
 from ._settings import Settings
 from ._threads import offload
-from ._tool import ToolCall
+from ._tool import PlannedCall, ToolCall
 from .guard import Guard, GuardError
+from .info import RunInfo, RunStatus, checked_labels, info_of
 from .masking import mask_secrets
-from .messages import ModelRequest
+from .messages import Json, ModelRequest
 from .prices import Usage, list_price
 from .recording import entry_of
+from .rerun import current_rerun
 
 _POLL_SECONDS = 1.0
 _REPEAT_SECONDS = 60.0
@@ -37,6 +44,9 @@ class RecorderOptions(TypedDict, total=False):
     price: Callable[[str, Usage], Decimal | None]
     mask: Callable[[Any], Any]
     on_error: Literal["log", "raise"]
+    lease: float
+    on_message: Literal["supersede", "refuse"]
+    version: str | None
 
 
 @dataclass(frozen=True)
@@ -64,10 +74,14 @@ class Recorder:
         reserve: The amount in USD that each model call reserves from the budgets. If neither this nor `reserve_tokens`
             is set, budgets do not apply.
         reserve_tokens: The number of tokens that each model call reserves. Required if a budget limits tokens.
-        labels: Labels for new sessions. Each also selects the budget `label:NAME=VALUE`.
+        labels: Labels for every run and for new sessions. Each also selects the budget `label:NAME=VALUE`.
         price: Returns the cost in USD for a model and its usage, or None if that is unknown.
         mask: Removes secrets from a JSON value before it is stored.
         on_error: With "log", a run continues if its events cannot be stored. Guards and budgets always raise.
+        lease: Seconds after its last heartbeat at which a worker loses its runs to one that resumes them.
+        on_message: What a new message does to a paused run. "supersede" ends the run and withdraws its approvals;
+            "refuse" makes the new invocation raise `RunPaused`.
+        version: The application's release, which is stored with each run.
     """
 
     def __init__(
@@ -82,6 +96,9 @@ class Recorder:
         price: Callable[[str, Usage], Decimal | None] = list_price,
         mask: Callable[[Any], Any] = mask_secrets,
         on_error: Literal["log", "raise"] = "log",
+        lease: float = 15.0,
+        on_message: Literal["supersede", "refuse"] = "supersede",
+        version: str | None = None,
     ) -> None:
         if not isinstance(agent, str) or not agent:
             raise ValueError(f"agent is {agent!r}; it must be a non-empty name")
@@ -92,15 +109,21 @@ class Recorder:
         for name, guard in guards.items():
             if not isinstance(name, str) or not isinstance(guard, Guard):
                 raise GuardError(f"guards has {name!r}: {guard!r}; it must map tool names to Guard instances")
-        if not all(isinstance(text, str) for label in labels.items() for text in label):
-            raise TypeError(f"labels is {labels!r}; its names and values must be strings")
+        if on_message not in ("supersede", "refuse"):
+            raise ValueError(f"on_message is {on_message!r}; it must be 'supersede' or 'refuse'")
+        if not (isinstance(lease, int | float) and 0 < lease < math.inf):
+            raise ValueError(f"lease is {lease!r}; it must be a positive number of seconds")
+        if not isinstance(version, str | None):
+            raise TypeError(f"version is {version!r}; it must be a string")
+        labels = checked_labels(labels)
+        self.on_message: Literal["supersede", "refuse"] = on_message
         self.agent: str = agent
         self.guards: Mapping[str, Guard] = dict(guards)
         self._db = blocking_client(db)
         journals = Journals(self._db, agent, labels, on_error == "raise")
         held: dict[str, Decimal | int] = {} if reserve is None else {"money": _amount(reserve)}
         held |= {} if reserve_tokens is None else {"tokens": reserve_tokens}
-        self._settings = Settings(journals, self.guards, held, price, mask)
+        self._settings = Settings(journals, self.guards, held, price, mask, labels, lease, on_message, version)
 
     @overload
     def ready(self, *, follow: Literal[False] = False) -> list[str]: ...
@@ -125,6 +148,18 @@ class Recorder:
             if not follow:
                 return
             await asyncio.sleep(_POLL_SECONDS)
+
+    def runs(self, session_id: str | None = None, status: RunStatus | None = None) -> list[RunInfo]:
+        """Returns all runs of a session, oldest first, or else this agent's unfinished runs. This call blocks."""
+        request: Json = {"session_id": session_id} if session_id else {"agent": self.agent}
+        request |= {"status": status} if status else {}
+        runs: list[RunInfo] = []
+        while True:
+            page = self._db.query("runs.list", request)
+            runs += map(info_of, page["runs"])
+            if page.get("next") is None:
+                return runs
+            request["after"] = page["next"]
 
     def explain(self, session_id: str, call_id: str) -> list[Source]:
         """Returns what the conversation had read when it planned a tool call, and what the tool read; newest first."""
@@ -182,9 +217,34 @@ class Recorder:
             key = journal.log.last_request.get((self.agent, None))
             return journal.log.setups[journal.log.events[key].payload["setup"]]["settings"] if key else {}
 
-    def model_call(self, session_id: str, request: ModelRequest) -> ModelCall:
-        """For bindings: starts a model call."""
-        return ModelCall(self._settings, session_id, request)
+    def missing_results(self, session_id: str, messages: Sequence[Json]) -> list[MissingResult]:
+        """For bindings: returns the results to insert for the calls in `messages` that have none, in order."""
+        calls, masked = dangling_calls(messages), self._settings.masked
+        if not calls:
+            return []
+        rerun, journal = current_rerun(), self._settings.journals.get(session_id)
+        with journal.lock:
+            log = rerun._log if rerun else journal.log
+            if not rerun and not all(settled_result(log, one, step_of_call(log, one, masked), masked) for one in calls):
+                journal.catch_up()
+                log = journal.log
+            found = []
+            for call in calls:
+                step = step_of_call(log, call, masked)
+                # A rerun must not add what the recorded request lacked.
+                if result := settled_result(log, call, step, masked) or (None if rerun else explanation(log, step)):
+                    found.append(MissingResult(call.position, call.part["id"], call.part["name"], result))
+            return found
+
+    async def amissing_results(self, session_id: str, messages: Sequence[Json]) -> list[MissingResult]:
+        """Async version of `missing_results`."""
+        if not dangling_calls(messages):
+            return []
+        return await offload(partial(copy_context().run, self.missing_results, session_id, messages))
+
+    def model_call(self, session_id: str, request: ModelRequest, *, branch: str | None = None) -> ModelCall:
+        """For bindings: starts a model call. `branch` tells apart the conversations that one run has with one agent."""
+        return ModelCall(self, session_id, request, branch)
 
     def tool_call(
         self,
@@ -195,13 +255,18 @@ class Recorder:
         *,
         validate: Callable[[], Any] | None = None,
         control_flow: tuple[type[BaseException], ...] = (),
+        branch: str | None = None,
     ) -> ToolCall:
         """For bindings: starts a tool call.
 
-        `validate` returns the arguments as the tool will receive them, or raises `ValueError`. `control_flow` has the
-        exceptions with which the framework interrupts a tool; they are not recorded as errors.
+        `validate` returns the arguments as the tool will receive them, as a dict or a Pydantic model, or raises
+        `ValueError`. `control_flow` has the exceptions with which the framework interrupts a tool; they are not recorded
+        as errors. If this recorder has no guard for the tool, that of a calling agent applies.
         """
-        return ToolCall(self._settings, session_id, call_id, name, arguments, validate, control_flow)
+        owner = self if name in self.guards else caller_guarding(name) or self
+        recorder = self if owner._settings.namespace == self._settings.namespace else owner
+        planned = PlannedCall(call_id, name, arguments, validate, control_flow, branch)
+        return ToolCall(recorder, session_id, planned, owner.guards.get(name))
 
     def _follow(self) -> Iterator[str]:
         seen: dict[tuple[str, str], float] = {}

@@ -59,13 +59,16 @@ class Rerun:
         is_current: bool,
     ) -> None:
         self._session_id, self._live, self._seeds, self._is_current = session_id, live, seeds, is_current
-        self._log, self._returned = Log(), Log()
+        self._log = Log()
+        self._plans: dict[str, str] = {}
+        """The last replayed response that planned each tool call."""
         self._times = {one["payload"]["key"]: one["time"] for one in events}
         for one in events:
             self._log.add(Event(one["type"], one["payload"], sequence=one["sequence"]))
         if gap := next(iter(self._of_type("gap")), None):
             raise ValueError(f"session {session_id} cannot be rerun: events were lost before event {gap.sequence}")
-        self._pending = self._of_type("llm_request")
+        # A resumed run that left its path recorded some steps twice. The rerun follows the path that it kept.
+        self._pending = [one for one in self._of_type("llm_request") if not self._is_replaced(one)]
         if not self._pending:
             raise ValueError(f"session {session_id} has no recorded model call")
         self._entered: set[str | None] = {None}
@@ -78,7 +81,15 @@ class Rerun:
     def messages(self) -> list[Json]:
         """The user's messages to the outermost agent, with all their parts."""
         users = [event for event in self._of_type("user_message") if event.lane == self._first_lane]
-        return [event.payload["message"] for event in users]
+        asked = {step_of(event.key) for event in users}
+        replacing = (one for one in self._of_type("llm_response") if step_of(one.key) in asked)
+        repeated = {
+            step_of(key)
+            for one in replacing
+            for key in one.payload.get("replaces", ())[:1]
+            if key != f"{step_of(one.key)}/response"
+        }
+        return [event.payload["message"] for event in users if step_of(event.key) not in repeated]
 
     @property
     def inputs(self) -> list[str]:
@@ -147,14 +158,14 @@ class Rerun:
         self._pending.remove(request)
         if response is None:
             raise self._recorded_error(request.key)
-        self._returned.add(response)
+        self._plans.update(dict.fromkeys(response.call_digests, response.key))
         return to_json(response.payload["native"])
 
     def _tool(self, digest: str, call: Json, is_guarded: bool) -> tuple[str, ToolResult | Pause | Exception | None]:
         """Returns the key of a call and its recorded outcome, or None instead of the outcome if it runs live."""
         with self._lock:
             self._require_no_difference()
-            key, events = self._returned.call_key(digest), self._log.events
+            key, events = self._call_key(digest), self._log.events
             if f"{key}/called" not in events:
                 same = (one for one in self._of_type("tool_called") if one.payload["call_id"] == call["call_id"])
                 then = next(same, None)
@@ -194,7 +205,18 @@ class Rerun:
         return error
 
     def _response(self, request: Event) -> Event | None:
-        return self._log.events.get(f"{request.key}/response")
+        response = self._log.events.get(f"{request.key}/response")
+        if response and response.key in self._log.replaced:
+            later = (self._log.events[key] for key in self._log.responses[request.run])
+            return next((one for one in later if one.key.startswith(f"{response.key}/")), None)
+        return response
+
+    def _is_replaced(self, request: Event) -> bool:
+        return f"{request.key}/response" in self._log.replaced and not self._response(request)
+
+    def _call_key(self, call: str) -> str:
+        plan = self._plans.get(call)
+        return self._log.call_key(call, plan) if plan else f"tool/{call}/0"
 
     @property
     def _first_lane(self) -> Lane:

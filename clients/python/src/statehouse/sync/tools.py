@@ -28,8 +28,9 @@ from .leases import SIGNS, sign
 
 _RETRY_AFTER_MAX = 3600.0
 
-_LARGE_RESULT_TTL = 31 * 86400.0
-"""A day longer than the server keeps the record."""
+_DAY = 86400.0
+_KEEP = 30 * _DAY
+"""How long the server keeps a record by default. The chunks of a large result live a day longer than their record."""
 _RECORD_BYTES = 1_000_000
 """The largest result that is stored inline in the record."""
 _PIECE = 250_000
@@ -165,7 +166,7 @@ class Tools:
             raise _not_stored(claim.key, problem, output)
         return _json.decode(text)
 
-    def _kept(self, text: str) -> Any:
+    def _kept(self, text: str, keep: float = _KEEP) -> Any:
         """Returns the output to record: the result itself, or a reference to its uploaded chunks."""
         result = _json.decode(text)
         if len(text.encode()) <= _RECORD_BYTES and not _is_reference(result):
@@ -173,7 +174,7 @@ class Tools:
         name = new_id()
         for start in range(0, len(text), _PIECE):
             piece = text[start : start + _PIECE]
-            self._commit(Put(_contract.TOOL_RESULTS, f"{name}/{start // _PIECE:06}", piece, ttl=_LARGE_RESULT_TTL))
+            self._commit(Put(_contract.TOOL_RESULTS, f"{name}/{start // _PIECE:06}", piece, ttl=keep + _DAY))
         return {_contract.RESULT_REFERENCE: name}
 
     def _whole(self, output: Any) -> Any:

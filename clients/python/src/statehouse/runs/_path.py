@@ -1,0 +1,183 @@
+"""Follows an attempt along the responses that its run has recorded, and notices where it leaves them."""
+
+import threading
+from collections.abc import Collection, Sequence
+from itertools import takewhile
+
+from ._digest import digest
+from ._log import Event, Lane, Log, Track, step_of
+from .messages import Json
+
+
+class Path:
+    """The responses that one attempt may replay, and those that it has been given."""
+
+    def __init__(self, run_id: str) -> None:
+        self.horizon: int = 0
+        """The sequence number of the session's last event when the attempt began; 0 if the run is new."""
+        self.in_flight: set[str] = set()
+        """The keys of the requests that await a response."""
+        self.replayed: set[str] = set()
+        self.broken: set[Track] = set()
+        """The tracks in which the last step raised or paused."""
+        self.kept: list[Event] = []
+        """The outermost responses of earlier attempts that had not been replaced when this attempt began."""
+        self.input: list[Json] = []
+        """The user messages of the run's first request."""
+        self._run_id = run_id
+        self._earlier: list[Event] = []
+        self._unusable: set[str] = set()
+        self._reached: set[str] = set()
+        self._open: dict[Track, list[Event]] = {}
+        """The plans that each track has been given since its last final response."""
+        self._plans: dict[str, dict[str | None, str]] = {}
+        """The response that planned each call, by the call's digest and the branch; the latest is last."""
+        self._lock = threading.Lock()
+
+    def load(self, log: Log, horizon: int, is_resuming: bool) -> None:
+        """Takes the responses of earlier attempts, and those of a turn that was recorded without a run."""
+        turns = log.last_turns if is_resuming else log.open_turns
+        keys = [key for lane in turns for key in log.runless(turns[lane], self._run_id)]
+        responses = (log.events[key] for key in [*keys, *log.responses.get(self._run_id, ())])
+        self._earlier, self.horizon = sorted(responses, key=lambda one: one.position), horizon
+        self.kept = [one for one in self._earlier if not one.lane[1] and one.key not in log.replaced]
+        own = [one for one in log.events.values() if one.run == self._run_id and not one.lane[1]]
+        self.input = [
+            one.payload["message"]
+            for one in takewhile(lambda one: one.type != "llm_request", own)
+            if one.type == "user_message"
+        ]
+
+    def drop_unstarted(self, log: Log) -> None:
+        """Gives up the last responses, on which nothing was done. Replaying them could fail the run again forever."""
+        for response in reversed(self._earlier):
+            if log.is_started(response):
+                return
+            self._unusable.add(response.key)
+
+    def drop_answered(self) -> None:
+        """Gives up the turns that have ended. After an orderly pause, the framework has kept their outcome."""
+        ended: set[Track] = set()
+        for response in reversed(self._earlier):
+            if not response.call_digests:
+                ended.add(response.track)
+            if response.track in ended:
+                self._unusable.add(response.key)
+
+    def replay(self, log: Log, track: Track, request: str, names: list[str], is_resuming: bool) -> Event | None:
+        """Returns the recorded response to a request, given by its digest and the digests of its messages."""
+        with self._lock:
+            skipped = self._unusable | self._reached
+            usable = [
+                one
+                for one in self._earlier
+                if one.lane == track[0] and not (one.key in skipped or one.key in log.replaced or one.payload["masked"])
+            ]
+            identical = [one for one in usable if one.payload["request"] == request]
+            # A prompt may include the time, and a deployment may have changed it.
+            similar = (
+                one
+                for one in usable
+                if (is_resuming and one.track == track if one.run else log.is_started(one))
+                and log.has_messages(step_of(one.key), names)
+            )
+            response = (
+                min(identical, key=lambda one: one.track != track, default=None)
+                or next(similar, None)
+                or self._retried(log, track, request)
+            )
+            if response:
+                self.replayed.add(response.key)
+                self._give(response, track)
+            return response
+
+    def give(self, response: Event, track: Track) -> None:
+        """Notes that the agent has received a response."""
+        with self._lock:
+            self._give(response, track)
+
+    def plan(self, log: Log, call: str, track: Track) -> str | None:
+        """Returns the key of the response that planned a call for this run and branch, or else of the latest one."""
+        with self._lock:
+            if given := self._plans.get(call):
+                return given.get(track[1]) or next(reversed(given.values()))
+        plans = [log.events[key] for key in reversed(log.plans.get(call, ()))]
+        ranked = min(plans, key=lambda one: (one.run != self._run_id) * 2 or one.track != track, default=None)
+        return ranked.key if ranked else None
+
+    def is_given(self, plan: str | None) -> bool:
+        return plan in self._reached
+
+    def reach(self, plan: Event) -> None:
+        """Notes that a tool of a response runs. If the framework restored that response, earlier ones are in the past."""
+        with self._lock:
+            if plan.key in self._reached:
+                return
+            self._reached.add(plan.key)
+            if plan in self._earlier:
+                before = self._earlier[: self._earlier.index(plan)]
+                self._unusable |= {
+                    one.key
+                    for one in before
+                    if one.track == plan.track or (one.lane == plan.lane and not one.call_digests)
+                }
+
+    def left(self, log: Log, track: Track, names: Sequence[str], messages: Sequence[Json]) -> list[str]:
+        """Returns the keys of the earlier responses that a new response to these messages replaces."""
+        left: list[str] = []
+        parts = (part for message in (messages if self._earlier else ()) for part in message["parts"])
+        call_ids = {part["id"] for part in parts if part.get("type") == "tool_call"}
+        for one in reversed(self._earlier):
+            if one.run and one.track == track and one.key not in log.replaced:
+                if one.key in self._reached or _is_among(log, one, names, call_ids):
+                    break
+                left.append(one.key)
+        return left[::-1]
+
+    def displaced(self, log: Log) -> list[str]:
+        """Returns the run's tool calls whose plan, or the plan of an enclosing call, has been replaced."""
+        steps: list[str] = []
+        for event in log.events.values() if log.replaced and self.horizon else ():
+            if event.type == "tool_called" and event.run == self._run_id:
+                plan = log.plan_of(step_of(event.key), event.payload["call_id"])
+                if (plan and plan.key in log.replaced) or event.lane[1] in steps:
+                    steps.append(step_of(event.key))
+        return steps
+
+    def _give(self, response: Event, track: Track) -> None:
+        self._reached.add(response.key)
+        self.broken.discard(track)
+        if response.call_digests:
+            self._open.setdefault(track, []).append(response)
+        else:
+            self._open.pop(track, None)
+        for call in response.call_digests:
+            branches = self._plans.setdefault(call, {})
+            branches.pop(track[1], None)
+            branches[track[1]] = response.key
+
+    def _retried(self, log: Log, track: Track, request: str) -> Event | None:
+        """Returns the started plan of a turn that a retry loop begins again. A new plan would repeat its effects."""
+        for other, plans in self._open.items():
+            if other == track or (other[0] == track[0] and other in self.broken):
+                for one in plans:
+                    if one.payload["request"] == request and not one.payload["masked"] and log.is_started(one):
+                        return one
+        return None
+
+
+def repeats_runless_turn(log: Log, lane: Lane, request: str, names: list[str]) -> bool:
+    """Whether a request repeats one of an unfinished turn that was recorded without a run, as release 0.2 does."""
+    responses = (log.events[key] for key in log.runless(log.open_turns.get(lane, ()), None))
+    return any(
+        one.payload["request"] == request or (log.is_started(one) and log.has_messages(step_of(one.key), names))
+        for one in responses
+    )
+
+
+def _is_among(log: Log, response: Event, names: Sequence[str], call_ids: Collection[str]) -> bool:
+    """Whether a request contains a response. An equal message or a reused call id of an earlier turn does not count."""
+    if any(call_id in call_ids and len(log.planners.get(call_id, ())) == 1 for call_id in response.call_ids):
+        return True
+    name = digest(response.payload["message"])
+    return name in names and names.count(name) > log.digests(step_of(response.key)).count(name)

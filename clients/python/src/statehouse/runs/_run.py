@@ -1,0 +1,281 @@
+"""One attempt at a run: acquiring it, fencing its steps, and releasing it."""
+
+import logging
+import secrets
+import threading
+import time
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Literal
+from weakref import WeakSet
+
+from .._ids import new_id
+from ..exceptions import OutcomeUnknown, StatehouseError
+from ..sync.client import Client
+from ._digest import digest, to_json
+from ._journal import UNREACHABLE, WAIT_SECONDS, Journal, Write
+from ._log import Track
+from ._path import Path
+from ._settings import RunningTool, Settings, outward
+from .guard import Pause, RunPaused
+from .info import RunInfo, RunLost, RunOptions, RunStatus, RunSuperseded, info_of
+from .messages import Json
+
+Mode = Literal["new", "continue", "resume"]
+End = Literal["completed", "failed", "paused"]
+
+_log = logging.getLogger("statehouse.runs")
+
+_ERROR_CHARACTERS_MAX = 2000
+
+
+@dataclass(frozen=True)
+class _OpenPause:
+    pause: Pause
+    steps: Sequence[str]
+    """The calls inside which the paused one runs."""
+    tracks: Sequence[Track]
+
+
+class Run:
+    """A run as one worker owns it. It is created before the server knows it, and starts at most once."""
+
+    def __init__(
+        self,
+        settings: Settings,
+        session_id: str,
+        mode: Mode | None,
+        options: RunOptions,
+        supersede: str,
+        is_dropped: Callable[["Run"], bool],
+    ) -> None:
+        self.settings: Settings = settings
+        self.mode: Mode | None = mode
+        """None if the first step decides."""
+        self.info: RunInfo = RunInfo(
+            options.get("run_id") or new_id(),
+            session_id,
+            settings.journals.agent,
+            labels={**settings.labels, **options.get("labels", {})},
+            context=to_json(options.get("context")),
+            version=settings.version,
+        )
+        self.previous: RunStatus | None = None
+        self.path: Path = Path(self.info.id)
+        self.is_started: bool = False
+        self.end: End | None = None
+        self.starting: threading.RLock = threading.RLock()
+        """Held while the run starts, so that parallel first steps wait. Take it before a journal's lock."""
+        self.steps: WeakSet[object] = WeakSet()
+        """The steps in progress."""
+        self.last_step: float | None = None
+        self.pauses: dict[str, _OpenPause] = {}
+        self._options, self._supersede, self._is_dropped = options, supersede, is_dropped
+        self._invocation = secrets.token_hex(12)
+        self._worker = settings.workers.get(self.db, settings.lease)
+        self._identity: Json = {}
+        self._may_own = False
+        self._lock = threading.RLock()
+
+    @property
+    def db(self) -> Client:
+        return self.settings.journals.db
+
+    @property
+    def fence(self) -> Json:
+        return {"id": self.info.id, "invocation": self._invocation}
+
+    @property
+    def is_named(self) -> bool:
+        return "run_id" in self._options
+
+    def labels(self, settings: Settings) -> dict[str, str]:
+        """Returns the labels for a recorder's budgets and new sessions. A subagent's own outrank those of its caller's."""
+        own = {} if settings is self.settings else settings.labels
+        given = {name: value for name, value in self.info.labels.items() if name in self._options.get("labels", {})}
+        return {**settings.labels, **self.info.labels, **own, **given, "agent": settings.journals.agent}
+
+    def identify(self, messages: Sequence[Json], digests: Sequence[str], instructions: str | None = None) -> None:
+        """Notes the first request, by which the server recognizes a run. `digests` are those of the unmasked messages."""
+        spoken = [(one["role"], name) for one, name in zip(messages, digests, strict=True) if one["role"] != "system"]
+        end = max((at + 1 for at, (role, _) in enumerate(spoken) if role == "user"), default=0)
+        start = max((at + 1 for at, (role, _) in enumerate(spoken[:end]) if role != "user"), default=0)
+        names = [name for _, name in spoken[: end or None]]
+        self._identity = {
+            "input": digest(names[start:]),
+            "history": digest(names),
+            "instructions": digest(instructions),
+        }
+
+    def start_request(self, is_forced: bool = False) -> Json:
+        """Returns the `record.run` that creates the run. The caller holds the journal's lock until it is sent."""
+        with self._lock:
+            self.require_open()
+            self._may_own = True
+            self._worker.own(self)
+        return self.fence | {"start": self._spec() | ({"force": True} if is_forced else {})}
+
+    def acquire(self, mode: Mode) -> None:
+        """Starts the run, or takes over the one that the invocation continues. Waits while another worker owns that."""
+        with self.starting:
+            if self.is_started:
+                return
+            self._may_own = False
+            self._worker.disown(self)
+            self.mode, settings = mode, self.settings
+            is_optional = not (settings.guards or settings.reserve or settings.journals.is_strict)
+            try:
+                answer = None if is_optional and settings.journals.is_down else self._ask(mode)
+            except UNREACHABLE as error:
+                self._worker.is_retired |= isinstance(error, OutcomeUnknown)
+                if not is_optional:
+                    raise
+                answer = None
+            self._accept(answer)
+
+    def recreate(self) -> None:
+        """Creates the run's record again after its session was removed."""
+        self.db.execute("runs.acquire", self._recreation())
+
+    def synchronize(self, journal: Journal) -> None:
+        """Makes a subagent's journal, or one that was evicted, show what earlier attempts recorded."""
+        if journal.count < self.path.horizon:
+            journal.catch_up(is_required=True)
+
+    def require_open(self) -> None:
+        if self.end:
+            raise self.lost()
+
+    def lost(self) -> RunLost:
+        text = f"run {self.info.id} of session {self.info.session_id} has ended, or another worker has taken it over"
+        return RunLost(text, "FENCED", {"reason": "run_lost"})
+
+    def open_pause(self, step: str, pause: Pause, track: Track, outer: RunningTool | None) -> None:
+        tools = list(outward(outer))
+        self.pauses[step] = _OpenPause(pause, [one.key for one in tools], [track, *(one.track for one in tools)])
+
+    def close_pauses(self, *, step: str = "", track: Track | None = None) -> None:
+        """Forgets the pauses in a call that is entered again, or in a conversation that has moved past them."""
+        for key, one in self.pauses.copy().items():
+            if step == key or step in one.steps or track in one.tracks:
+                self.pauses.pop(key, None)
+
+    def pause_inside(self, step: str) -> Pause | None:
+        return next((one.pause for one in self.pauses.copy().values() if step in one.steps), None)
+
+    def release(self, end: End, error: str | None = None) -> None:
+        """Ends the attempt. This never raises: an unreachable cluster gets the release later, or the lease expires."""
+        with self._lock:
+            if self.end:
+                return
+            if self.pauses:
+                end, error = "paused", None
+            elif end == "completed" and self._is_unfinished():
+                end, error = "failed", "the agent had no state from which to continue; send the input again"
+            self.end, may_own = end, self._may_own
+        if may_own:
+            self._send_release(end, error)
+
+    def release_if_dropped(self) -> None:
+        if self._is_dropped(self):
+            self.release("failed", "the invocation stopped without an answer")
+
+    def _spec(self) -> Json:
+        info = self.info
+        optional = {
+            "context": self.settings.mask(info.context) if info.context else info.context,
+            "version": info.version,
+        }
+        return (
+            {"agent": info.agent, "labels": info.labels, "supersede": self._supersede}
+            | {"on_message": self.settings.on_message, **self._identity, **self._worker.lease_request}
+            | {name: value for name, value in optional.items() if value is not None}
+        )
+
+    def _acquisition(self, mode: Mode) -> Json:
+        request = {"session_id": self.info.session_id, "mode": mode, "is_named": self.is_named}
+        return request | self.fence | self._spec() | {"create": {"labels": self.labels(self.settings)}}
+
+    def _recreation(self) -> Json:
+        return self._acquisition("continue") | {"is_named": True}
+
+    def _ask(self, mode: Mode) -> Json:
+        journal, wait = self._journal(), 0.0
+        while True:
+            self.require_open()
+            answer = journal.call("runs.acquire", self._acquisition(mode), wait)
+            if answer["verdict"] == "paused":
+                raise RunPaused(self._pause_of(answer.get("pause")))
+            if answer["verdict"] == "superseded":
+                raise RunSuperseded(f"a later message has superseded this run of session {self.info.session_id}")
+            if answer["verdict"] != "wait":
+                return answer
+            wait = WAIT_SECONDS
+
+    def _pause_of(self, stored: Mapping[str, str] | None) -> Pause:
+        if not stored:
+            return Pause("interrupt", "", self.info.session_id, "", None)
+        place = (stored["ref"], self.info.session_id, stored.get("tool") or "", stored.get("arguments"))
+        return Pause("approval" if stored["kind"] == "approval" else "outcome_unknown", *place)
+
+    def _accept(self, answer: Json | None) -> None:
+        """Takes the ownership that the server has granted. Without an answer, the run is created after the outage."""
+        journal = self._journal()
+        if answer is None:
+            with journal.lock:
+                journal.append(Write((), "runs.acquire", self._recreation()), is_urgent=False)
+        elif answer["verdict"] == "acquired":
+            self.info, self.previous = info_of(answer["run"]), answer["previous"]
+        elif answer.get("run"):
+            self.info = replace(info_of(answer["run"]), context=self.info.context)
+        with self._lock:
+            self._may_own = not self.end
+            if self._may_own:
+                self._worker.own(self)
+        if not self._may_own:
+            # The caller was canceled while it waited.
+            self._send_release(
+                {"completed": "completed", "paused": "paused", "ready": "paused"}.get(self.previous or "", "failed")
+            )
+            raise self.lost()
+        self.path = Path(self.info.id)
+        if answer and (self.previous or self.mode != "new"):
+            self._load_path(journal)
+        self.is_started = True
+
+    def _load_path(self, journal: Journal) -> None:
+        with journal.lock:
+            journal.catch_up(is_required=True)
+            self.path.load(journal.log, journal.count, self.mode == "resume")
+            if self.previous == "failed" and self.mode != "resume":
+                self.path.drop_unstarted(journal.log)
+            elif self.previous in ("paused", "ready") and self.mode == "continue":
+                self.path.drop_answered()
+
+    def _is_unfinished(self) -> bool:
+        """Whether the attempt made no step although the run broke off in a turn, as after the loss of a checkpoint."""
+        if self.last_step is not None or self.previous not in ("abandoned", "failed"):
+            return False
+        log = self._journal().log
+        return any(log.events[key].run == self.info.id for key in log.open_turns.get((self.info.agent, None), ()))
+
+    def _send_release(self, end: str, error: str | None = None) -> None:
+        request = {"session_id": self.info.session_id, **self.fence, "status": end}
+        try:
+            if error:
+                request["error"] = self.settings.masked(error)[:_ERROR_CHARACTERS_MAX]
+            journal = self._journal()
+            with journal.lock:
+                journal.append(Write((), "runs.release", request), is_urgent=False)
+        except (StatehouseError, RuntimeError, ValueError) as failure:
+            _log.warning("run %s was not released: %s", self.info.id, failure)
+        finally:
+            self._worker.disown(self)
+
+    def _journal(self) -> Journal:
+        return self.settings.journals.get(self.info.session_id)
+
+
+def is_idle(run: Run) -> bool:
+    """Whether a run has made no step for a lease period."""
+    return not run.steps and time.monotonic() - (run.last_step or 0) > run.settings.lease

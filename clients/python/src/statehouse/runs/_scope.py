@@ -1,0 +1,324 @@
+"""Marks the extent of a run, and finds the run to which a step belongs."""
+
+import threading
+import time
+import weakref
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import ExitStack, contextmanager
+from contextvars import ContextVar
+from dataclasses import dataclass
+from functools import partial
+from typing import TYPE_CHECKING, Any, Literal
+
+from ._digest import digest, to_json
+from ._run import End, Mode, Run, is_idle
+from ._settings import Settings, outward, running_tool
+from ._threads import offload
+from .guard import Pause, RunPaused
+from .info import RunInfo, RunOptions, RunStatus, checked_options
+from .messages import Json, error_text
+from .rerun import current_rerun
+
+if TYPE_CHECKING:
+    from .recorder import Recorder
+
+_SCOPE: ContextVar["RunScope | None"] = ContextVar("statehouse_scope", default=None)
+_RESUMING: ContextVar[bool] = ContextVar("statehouse_resuming", default=False)
+
+
+@dataclass(frozen=True)
+class RecordedResponse:
+    """A response of an earlier attempt. If `is_masked`, the mask has changed `message` or `native`."""
+
+    message: Json
+    native: Any
+    is_masked: bool
+
+
+class RunScope:
+    """The extent of one invocation. Use it with `with` or `async with`, or call `active` and `release` yourself.
+
+    The run starts at its first step, or at `acquire`. Inside a run of the same session a scope does nothing, since a
+    subagent is part of its caller's run.
+
+    Args:
+        session_id: The session of the run.
+        recorder: The recorder of the outermost agent. Without one, the first step supplies it.
+        mode: "new" for new input, "continue" if the framework continues by itself, or "resume" inside the binding's
+            `resume`. By default, the run is new if its first step is a request that ends in a user message.
+        options: The application's `RunOptions`, which are validated here.
+        supersede: "session" if the session has one conversation, so that a new run ends the paused runs of all agents.
+    """
+
+    def __init__(
+        self,
+        session_id: str,
+        recorder: "Recorder | None" = None,
+        *,
+        mode: Mode | None = None,
+        options: Mapping[str, Any] | None = None,
+        supersede: Literal["agent", "session"] = "agent",
+    ) -> None:
+        self.session_id: str = session_id
+        self.options: RunOptions = checked_options(options)
+        self.is_outermost: bool = not (_scope_of(session_id) or _tool_run(session_id))
+        """False for the scope of a subagent."""
+        self._mode: Mode | None = "resume" if _RESUMING.get() and mode != "new" else mode
+        self._supersede, self._outer, self._is_rerun = supersede, _SCOPE.get(), current_rerun() is not None
+        self._recorders: dict[int, Recorder] = {id(recorder): recorder} if recorder else {}
+        self._runs: dict[str, Run] = {}
+        """By namespace, since a subagent may record into another one."""
+        self._end: End | None = None
+        self._is_interrupted = False
+        self._entered = ExitStack()
+        self._lock = threading.RLock()
+
+    @property
+    def info(self) -> RunInfo:
+        """The run. After it was acquired, this has the stored id, labels and context."""
+        if run := self._main():
+            return run.info
+        labels, context = self.options.get("labels", {}), self.options.get("context")
+        return RunInfo(self.options.get("run_id", ""), self.session_id, "", labels=labels, context=context)
+
+    @property
+    def previous(self) -> RunStatus | None:
+        """The run's status before this attempt acquired it; None if the run is new or has not started."""
+        run = self._main()
+        return run.previous if run else None
+
+    @property
+    def pauses(self) -> list[Pause]:
+        """The pauses that are open, including those of subagents."""
+        return [one.pause for run in list(self._runs.values()) for one in run.pauses.copy().values()]
+
+    @property
+    def responses(self) -> list[RecordedResponse]:
+        """The responses that earlier attempts got outside subagents and have not replaced, oldest first."""
+        run = self._main()
+        events = run.path.kept if run else []
+        return [
+            RecordedResponse(*(to_json(one.payload[name]) for name in ("message", "native", "masked")))
+            for one in events
+        ]
+
+    @property
+    def input(self) -> list[Json]:
+        """The masked user messages with which an earlier attempt began the run."""
+        run = self._main()
+        return [to_json(one) for one in run.path.input] if run else []
+
+    def acquire(self, messages: Sequence[Json] = ()) -> None:
+        """Owns the run now. Call it before loading state that another worker could still change.
+
+        It waits while a live worker owns the run, and raises `RunPaused` or `RunSuperseded` if the run may not start.
+        `messages` identify the run by its input; they must end with the user messages of its first model request.
+        """
+        run = self._main() if self.is_outermost and not self._is_rerun else None
+        if run and not run.is_started:
+            if messages:
+                run.identify(messages, [digest(to_json(one)) for one in messages])
+            run.acquire(self._mode or ("new" if ends_with_user(messages) else "continue"))
+
+    async def aacquire(self, messages: Sequence[Json] = ()) -> None:
+        """Async version of `acquire`."""
+        await offload(partial(self.acquire, messages))
+
+    def interrupt(self) -> None:
+        """Notes that the invocation ends with an interrupt or a deferred call, so that the run is released as paused."""
+        self._is_interrupted = True
+
+    @contextmanager
+    def active(self) -> Iterator[None]:
+        """Makes the calling code, and the tasks that it creates, part of the run. Leaving does not release the run."""
+        if not self.is_outermost:
+            yield
+            return
+        scope, resuming = _SCOPE.set(self), _RESUMING.set(False)
+        try:
+            yield
+        finally:
+            _RESUMING.reset(resuming)
+            _SCOPE.reset(scope)
+
+    def release(self, error: BaseException | None = None) -> None:
+        """Ends the attempt as paused, failed or completed. Only the first call counts, and it never raises."""
+        is_paused = self._is_interrupted or isinstance(error, RunPaused) or bool(self.pauses)
+        with self._lock:
+            end = self._end = self._end or ("paused" if is_paused else "failed" if error else "completed")
+        for run in list(self._runs.values()):
+            run.release(end, error_text(error) if error and end == "failed" else None)
+
+    async def arelease(self, error: BaseException | None = None) -> None:
+        """Async version of `release`. The run is released even if the caller is canceled."""
+        if self._runs:
+            await offload(partial(self.release, error))
+        else:
+            self.release(error)
+
+    def __enter__(self) -> "RunScope":
+        self._entered.enter_context(self.active())
+        return self
+
+    def __exit__(self, kind: object, error: BaseException | None, trace: object) -> None:
+        with self._entered:
+            self.release(error)
+
+    async def __aenter__(self) -> "RunScope":
+        return self.__enter__()
+
+    async def __aexit__(self, kind: object, error: BaseException | None, trace: object) -> None:
+        with self._entered:
+            await self.arelease(error)
+
+    def _main(self) -> Run | None:
+        recorder = next(iter(self._recorders.copy().values()), None)
+        return self._run(recorder) if recorder else None
+
+    def _run(self, recorder: "Recorder") -> Run:
+        settings, scope = recorder._settings, weakref.ref(self)
+        with self._lock:
+            self._recorders.setdefault(id(recorder), recorder)
+            if settings.namespace not in self._runs:
+                run = Run(settings, self.session_id, self._mode, self.options, self._supersede, lambda _: not scope())
+                self._runs[settings.namespace], run.end = run, self._end
+            return self._runs[settings.namespace]
+
+
+class Membership:
+    """Joins a step to its run. It reads the caller's context when it is created, and can then be used in any thread.
+
+    Without a scope, the run is inferred from the steps of the recorder in the session.
+    """
+
+    _inferring = threading.RLock()
+
+    def __init__(self, recorder: "Recorder", session_id: str) -> None:
+        self._recorder, self._session_id = recorder, session_id
+        self._scope, self._is_resuming = _scope_of(session_id), _RESUMING.get()
+        inherited = _tool_run(session_id)
+        self._inherited = inherited if inherited and inherited.settings.namespace == self._settings.namespace else None
+        self._run: Run | None = None
+
+    @property
+    def is_resuming(self) -> bool:
+        return self._is_resuming or bool(self._run and self._run.mode == "resume")
+
+    @property
+    def _settings(self) -> Settings:
+        return self._recorder._settings
+
+    def join(self, is_new_turn: bool = False) -> Run:
+        run = self._scope._run(self._recorder) if self._scope else self._inherited or self._infer(is_new_turn)
+        run.require_open()
+        run.steps.add(self)
+        self._run, run.last_step = run, time.monotonic()
+        return run
+
+    def leave(self, end: End | None = None, error: BaseException | None = None) -> None:
+        """Ends the step. `end` says how it ends an inferred run, which is released once no other step is in progress."""
+        run, self._run = self._run, None
+        if run is None:
+            return
+        with self._inferring:
+            run.steps.discard(self)
+            run.last_step = time.monotonic()
+            is_inferred = self._settings.inferred.get(self._session_id) is run and not self._inherited
+            if not (is_inferred and (end or run.pauses or not run.is_started)) or run.steps:
+                return
+            del self._settings.inferred[self._session_id]
+        run.release(end or "failed", error_text(error) if error else None)
+
+    def _infer(self, is_new_turn: bool) -> Run:
+        runs = self._settings.inferred
+        with self._inferring:
+            old = runs.pop(self._session_id, None)
+            if old and not old.end and (old.steps or not is_new_turn):
+                run, old = old, None
+            else:
+                run = Run(
+                    self._settings, self._session_id, "resume" if self._is_resuming else None, {}, "agent", _expire
+                )
+            runs[self._session_id] = run
+            run.steps.add(self)
+        if old:
+            old.release("failed", "the turn ended without an answer")
+        return run
+
+
+def _expire(run: Run) -> bool:
+    """Forgets an inferred run if it is idle."""
+    with Membership._inferring:
+        is_expired = run.settings.inferred.get(run.info.session_id) is run and is_idle(run)
+        if is_expired:
+            del run.settings.inferred[run.info.session_id]
+        return is_expired
+
+
+def _scopes() -> Iterator[RunScope]:
+    """Yields the ambient scopes. A background task may outlive the run that started it, and is then on its own."""
+    scope = _SCOPE.get()
+    while scope:
+        if scope._end != "completed":
+            yield scope
+        scope = scope._outer
+
+
+def _scope_of(session_id: str) -> RunScope | None:
+    return next((scope for scope in _scopes() if scope.session_id == session_id), None)
+
+
+def _tool_run(session_id: str) -> Run | None:
+    tool = running_tool()
+    run = tool.run if tool and tool.info.session_id == session_id else None
+    return run if run and run.end != "completed" else None
+
+
+def ends_with_user(messages: Sequence[Json]) -> bool:
+    return next((one["role"] for one in reversed(messages) if one["role"] != "system"), None) == "user"
+
+
+def current_run() -> RunInfo:
+    """Returns the run that the calling code is part of. Raises `LookupError` outside recorded runs."""
+    tool, scope = running_tool(), next(_scopes(), None)
+    if tool and tool.run:
+        return tool.run.info
+    if scope is None:
+        raise LookupError("current_run() is available only inside a run of a recorded agent")
+    return scope.info
+
+
+def current_scope() -> RunScope | None:
+    """Returns the scope of the run that the calling code is part of, if any."""
+    return next(_scopes(), None)
+
+
+def caller_guarding(tool: str) -> "Recorder | None":
+    """Returns the nearest recorder that guards a tool, among those inside whose tools the calling code runs."""
+    for running in outward(running_tool()):
+        if running.is_guarded and running.info.tool == tool:
+            return None
+        if tool in running.recorder.guards:
+            return running.recorder
+    return None
+
+
+def guarding_recorder(tool: str) -> "Recorder | None":
+    """Returns the recorder whose guard a call of `tool` from here would bypass, or None if it may run as it is.
+
+    A binding that sees a call outside its wrappers passes it to this recorder's `tool_call`, or raises `GuardError`.
+    """
+    if any(one.is_guarded and one.info.tool == tool for one in outward(running_tool())):
+        return None
+    members = (one for scope in _scopes() for one in scope._recorders.copy().values() if tool in one.guards)
+    return caller_guarding(tool) or next(members, None)
+
+
+@contextmanager
+def resuming() -> Iterator[None]:
+    """Marks a run as the continuation of an interrupted one, so that even a recorded final response is reused."""
+    token = _RESUMING.set(True)
+    try:
+        yield
+    finally:
+        _RESUMING.reset(token)

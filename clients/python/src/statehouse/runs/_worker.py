@@ -1,0 +1,94 @@
+"""The lease under which a process owns its runs."""
+
+import logging
+import os
+import secrets
+import socket
+import threading
+import time
+from typing import Protocol
+
+from ..exceptions import StatehouseError
+from ..sync.client import Client
+from ..sync.leases import SIGNS
+
+_log = logging.getLogger("statehouse.runs")
+
+
+class Owned(Protocol):
+    """A run that a worker owns."""
+
+    @property
+    def db(self) -> Client: ...
+
+    def release_if_dropped(self) -> None: ...
+
+
+class Worker:
+    """Renews one lease from a thread, for as long as it owns runs."""
+
+    def __init__(self, lease: float) -> None:
+        self.id: str = f"{socket.gethostname()[:64]}:{os.getpid()}:{secrets.token_hex(6)}"
+        self.lease: float = lease
+        self.is_retired: bool = False
+        """Whether it may own a run that it cannot release. It then takes no more, so that its lease expires."""
+        self._runs: set[Owned] = set()
+        self._is_renewing = False
+        self._lock = threading.Lock()
+
+    @property
+    def lease_request(self) -> dict[str, str | int]:
+        return {"worker": self.id, "lease_ms": int(self.lease * 1000)}
+
+    def own(self, run: Owned) -> None:
+        with self._lock:
+            self._runs.add(run)
+            if not self._is_renewing:
+                self._is_renewing = True
+                threading.Thread(target=self._renew, name="statehouse-runs-lease", daemon=True).start()
+
+    def disown(self, run: Owned) -> None:
+        self._runs.discard(run)
+
+    def _renew(self) -> None:
+        while True:
+            time.sleep(self.lease / SIGNS)
+            with self._lock:
+                runs = self._runs.copy()
+                if not runs:
+                    self._is_renewing = False
+                    return
+            self._heartbeat(runs)
+            for run in runs:
+                run.release_if_dropped()
+
+    def _heartbeat(self, runs: set[Owned]) -> None:
+        """Uses the first client that works, since the application may have closed some."""
+        for run in runs:
+            if run.db._calls.connections.is_closed:
+                self.disown(run)
+        for db in {run.db for run in runs & self._runs}:
+            try:
+                db.execute("runs.heartbeat", self.lease_request)
+                return
+            except (StatehouseError, RuntimeError, ValueError) as error:
+                _log.warning("the lease of worker %s was not renewed: %s", self.id, error)
+
+
+class Workers:
+    """The workers of a process: one per cluster, namespace and lease length."""
+
+    def __init__(self) -> None:
+        self._workers: dict[tuple[object, ...], Worker] = {}
+
+    def get(self, db: Client, lease: float) -> Worker:
+        # A forked child has none of its parent's threads, and must not keep the parent's runs alive.
+        place = (os.getpid(), db.options.addresses, db.options.namespace, lease)
+        worker = self._workers.get(place)
+        if worker is None or worker.is_retired:
+            worker = self._workers[place] = Worker(lease)
+        return worker
+
+
+PROCESS = Workers()
+"""Tests replace a recorder's reference to this in order to simulate several processes."""
