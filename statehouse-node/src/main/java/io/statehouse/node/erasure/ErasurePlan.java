@@ -44,6 +44,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -54,9 +55,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Tool calls are not erased but overwritten with a blank record, because a tool whose record is gone would run again.
  */
 final class ErasurePlan {
-    /** Recorded runs keep a paused framework's state under this agent and the session id. */
-    private static final String RUN_STATES = "run-states";
-
     /** How clients name the pieces of a large result: Java and TypeScript, then Python. */
     private static final List<String> PIECE_NAMES = List.of("%s/%d", "%s/%06d");
 
@@ -182,7 +180,7 @@ final class ErasurePlan {
     private void addSession(String id) {
         String agentId = LayerKeys.SESSION + id;
         targets.add(ErasureTarget.agent(agentId));
-        targets.add(ErasureTarget.key(RUN_STATES, id));
+        targets.add(ErasureTarget.key(LayerKeys.RUN_STATES, id));
         Set<Key> tools = new LinkedHashSet<>();
         AgentCommits.forEach(machine, namespace, agentId, commit -> {
             addCompanions(commit, id, tools);
@@ -204,8 +202,8 @@ final class ErasurePlan {
                 if (agent.id().equals(LayerKeys.SESSION_CATALOGUE) && isId(put.value(), id)) {
                     // By version, because the same list position holds other sessions on other timelines.
                     targets.add(ErasureTarget.version(put.key(), put.version(), commit.commitTs()));
-                } else if (agent.id().equals(ReservedKeys.PAUSES) && isId(put.value(), id)) {
-                    targets.add(ErasureTarget.key(ReservedKeys.PAUSES, put.key().name()));
+                } else if (LayerKeys.SESSION_INDEXES.contains(agent.id()) && isId(put.value(), id)) {
+                    targets.add(ErasureTarget.key(agent.id(), put.key().name()));
                 }
             }
         }
@@ -236,7 +234,18 @@ final class ErasurePlan {
     }
 
     private void addToolCall(String callKey) {
-        Key key = key(SharedAgents.TOOLS, ToolCallKey.recordName(callKey));
+        Key named = key(SharedAgents.TOOLS, ToolCallKey.recordName(callKey));
+        // The record of a masked business key has another name.
+        Key key = versions(named).stream()
+                .limit(2)
+                .map(version -> ToolRecords.pointedTo(version.value()))
+                .filter(Objects::nonNull)
+                .map(name -> key(SharedAgents.TOOLS, name))
+                .findFirst()
+                .orElse(named);
+        if (!key.equals(named)) {
+            addToolRecord(named, null);
+        }
         if (view.find(key) == null) {
             throw new ServiceException(
                     ErrorKind.NOT_FOUND, "no tool call has this key", Map.of("thing", "tool effect"));
@@ -249,6 +258,10 @@ final class ErasurePlan {
         List<StoredEntry> versions = versions(key);
         NavigableMap<CommitTs, Boolean> isOwnSince = new TreeMap<>();
         for (StoredEntry version : versions) {
+            if (ToolRecords.pointedTo(version.value()) != null) {
+                // A pointer holds only a hash, and keeps the call from running again under another mask.
+                continue;
+            }
             Map<String, JsonNode> record = document(version.value());
             String owner = text(record, "session");
             boolean isOwn = session == null || owner.isEmpty() || owner.equals(session);
@@ -355,6 +368,7 @@ final class ErasurePlan {
         List<Key> keys = new ArrayList<>(List.of(
                 StoredApproval.requestKey(namespace, id),
                 StoredApproval.openKey(namespace, id),
+                StoredApproval.withdrawalKey(namespace, id),
                 StoredApproval.decisionKey(namespace, id)));
         for (StoredEntry request : versions(keys.getFirst())) {
             String digest = text(document(request.value()), "digest");

@@ -2,6 +2,7 @@ package io.statehouse.node.erasure;
 
 import io.statehouse.node.agent.method.ToolCallKey;
 import io.statehouse.node.limit.JsonGuard;
+import io.statehouse.node.reserved.LayerKeys;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
@@ -33,7 +34,8 @@ final class ToolRecords {
             "keep_ms",
             "not_before",
             "reported_unknown",
-            "reconciled");
+            "reconciled",
+            "pointer");
 
     private ToolRecords() {}
 
@@ -46,6 +48,9 @@ final class ToolRecords {
     static JsonBytes blank(Key key, JsonBytes value) {
         if (key.agent().id().equals(ReservedKeys.TOOL_CLAIMS)) {
             return JsonWriter.write(new JsonObject(Map.of("holder", HOLDER_ERASED)));
+        }
+        if (pointedTo(value) != null) {
+            return value;
         }
         Map<String, JsonNode> record = document(value);
         Map<String, JsonNode> left = new LinkedHashMap<>(record);
@@ -60,6 +65,11 @@ final class ToolRecords {
             left.put("error", new JsonString("the error was erased"));
         }
         return JsonWriter.write(new JsonObject(left));
+    }
+
+    /** Returns the name of the record that a value of the ledger points to, or null if it is no pointer. */
+    static @Nullable String pointedTo(@Nullable JsonBytes value) {
+        return document(value).get(LayerKeys.POINTER_TARGET) instanceof JsonString name ? name.value() : null;
     }
 
     /** Returns the members of a value, or none if it is not a small JSON object. */

@@ -3,6 +3,7 @@ package io.statehouse.node.reserved;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.Key;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Identifies the agent-layer keys that are not independent values and need special handling in a merge. */
@@ -29,6 +30,21 @@ public final class LayerKeys {
 
     /** The key prefix of a session's open pauses. */
     public static final String PAUSE = "pause/";
+
+    /** The key prefix of a session's runs, with their labels and contexts. */
+    public static final String RUN = "run/";
+
+    /** The key prefix of the state of a session's guarded calls. */
+    public static final String CALL = "call/";
+
+    /** The agents outside a session whose keys hold its id, and are written in its commits. */
+    public static final Set<String> SESSION_INDEXES = Set.of(ReservedKeys.PAUSES, ReservedKeys.RUNS);
+
+    /** The only member of a value of the tool ledger that points to a record. It holds the name of that record. */
+    public static final String POINTER_TARGET = "points_to";
+
+    /** The agent under which clients keep a paused framework's state, by session id. */
+    public static final String RUN_STATES = "run-states";
 
     /** The agent that lists and indexes the event sessions of a namespace. */
     public static final String SESSION_CATALOGUE = ReservedKeys.SESSION_CATALOG;
@@ -73,7 +89,7 @@ public final class LayerKeys {
     public static boolean followsEvents(Key key) {
         return isSum(key)
                 || (isOfSession(key.agent())
-                        && Stream.of(LATEST, PAYLOAD, RECORDED, PAUSE).anyMatch(key.name()::startsWith));
+                        && Stream.of(LATEST, PAYLOAD, RECORDED, PAUSE, RUN, CALL).anyMatch(key.name()::startsWith));
     }
 
     public static boolean isDocument(Key key) {

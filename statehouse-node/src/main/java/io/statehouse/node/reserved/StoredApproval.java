@@ -26,11 +26,13 @@ import org.jspecify.annotations.Nullable;
  * <p>{@code request/ID} holds the immutable request, and {@code open/ID} has a value while the request is pending. Both
  * belong to {@link #REQUESTS}. {@code decision/ID} holds the decision, and {@code grant/ID/DIGEST} has a value while
  * the approval can be used. Both belong to {@link #DECISIONS}, whose keys only operators can put. A transaction
- * consumes an approval by deleting the grant on the condition that it exists.
+ * consumes an approval by deleting the grant on the condition that it exists. If the server withdraws an
+ * unused approval, it deletes the open key or the grant and puts {@code withdrawn/ID} in {@link #REQUESTS}.
  *
  * @param deadlineMillis the log time from which it can no longer be decided or used
  * @param decision null if undecided
  * @param usedMillis the log time at which it was used, or 0 if unused
+ * @param withdrawal null unless the server withdrew it, which gives it the status {@link Status#REFUSED}
  */
 public record StoredApproval(
         String id,
@@ -38,7 +40,8 @@ public record StoredApproval(
         long deadlineMillis,
         @Nullable Written decision,
         Status status,
-        long usedMillis) {
+        long usedMillis,
+        @Nullable Written withdrawal) {
     /**
      * A document and when it was written.
      *
@@ -79,6 +82,10 @@ public record StoredApproval(
         return new Agent(namespace, REQUESTS).key("open/" + id);
     }
 
+    public static Key withdrawalKey(String namespace, String id) {
+        return new Agent(namespace, REQUESTS).key("withdrawn/" + id);
+    }
+
     public static Key decisionKey(String namespace, String id) {
         return new Agent(namespace, DECISIONS).key("decision/" + id);
     }
@@ -98,7 +105,7 @@ public record StoredApproval(
 
     /** Returns a newly requested approval. */
     public static StoredApproval pending(String id, Written request) {
-        return new StoredApproval(id, request, deadlineOf(request), null, Status.PENDING, 0);
+        return new StoredApproval(id, request, deadlineOf(request), null, Status.PENDING, 0, null);
     }
 
     /** Returns the approval, or null if it was never requested. */
@@ -109,20 +116,24 @@ public record StoredApproval(
         }
         Written decision = written(view.find(decisionKey(namespace, id)));
         Key open = openKey(namespace, id);
+        Written withdrawal = written(view.find(withdrawalKey(namespace, id)));
+        if (withdrawal != null) {
+            return new StoredApproval(id, request, deadlineOf(view, open, request), decision, Status.REFUSED, 0, withdrawal);
+        }
         if (decision == null) {
             StoredEntry entry = view.find(open);
             Status status = entry == null || entry.isTombstone() ? Status.EXPIRED : Status.PENDING;
-            return new StoredApproval(id, request, deadlineOf(view, open, request), null, status, 0);
+            return new StoredApproval(id, request, deadlineOf(view, open, request), null, status, 0, null);
         }
         if (text(decision, "decision").equals("refused")) {
-            return new StoredApproval(id, request, deadlineOf(view, open, request), decision, Status.REFUSED, 0);
+            return new StoredApproval(id, request, deadlineOf(view, open, request), decision, Status.REFUSED, 0, null);
         }
         Key granted = grantKey(namespace, id, text(request, "digest"));
         StoredEntry grant = view.find(granted);
         long deadline = deadlineOf(view, granted, request);
         Status status = statusOf(grant, deadline);
         long used = status == Status.USED && grant != null ? grant.wallMillis() : 0;
-        return new StoredApproval(id, request, deadline, decision, status, used);
+        return new StoredApproval(id, request, deadline, decision, status, used, null);
     }
 
     /**
@@ -170,12 +181,21 @@ public record StoredApproval(
 
     /** Returns a copy with a decision. */
     public StoredApproval decided(Written by, Status now) {
-        return new StoredApproval(id, request, deadlineMillis, by, now, 0);
+        return new StoredApproval(id, request, deadlineMillis, by, now, 0, null);
     }
 
     /** Returns a copy marked as used. */
     public StoredApproval used(long atMillis) {
-        return new StoredApproval(id, request, deadlineMillis, decision, Status.USED, atMillis);
+        return new StoredApproval(id, request, deadlineMillis, decision, Status.USED, atMillis, null);
+    }
+
+    /** Returns whether the approval can still be decided or used. */
+    public boolean isUnused() {
+        return status == Status.PENDING || status == Status.APPROVED;
+    }
+
+    public String action() {
+        return text(request, "action");
     }
 
     /** Returns whether the request is well-formed. An operator, or any caller of a cluster without tokens, can put anything there. */
@@ -199,6 +219,9 @@ public record StoredApproval(
 
     /** Returns the error that explains why the current status prevents deciding or using the approval. */
     public ServiceException refusal() {
+        if (withdrawal != null) {
+            return refusal(id, status.word(), "was withdrawn" + because(text(withdrawal, "reason")));
+        }
         String by = decision == null ? "" : " by " + text(decision, "by");
         return refusal(
                 id,

@@ -25,18 +25,16 @@ import io.statehouse.proto.agent.ApprovalContract.RequestedApproval;
 import io.statehouse.proto.agent.ApprovalContract.UsableApproval;
 import io.statehouse.proto.agent.ApprovalContract.UseApproval;
 import io.statehouse.proto.agent.ApprovalContract.Verdict;
+import io.statehouse.proto.agent.ApprovalContract.WithdrawalInfo;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.Key;
-import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.command.CommitCondition;
-import io.statehouse.statemachine.command.CreateTimeline;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.command.Lifetime;
 import io.statehouse.statemachine.json.JsonWriter;
 import io.statehouse.statemachine.view.ListPage;
 import io.statehouse.statemachine.view.PageRequest;
 import io.statehouse.statemachine.view.StateView;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,8 +49,7 @@ public final class ApprovalMethods {
     /** How long a request can be decided and used by default. */
     private static final Duration TTL_DEFAULT = Duration.ofDays(1);
 
-    /** Leaves room in the key of a grant. */
-    private static final int ID_BYTES_MAX = 512;
+    private static final String WITHDRAWN_BY = "statehouse";
 
     private static final int LIMIT_DEFAULT = 100;
 
@@ -74,19 +71,13 @@ public final class ApprovalMethods {
     private static RequestedApproval request(MethodCall call, RequestApproval request) {
         ApprovedAction action = ApprovedAction.of(request.action(), ContractCodec.node(request.arguments()));
         String id = Objects.requireNonNullElseGet(request.id(), call::newId);
-        if (id.getBytes(StandardCharsets.UTF_8).length > ID_BYTES_MAX) {
-            throw Refusals.invalid("id", "has more than " + ID_BYTES_MAX + " bytes");
-        }
-        DocumentBuilder stored = DocumentBuilder.empty()
-                .with("id", id)
-                .with("action", action.action())
-                .with("arguments", action.arguments())
-                .with("digest", action.digest())
-                .with("requester", request.requester())
-                .with("reason", request.reason())
-                .with("ttl_ms", Defaults.ttl(request.ttlMs(), TTL_DEFAULT))
-                .with("timeline", timelineName(call))
-                .with("session", Recording.sessionOf(request.session(), request.record()));
+        DocumentBuilder stored = ApprovalRequests.document(
+                id,
+                action,
+                new ApprovalRequests.Origin(
+                        request.requester(), call.timelineName(), Recording.sessionOf(request.session(), request.record())),
+                request.reason(),
+                Defaults.ttl(request.ttlMs(), TTL_DEFAULT));
         Recording recording = Recording.of(call, request.record());
         return recording.commit(
                 view -> decideRequest(call, view, stored, recording),
@@ -96,13 +87,6 @@ public final class ApprovalMethods {
                         recorded),
                 (done, present) -> new RequestedApproval(
                         describe(require(call, present, id)), recording.resultOfRetry(done, present)));
-    }
-
-    /** All timelines share one queue of approvals, so the person who decides must see where a request was made. */
-    private static String timelineName(MethodCall call) {
-        return call.timeline().equals(TimelineId.MAIN)
-                ? CreateTimeline.MAIN
-                : call.await(call.timelineFound(), false).name();
     }
 
     private static Decisions.Step<RequestedApproval> decideRequest(
@@ -115,16 +99,8 @@ public final class ApprovalMethods {
         if (known != null) {
             return MethodCall.answer(new RequestedApproval(describe(known), null));
         }
-        Key key = StoredApproval.requestKey(call.namespace(), id);
         return recording.propose(
-                view,
-                List.of(
-                        new KeyOperation.Put(key, request.toJson()),
-                        new KeyOperation.Put(
-                                StoredApproval.openKey(call.namespace(), id),
-                                DocumentBuilder.empty().toJson(),
-                                request.number("ttl_ms"))),
-                List.of(new CommitCondition.Absent(key)));
+                view, ApprovalRequests.writes(call, request), List.of(ApprovalRequests.isNew(call, request)));
     }
 
     /** Returns the status of an approval, or null if it was never requested. */
@@ -295,6 +271,14 @@ public final class ApprovalMethods {
     private static ApprovalInfo describe(StoredApproval approval) {
         DocumentBuilder request = DocumentBuilder.of(approval.request().document());
         StoredApproval.Written decision = approval.decision();
+        DecisionInfo decided = decision == null ? null : describe(decision);
+        StoredApproval.Written withdrawn = approval.withdrawal();
+        WithdrawalInfo withdrawal = withdrawn == null
+                ? null
+                : new WithdrawalInfo(
+                        DocumentBuilder.of(withdrawn.document()).text("reason"),
+                        DocumentBuilder.time(withdrawn.atMillis()),
+                        decided == null ? null : decided.by());
         return new ApprovalInfo(
                 approval.id(),
                 status(approval),
@@ -307,8 +291,14 @@ public final class ApprovalMethods {
                 request.text("session").isEmpty() ? null : request.text("session"),
                 DocumentBuilder.time(approval.request().atMillis()),
                 DocumentBuilder.time(approval.deadlineMillis()),
-                decision == null ? null : describe(decision),
-                approval.usedMillis() == 0 ? null : DocumentBuilder.time(approval.usedMillis()));
+                // Clients that do not know withdrawals expect a refused approval to have a refusal.
+                withdrawal == null
+                        ? decided
+                        : new DecisionInfo(Verdict.REFUSED, WITHDRAWN_BY, null, withdrawal.reason(), withdrawal.at()),
+                approval.usedMillis() == 0 ? null : DocumentBuilder.time(approval.usedMillis()),
+                request.optionalText("run"),
+                request.has("labels") ? request.object("labels").texts() : null,
+                withdrawal);
     }
 
     private static DecisionInfo describe(StoredApproval.Written decision) {

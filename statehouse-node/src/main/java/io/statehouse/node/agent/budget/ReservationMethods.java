@@ -5,6 +5,9 @@ import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.Method;
 import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.node.agent.method.Turns;
+import io.statehouse.node.agent.run.RunCommits;
+import io.statehouse.node.agent.run.RunRecording;
 import io.statehouse.node.agent.session.Recording;
 import io.statehouse.node.decision.Decisions;
 import io.statehouse.node.error.ErrorKind;
@@ -44,7 +47,12 @@ public final class ReservationMethods {
     /** Maximum day rollovers during one reservation. */
     private static final int DAYS_MAX = 8;
 
-    private final Turns turns = new Turns();
+    private final Turns turns = new Turns("other reservations from the same budget");
+    private final RunCommits runs;
+
+    public ReservationMethods(RunCommits runs) {
+        this.runs = runs;
+    }
 
     public Map<String, Method> all() {
         return Map.ofEntries(
@@ -80,7 +88,7 @@ public final class ReservationMethods {
 
     private ChangedReservation reserve(MethodCall call, Reserve request) {
         ValidatedRequest wanted = ValidatedRequest.of(call, request);
-        Recording recording = Recording.of(call, request.record());
+        RunRecording recording = new RunRecording(runs, call, request.record());
         List<String> bounding = call.query(
                 ReadPoint.HERE,
                 view -> wanted.budgets.stream()
@@ -91,7 +99,7 @@ public final class ReservationMethods {
                 bounding, call.endOfWait(LeaseContract.DURATION_MAX_MS), () -> reserve(call, wanted, recording));
     }
 
-    private static ChangedReservation reserve(MethodCall call, ValidatedRequest wanted, Recording recording) {
+    private static ChangedReservation reserve(MethodCall call, ValidatedRequest wanted, RunRecording recording) {
         for (int day = 0; day < DAYS_MAX; day++) {
             Optional<ChangedReservation> reserved = recording.commit(
                     view -> decide(call, wanted, recording, view),
@@ -106,7 +114,7 @@ public final class ReservationMethods {
 
     /** Decides on a reservation; the result is empty if the current day must be started first. */
     private static Decisions.Step<Optional<ChangedReservation>> decide(
-            MethodCall call, ValidatedRequest wanted, Recording recording, StateView view) {
+            MethodCall call, ValidatedRequest wanted, RunRecording recording, StateView view) {
         LogDay day = LogDay.find(call, view);
         if (day == null) {
             return MethodCall.answer(Optional.empty());

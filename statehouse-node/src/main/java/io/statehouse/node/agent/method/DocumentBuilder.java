@@ -15,7 +15,9 @@ import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -100,6 +102,17 @@ public final class DocumentBuilder {
     /** Returns the items of an array member, or none. */
     public List<JsonNode> items(String name) {
         return node(name) instanceof JsonArray array ? array.items() : List.of();
+    }
+
+    public boolean flag(String name) {
+        return node(name) instanceof JsonBoolean flag && flag.value();
+    }
+
+    /** Returns the members of an object of strings, in order. */
+    public Map<String, String> texts() {
+        Map<String, String> texts = new LinkedHashMap<>();
+        toNode().members().keySet().forEach(name -> texts.put(name, text(name)));
+        return texts;
     }
 
     public JsonObject toNode() {

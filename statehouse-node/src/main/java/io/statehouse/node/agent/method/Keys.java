@@ -1,9 +1,17 @@
 package io.statehouse.node.agent.method;
 
+import io.statehouse.statemachine.Agent;
+import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.CommitCondition;
+import io.statehouse.statemachine.json.JsonNode.JsonString;
 import io.statehouse.statemachine.state.StoredEntry;
+import io.statehouse.statemachine.view.ListPage;
+import io.statehouse.statemachine.view.NamedEntry;
+import io.statehouse.statemachine.view.PageRequest;
 import io.statehouse.statemachine.view.StateView;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads single keys, which may never have been written. */
@@ -38,5 +46,25 @@ public final class Keys {
      */
     public static CommitCondition unchanged(Key key, @Nullable StoredEntry entry) {
         return new CommitCondition.VersionEquals(key, entry == null ? 0 : entry.version());
+    }
+
+    /** Returns the string that an entry holds, or null if it holds anything else. */
+    public static @Nullable String text(@Nullable StoredEntry entry) {
+        JsonBytes value = entry == null ? null : entry.value();
+        return value != null && !value.isInParts() && DocumentBuilder.node(value) instanceof JsonString text
+                ? text.value()
+                : null;
+    }
+
+    /** Returns the first entries with a prefix; fewer than {@code max} only if there are no more. */
+    public static List<NamedEntry> entries(StateView view, Agent agent, String prefix, int max) {
+        List<NamedEntry> found = new ArrayList<>();
+        String after = null;
+        do {
+            ListPage<NamedEntry> page = view.scan(agent, new PageRequest(prefix, after, max - found.size(), Long.MAX_VALUE));
+            found.addAll(page.items());
+            after = page.next();
+        } while (after != null && found.size() < max);
+        return found;
     }
 }

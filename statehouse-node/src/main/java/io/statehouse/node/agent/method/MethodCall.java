@@ -16,6 +16,7 @@ import io.statehouse.statemachine.Sha256;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.command.CommitCondition;
+import io.statehouse.statemachine.command.CreateTimeline;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.state.LiveTimeline;
@@ -100,6 +101,13 @@ public final class MethodCall {
     /** Looks up the call's timeline, which must not be main. The future fails if it does not exist. */
     public CompletableFuture<LiveTimeline> timelineFound() {
         return decisions.timeline(request.caller(), request.namespace(), request.timeline());
+    }
+
+    /** Returns the name of the call's timeline. Blocks. */
+    public String timelineName() {
+        return timeline().equals(TimelineId.MAIN)
+                ? CreateTimeline.MAIN
+                : await(timelineFound(), false).name();
     }
 
     /** Returns whether the call's timeline allows side effects. Blocks. */

@@ -5,7 +5,9 @@ import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Method;
 import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.node.agent.session.EventKeys;
 import io.statehouse.node.agent.session.Pauses;
+import io.statehouse.node.agent.session.StoredRun;
 import io.statehouse.node.agent.tool.ToolMethods;
 import io.statehouse.proto.agent.ApprovalContract.ApprovalStatus;
 import io.statehouse.proto.agent.ReservedKeys;
@@ -55,9 +57,7 @@ public final class PauseListing {
                 }
                 last = entry.name();
                 Pauses.Open open = Pauses.find(call, view, entry);
-                if (open != null
-                        && (request.agent() == null
-                                || request.agent().equals(open.pause().agent()))) {
+                if (open != null && (request.agent() == null || isOf(request.agent(), call, view, open))) {
                     PauseInfo pause = describe(call, view, open);
                     if (request.ready() == null || request.ready() == pause.ready()) {
                         pauses.add(pause);
@@ -68,7 +68,18 @@ public final class PauseListing {
         });
     }
 
-    private static PauseInfo describe(MethodCall call, StateView view, Pauses.Open open) {
+    /** A pause belongs to the agent that made the call, and to the agent of its run. */
+    private static boolean isOf(String agent, MethodCall call, StateView view, Pauses.Open open) {
+        if (agent.equals(open.pause().agent())) {
+            return true;
+        }
+        StoredRun run =
+                open.run() == null ? null : StoredRun.find(view, EventKeys.of(call, open.sessionId()), open.run());
+        return run != null && run.agent().equals(agent);
+    }
+
+    /** Returns a pause with the current state of the approval or tool call that it waits for. */
+    public static PauseInfo describe(MethodCall call, StateView view, Pauses.Open open) {
         NewPause pause = open.pause();
         Word status = switch (pause.kind()) {
             case APPROVAL -> ApprovalMethods.status(call, view, pause.ref());
@@ -84,6 +95,7 @@ public final class PauseListing {
                 pause.ref(),
                 DocumentBuilder.time(open.sinceMillis()),
                 status == null ? MISSING : status.word(),
-                !isWaiting);
+                !isWaiting,
+                open.run());
     }
 }

@@ -54,6 +54,7 @@ public final class EventCatalogue {
                 .limit(limit)
                 .map(match -> EventKeys.of(call, match.listed().id()))
                 .map(keys -> SessionDocuments.describe(
+                        call,
                         view,
                         keys,
                         Objects.requireNonNull(call.find(view, keys.session())),
@@ -63,7 +64,7 @@ public final class EventCatalogue {
 
     /** The parsed filters of a request. The range of creation times includes both ends. */
     private record Filter(ListSessions request, JsonObject labels, long fromMillis, long toMillis) {
-        boolean matches(StateView view, EventKeys keys, DocumentBuilder session) {
+        boolean matches(MethodCall call, StateView view, EventKeys keys, DocumentBuilder session) {
             long created = SessionIndex.createdMillis(session);
             Map<String, JsonNode> own = session.object("labels").toNode().members();
             return created >= fromMillis
@@ -75,7 +76,7 @@ public final class EventCatalogue {
                                     == (EventReads.totals(view, keys.totals()).number("errors") > 0))
                     && (request.status() == null
                             || request.status()
-                                    == SessionDocuments.summary(view, keys).status());
+                                    == SessionDocuments.summary(call, view, keys).status());
         }
 
         private boolean containsText(DocumentBuilder session) {
@@ -104,7 +105,7 @@ public final class EventCatalogue {
             }
             EventKeys keys = EventKeys.of(call, listed.id());
             DocumentBuilder session = Keys.document(view, keys.session());
-            return session != null && filter.matches(view, keys, session) && seen.add(listed.id())
+            return session != null && filter.matches(call, view, keys, session) && seen.add(listed.id())
                     ? Stream.of(new Match(listed, SessionIndex.createdMillis(session)))
                     : Stream.empty();
         };

@@ -10,8 +10,11 @@ import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.Key;
 
 /** The keys of an event session. Each session is one agent, so it has its own history. */
-record EventKeys(Agent agent) {
-    static EventKeys of(MethodCall call, String sessionId) {
+public record EventKeys(Agent agent) {
+    /** Followed by the hash of a run's id: its record. */
+    static final String RUN_RECORD = LayerKeys.RUN + "record/";
+
+    public static EventKeys of(MethodCall call, String sessionId) {
         return new EventKeys(call.agent(ReservedKeys.SESSION + sessionId));
     }
 
@@ -21,15 +24,15 @@ record EventKeys(Agent agent) {
     }
 
     /** Hashes a name that the caller chose, which may be longer than a key. */
-    static String hash(String name) {
+    public static String hash(String name) {
         return SessionIndexKeys.hash(DocumentBuilder.string(name));
     }
 
-    Key session() {
+    public Key session() {
         return agent.key(LayerKeys.SESSION_DOCUMENT);
     }
 
-    Key events() {
+    public Key events() {
         return agent.key(ReservedKeys.SESSION_EVENTS);
     }
 
@@ -57,6 +60,15 @@ record EventKeys(Agent agent) {
 
     Key pause(String id) {
         return agent.key(LayerKeys.PAUSE + hash(id));
+    }
+
+    /** Returns the key that changes whenever a run starts, is acquired or ends. */
+    public Key runTable() {
+        return agent.key(LayerKeys.RUN + "table");
+    }
+
+    public Key run(String runHash) {
+        return agent.key(RUN_RECORD + runHash);
     }
 
     /** Returns the key that exists if appends must name the writer's lease. */

@@ -14,7 +14,6 @@ import io.statehouse.proto.agent.EventContract.AppendEvent;
 import io.statehouse.proto.agent.EventContract.EventContent;
 import io.statehouse.proto.agent.EventContract.EventInfo;
 import io.statehouse.proto.agent.LeaseContract.Fence;
-import io.statehouse.proto.agent.RunContract;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.KeyOperation;
@@ -36,7 +35,6 @@ public final class EventMethods {
     public static Map<String, Method> all() {
         return Map.ofEntries(
                 Method.nonBlocking(EventContract.APPEND, EventMethods::append),
-                Method.of(RunContract.RECORD, Recording::record),
                 Method.of(EventContract.IMPORT, EventImports::run),
                 Method.nonBlocking(EventContract.READ, EventReads::read),
                 Method.nonBlocking(EventContract.TOTALS, EventReads::totals));

@@ -75,7 +75,7 @@ public final class EventStates {
                 id,
                 events,
                 data,
-                list == null ? null : EventImports.newestTime(view, keys, session, list),
+                list == null || list.isTombstone() ? null : EventImports.newestTime(view, keys, session, list),
                 events,
                 EventReads.tokens(totals),
                 totals.number("tool_calls"),

@@ -52,10 +52,11 @@ public final class FoldMethods {
     /**
      * The parameters of one fold.
      *
+     * @param before the number that precedes the session's first event
      * @param last the number of the last event to fold
      * @param end the deadline, in terms of {@link System#nanoTime}
      */
-    private record Fold(MethodCall call, String id, LoadedReducer reducer, long last, long end, CommitTs lastErasure) {
+    private record Fold(MethodCall call, String id, LoadedReducer reducer, long before, long last, long end, CommitTs lastErasure) {
         StateCache.Key key() {
             return new StateCache.Key(EventKeys.of(call, id).agent(), reducer.name(), reducer.version(), lastErasure);
         }
@@ -69,8 +70,11 @@ public final class FoldMethods {
         long last = call.query(ReadPoint.NOW, view -> EventReads.count(view, keys, id));
         // States that were cached before an erasure may hold erased events.
         CommitTs lastErasure = call.query(ReadPoint.HERE, StateView::lastErasure);
-        Fold fold = new Fold(call, id, reducer, last, end, lastErasure);
-        FoldedState folded = cache.find(fold.key());
+        long before = call.query(ReadPoint.HERE, view -> SessionDocuments.firstSequence(view, keys)) - 1;
+        Fold fold = new Fold(call, id, reducer, before, Math.max(before, last), end, lastErasure);
+        FoldedState cached = cache.find(fold.key());
+        // A state from before a purge is that of the session's earlier events.
+        FoldedState folded = cached == null || cached.sequence() <= before ? null : cached;
         while (folded == null || folded.sequence() < last) {
             folded = page(fold, folded);
         }
@@ -78,7 +82,7 @@ public final class FoldMethods {
     }
 
     private FoldedState page(Fold fold, @Nullable FoldedState before) {
-        long from = before == null ? 0 : before.sequence();
+        long from = before == null ? fold.before : before.sequence();
         ReducerRun run = new ReducerRun(fold.reducer.code(), reducers.config().snapshotEvents(), from);
         try {
             return fold.reducer.call(

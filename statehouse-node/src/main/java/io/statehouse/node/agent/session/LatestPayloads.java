@@ -93,7 +93,7 @@ final class LatestPayloads {
     }
 
     /** Returns the number of the last event that was written at or before a commit, by binary search. */
-    private static long lastCommittedBy(StateView view, EventKeys keys, CommitTs commit, long length) {
+    static long lastCommittedBy(StateView view, EventKeys keys, CommitTs commit, long length) {
         long low = 0;
         long high = length;
         while (low < high) {

@@ -9,11 +9,11 @@ import io.statehouse.node.agent.method.Params;
 import io.statehouse.node.reserved.LayerKeys;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.proto.agent.RunContract.NewPause;
+import io.statehouse.proto.agent.RunContract.PauseKind;
 import io.statehouse.proto.agent.RunContract.RecordEvents;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.KeyOperation;
-import io.statehouse.statemachine.json.JsonNode.JsonString;
 import io.statehouse.statemachine.json.JsonWriter;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.ListPage;
@@ -34,11 +34,63 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Pauses {
     private static final int COUNTED_MAX = 1_000;
+    private static final String RUN = "run";
+    private static final String APPROVAL = "approval";
+    private static final String DISPLACED = "displaced";
 
     private Pauses() {}
 
-    /** A stored pause. */
-    public record Open(String sessionId, NewPause pause, long sinceMillis) {}
+    /**
+     * A stored pause.
+     *
+     * @param run the id of its run; null if a client wrote it without one
+     * @param approval the id of the approval that its call has not used yet, whatever it waits for now
+     * @param isDisplaced whether the run has replaced the response that planned its call
+     */
+    public record Open(
+            String sessionId,
+            NewPause pause,
+            long sinceMillis,
+            @Nullable String run,
+            @Nullable String approval,
+            boolean isDisplaced) {}
+
+    /** Returns up to 1,000 of a session's pauses, in no particular order. */
+    public static List<Open> of(MethodCall call, StateView view, String sessionId) {
+        return Keys.entries(view, EventKeys.of(call, sessionId).agent(), LayerKeys.PAUSE, COUNTED_MAX).stream()
+                .map(entry -> parse(sessionId, entry.entry()))
+                .toList();
+    }
+
+    /** Adds or replaces the pause of a run's guarded call. */
+    public static void put(SessionChange change, NewPause pause, String run, @Nullable String approval) {
+        Key key = change.keys().pause(pause.id());
+        DocumentBuilder stored = DocumentBuilder.of(ContractCodec.encode(pause)).with(RUN, run);
+        if (approval != null && pause.kind() != PauseKind.APPROVAL) {
+            stored.with(APPROVAL, approval);
+        }
+        change.watch(key);
+        change.put(key, stored.toNode());
+        change.put(indexKey(change.call(), change.sessionId(), key), DocumentBuilder.string(change.sessionId()));
+    }
+
+    /** Marks a pause as {@link Open#isDisplaced displaced}, if it exists. */
+    public static void markDisplaced(SessionChange change, String id) {
+        Key key = change.keys().pause(id);
+        DocumentBuilder stored = Keys.document(change.view(), key);
+        if (stored != null && !stored.flag(DISPLACED)) {
+            change.watch(key);
+            change.put(key, stored.with(DISPLACED, true).toNode());
+        }
+    }
+
+    /** Removes a pause, if it exists. */
+    public static void remove(SessionChange change, String id) {
+        Key key = change.keys().pause(id);
+        change.watch(key);
+        change.delete(key);
+        change.delete(indexKey(change.call(), change.sessionId(), key));
+    }
 
     /** Returns the writes that remove and add the pauses of a request. */
     static List<KeyOperation> changes(MethodCall call, StateView view, RecordEvents request) {
@@ -79,19 +131,23 @@ public final class Pauses {
 
     /** Returns the pause that an index entry points to, or null if it is gone. */
     public static @Nullable Open find(MethodCall call, StateView view, NamedEntry indexed) {
-        JsonBytes value = indexed.entry().value();
-        if (value == null || value.isInParts() || !(DocumentBuilder.node(value) instanceof JsonString session)) {
+        String sessionId = Keys.text(indexed.entry());
+        if (sessionId == null) {
             return null;
         }
-        EventKeys keys = EventKeys.of(call, session.value());
+        EventKeys keys = EventKeys.of(call, sessionId);
         String hash = indexed.name().substring(indexed.name().indexOf('/') + 1);
         StoredEntry entry = view.find(keys.agent().key(LayerKeys.PAUSE + hash));
-        DocumentBuilder stored = Keys.document(entry);
-        if (entry == null || stored == null || !Keys.hasValue(view, keys.session())) {
-            return null;
-        }
+        return entry == null || entry.isTombstone() || !Keys.hasValue(view, keys.session())
+                ? null
+                : parse(sessionId, entry);
+    }
+
+    private static Open parse(String sessionId, StoredEntry entry) {
+        DocumentBuilder stored = Objects.requireNonNull(Keys.document(entry));
         NewPause pause = ContractCodec.decode(NewPause.class, Params.of(stored.toNode(), List.of()));
-        return new Open(session.value(), pause, entry.wallMillis());
+        String approval = pause.kind() == PauseKind.APPROVAL ? pause.ref() : stored.optionalText(APPROVAL);
+        return new Open(sessionId, pause, entry.wallMillis(), stored.optionalText(RUN), approval, stored.flag(DISPLACED));
     }
 
     /** Returns the number of a session's open pauses, up to 1,000. */

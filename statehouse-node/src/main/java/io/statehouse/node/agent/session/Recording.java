@@ -3,6 +3,7 @@ package io.statehouse.node.agent.session;
 import static io.statehouse.node.agent.method.Defaults.orEmpty;
 
 import io.statehouse.node.agent.lease.LeaseConditions;
+import io.statehouse.node.agent.method.ContractCodec;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.decision.Decisions;
@@ -10,6 +11,7 @@ import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.reserved.SharedAgents;
+import io.statehouse.proto.agent.GuardContract.AddedEvent;
 import io.statehouse.proto.agent.LeaseContract.Fence;
 import io.statehouse.proto.agent.RunContract;
 import io.statehouse.proto.agent.RunContract.KeyedEvent;
@@ -17,8 +19,6 @@ import io.statehouse.proto.agent.RunContract.ReadRef;
 import io.statehouse.proto.agent.RunContract.RecordEvents;
 import io.statehouse.proto.agent.RunContract.Recorded;
 import io.statehouse.proto.agent.RunContract.SessionSeed;
-import io.statehouse.proto.agent.SessionContract.CreateSession;
-import io.statehouse.proto.agent.SessionContract.WriterPolicy;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
@@ -33,6 +33,7 @@ import io.statehouse.statemachine.view.StateView;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -55,10 +56,17 @@ public final class Recording {
     private final MethodCall call;
     private final @Nullable Batch batch;
 
-    /** The positions of the events that the latest proposal appends, and the session's length before it. */
+    /** The positions of the caller's events that the latest proposal appends. */
     private List<Integer> proposed = List.of();
 
+    /** The server's own events that the latest proposal appends after those. */
+    private List<NewEvent> added = List.of();
+
+    /** The session as the latest proposal found it. */
     private long lengthBefore;
+
+    private long firstSequence = 1;
+    private boolean isCreated;
 
     private Recording(MethodCall call, @Nullable Batch batch) {
         this.call = call;
@@ -73,6 +81,9 @@ public final class Recording {
     public static Recording of(MethodCall call, @Nullable RecordEvents request) {
         if (request == null) {
             return new Recording(call, null);
+        }
+        if (request.run() != null) {
+            throw Refusals.invalid("record.run", "only events.record and budget.reserve accept it");
         }
         requireAtMost("recordedEventsMax", orEmpty(request.events()).size());
         requireAtMost("recordedEventsMax", orEmpty(request.unpause()).size());
@@ -101,19 +112,6 @@ public final class Recording {
         return named != null || request == null ? named : request.sessionId();
     }
 
-    /** Implements {@code events.record}. */
-    static Recorded record(MethodCall call, RecordEvents request) {
-        Recording recording = of(call, request);
-        return recording.commit(
-                view -> {
-                    Decisions.Step.Proposed<Recorded> step = recording.propose(view, List.of(), List.of());
-                    return step.operations().isEmpty()
-                            ? MethodCall.answer(recording.recorded(List.of(), List.of(), recording.lengthBefore))
-                            : step;
-                },
-                (done, recorded) -> Objects.requireNonNull(recorded));
-    }
-
     /** Like {@link MethodCall#commit}. {@code decide} must use {@link #propose} for the method's own change. */
     public <T> T commit(
             Function<StateView, Decisions.Step<T>> decide, BiFunction<Decisions.Done, @Nullable Recorded, T> resultOf) {
@@ -126,13 +124,33 @@ public final class Recording {
             BiFunction<Decisions.Done, @Nullable Recorded, T> resultOf,
             BiFunction<Decisions.Done, StateView, T> retried) {
         T result = call.commit(
-                decide,
-                done -> resultOf.apply(done, batch == null ? null : recorded(proposed, done.versions(), lengthBefore)),
-                retried);
-        if (batch != null && batch.request.create() != null && lengthBefore == 0) {
+                decide, done -> resultOf.apply(done, batch == null ? null : resultOf(done)), retried);
+        if (isCreated) {
             SessionIndexer.catchUp(call);
         }
         return result;
+    }
+
+    /** The appends are the last operations of the commit, so its last versions are their sequence numbers. */
+    private Recorded resultOf(Decisions.Done done) {
+        int appends = proposed.size() + added.size();
+        long last = appends == 0 ? lengthBefore : done.versions().getLast();
+        return recorded(proposed, last - appends + 1, last, firstSequence);
+    }
+
+    /** Returns the server's own events of a commit, with their sequence numbers. */
+    List<AddedEvent> added(Decisions.Done done) {
+        List<AddedEvent> events = new ArrayList<>();
+        long number = done.versions().getLast() - added.size();
+        for (NewEvent event : added) {
+            events.add(new AddedEvent(event.type(), ContractCodec.raw(event.payload()), ++number));
+        }
+        return events;
+    }
+
+    /** Returns the result of a proposal that had nothing to write. */
+    public Recorded unchanged() {
+        return recorded(List.of(), 0, lengthBefore, firstSequence);
     }
 
     /** Returns what an earlier attempt of this call recorded; null if there is nothing to record. */
@@ -142,23 +160,46 @@ public final class Recording {
         }
         List<Integer> appended = new ArrayList<>();
         for (int index = 0; index < batch.events.size(); index++) {
-            StoredEntry marker = present.find(batch.events.get(index).marker);
-            if (marker != null && marker.commitTs().equals(done.commitTs())) {
+            if (isWrittenBy(done, present, batch.events.get(index).marker)) {
                 appended.add(index);
             }
         }
-        return recorded(appended, done.versions(), Keys.version(present, batch.keys.events()));
+        long first = done.versions().getLast() + 1;
+        while (!appended.isEmpty()
+                && isWrittenBy(done, present, KeyOperation.Append.item(batch.keys.events(), first - 1))) {
+            first--;
+        }
+        long length = Keys.version(present, batch.keys.events());
+        return recorded(appended, first, length, SessionDocuments.firstSequence(present, batch.keys));
     }
 
-    /** The appends are the last operations of the commit, so its last versions are their sequence numbers. */
-    private Recorded recorded(List<Integer> appended, List<Long> versions, long length) {
+    private static boolean isWrittenBy(Decisions.Done done, StateView present, Key key) {
+        StoredEntry entry = present.find(key);
+        return entry != null && entry.commitTs().equals(done.commitTs());
+    }
+
+    /** The caller's events precede the server's, and have consecutive numbers from {@code firstAppended}. */
+    private Recorded recorded(List<Integer> appended, long firstAppended, long length, long firstOfSession) {
         @Nullable
         Long[] sequences = new Long[Objects.requireNonNull(batch).events.size()];
-        int first = versions.size() - appended.size();
         for (int index = 0; index < appended.size(); index++) {
-            sequences[appended.get(index)] = versions.get(first + index);
+            sequences[appended.get(index)] = firstAppended + index;
         }
-        return new Recorded(Arrays.asList(sequences), appended.isEmpty() ? length : versions.getLast());
+        return new Recorded(Arrays.asList(sequences), length, firstOfSession == 1 ? null : Long.valueOf(firstOfSession));
+    }
+
+    /** Throws if the caller built its events on those of a session that has been purged since. */
+    public void requireSameBeginning(StateView view) {
+        Long expected = batch == null ? null : batch.request.firstSequence();
+        if (batch != null
+                && expected != null
+                && (!Keys.hasValue(view, batch.keys.session())
+                        || SessionDocuments.firstSequence(view, batch.keys) != expected)) {
+            throw MethodCall.ruleBroken(
+                    "event session " + batch.request.sessionId() + " no longer begins at " + expected
+                            + "; read it again; nothing was applied",
+                    "session_restarted");
+        }
     }
 
     /** Returns a proposal of the method's own operations and conditions, followed by those of the recording. */
@@ -167,44 +208,75 @@ public final class Recording {
         if (batch == null) {
             return new Decisions.Step.Proposed<>(ownOperations, ownConditions);
         }
+        requireSameBeginning(view);
+        return propose(new SessionChange(call, view, batch.request.sessionId()), ownOperations, ownConditions);
+    }
+
+    /** Like {@link #propose(StateView, List, List)}, with a change that the server makes to the same session. */
+    public <T> Decisions.Step.Proposed<T> propose(
+            SessionChange change, List<KeyOperation> ownOperations, List<CommitCondition> ownConditions) {
+        Batch recorded = Objects.requireNonNull(batch);
+        StateView view = change.view();
+        EventKeys keys = recorded.keys;
         List<KeyOperation> operations = new ArrayList<>(ownOperations);
         List<CommitCondition> conditions = new ArrayList<>(ownConditions);
-        lengthBefore = Keys.version(view, batch.keys.events());
-        openSession(batch, view, operations, conditions);
-        requireWriter(batch, view, conditions);
-        operations.addAll(Pauses.changes(call, view, batch.request));
+        lengthBefore = Keys.version(view, keys.events());
+        firstSequence = SessionDocuments.firstSequence(view, keys);
+        openSession(recorded, view, operations, conditions);
+        requireWriter(recorded, view, conditions);
+        operations.addAll(Pauses.changes(call, view, recorded.request));
+        operations.addAll(change.operations());
+        conditions.addAll(change.conditions());
 
         Set<RecordedRead> reads = new LinkedHashSet<>();
-        orEmpty(batch.request.reads()).forEach(read -> reads.add(read(read)));
-        List<KeyOperation> appends = new ArrayList<>();
+        orEmpty(recorded.request.reads()).forEach(read -> reads.add(read(read)));
+        Map<Key, NewEvent> missing = new LinkedHashMap<>();
         proposed = new ArrayList<>();
-        for (int index = 0; index < batch.events.size(); index++) {
-            Event event = batch.events.get(index);
+        for (int index = 0; index < recorded.events.size(); index++) {
+            Event event = recorded.events.get(index);
             if (!Keys.hasValue(view, event.marker)) {
                 proposed.add(index);
-                conditions.add(new CommitCondition.Absent(event.marker));
-                operations.add(new KeyOperation.Put(event.marker, MARKER));
-                operations.addAll(event.content.companions(batch.keys, null));
-                appends.add(new KeyOperation.Append(
-                        batch.keys.events(), event.content.toDoc().toJson()));
-                addCauses(view, batch.keys, event.request, reads);
+                missing.put(event.marker, event.content);
+                addCauses(view, keys, event.request, reads);
             }
         }
-        operations.addAll(appends);
+        added = new ArrayList<>();
+        change.events().forEach((key, event) -> {
+            if (!change.hasEvent(key) && missing.putIfAbsent(keys.marker(key), event) == null) {
+                added.add(event);
+            }
+        });
+        missing.forEach((marker, event) -> {
+            conditions.add(new CommitCondition.Absent(marker));
+            operations.add(new KeyOperation.Put(marker, MARKER));
+            operations.addAll(event.companions(keys, null));
+        });
+        for (NewEvent event : missing.values()) {
+            operations.add(new KeyOperation.Append(keys.events(), event.toDoc().toJson()));
+        }
         return new Decisions.Step.Proposed<>(operations, conditions, List.copyOf(reads));
+    }
+
+    /** Returns a proposal of a change without its events, for a session that no longer exists. */
+    <T> Decisions.Step.Proposed<T> proposeWithoutSession(SessionChange change) {
+        proposed = List.of();
+        added = List.of();
+        return new Decisions.Step.Proposed<>(change.operations(), change.conditions());
     }
 
     private void openSession(
             Batch batch, StateView view, List<KeyOperation> operations, List<CommitCondition> conditions) {
         String id = batch.request.sessionId();
         SessionSeed seed = batch.request.create();
-        if (Keys.hasValue(view, batch.keys.session())) {
-            conditions.add(new CommitCondition.Exists(batch.keys.session()));
+        StoredEntry session = view.find(batch.keys.session());
+        isCreated = session == null || session.isTombstone();
+        if (!isCreated) {
+            // By version, because the session may be purged and start again before the commit.
+            conditions.add(Keys.unchanged(batch.keys.session(), session));
         } else if (seed == null) {
             throw SessionDocuments.notFound(id);
         } else {
-            var creation = SessionDocuments.creation(
-                    call, view, new CreateSession(id, seed.name(), seed.labels(), WriterPolicy.APPEND), id);
+            var creation = SessionDocuments.creationOrRestart(call, view, seed, id);
             operations.addAll(creation.operations());
             conditions.addAll(creation.conditions());
         }

@@ -6,6 +6,8 @@ import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.decision.Decisions;
 import io.statehouse.node.error.ServiceException;
+import io.statehouse.proto.agent.ReservedKeys;
+import io.statehouse.proto.agent.RunContract.SessionSeed;
 import io.statehouse.proto.agent.SessionContract.CreateSession;
 import io.statehouse.proto.agent.SessionContract.SessionInfo;
 import io.statehouse.proto.agent.SessionContract.SessionStatus;
@@ -13,20 +15,22 @@ import io.statehouse.proto.agent.SessionContract.SessionSummary;
 import io.statehouse.proto.agent.SessionContract.WriterPolicy;
 import io.statehouse.proto.agent.Word;
 import io.statehouse.statemachine.JsonBytes;
+import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.json.JsonNode.JsonObject;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.StateView;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Writes and reads the document that describes an event session. */
-final class SessionDocuments {
+public final class SessionDocuments {
+    private static final String FIRST_SEQUENCE = "first_sequence";
+
     private SessionDocuments() {}
 
     /** Returns the commit that creates a session. Its first operation puts the document. */
@@ -51,6 +55,38 @@ final class SessionDocuments {
             operations.add(new KeyOperation.Put(keys.guarded(), session));
         }
         return new Decisions.Step.Proposed<>(operations, List.of(new CommitCondition.VersionEquals(keys.session(), 0)));
+    }
+
+    /**
+     * Like {@link #creation}, but also starts a session again whose keys have all been purged. Versions never restart, so
+     * its sequence numbers continue.
+     */
+    static <T> Decisions.Step.Proposed<T> creationOrRestart(MethodCall call, StateView view, SessionSeed seed, String id) {
+        EventKeys keys = EventKeys.of(call, id);
+        StoredEntry before = view.find(keys.session());
+        if (before == null || !SessionRemoval.isEmpty(view, keys)) {
+            return creation(call, view, new CreateSession(id, seed.name(), seed.labels(), WriterPolicy.APPEND), id);
+        }
+        DocumentBuilder session = document(id, seed.name(), seed.labels(), DocumentBuilder.time(call.nowMillis(view)))
+                .with(FIRST_SEQUENCE, firstSequence(view, keys));
+        List<KeyOperation> operations = new ArrayList<>();
+        operations.add(new KeyOperation.Put(keys.session(), session.toJson()));
+        if (call.timeline().equals(TimelineId.MAIN)) {
+            // An erasure leaves the session in the index, which would keep the new one from being indexed.
+            operations.addAll(new SessionIndex(view, EventKeys.catalogue(call)).remove(id));
+        }
+        operations.add(IdLists.append(EventKeys.catalogue(call), id));
+        return new Decisions.Step.Proposed<>(operations, List.of(Keys.unchanged(keys.session(), before)));
+    }
+
+    /** Returns the number of a session's first event; for one that does not exist, the number that it would get. */
+    public static long firstSequence(StateView view, EventKeys keys) {
+        DocumentBuilder session = Keys.document(view, keys.session());
+        return session == null ? Keys.version(view, keys.events()) + 1 : firstSequence(session);
+    }
+
+    private static long firstSequence(DocumentBuilder session) {
+        return Math.max(1, session.number(FIRST_SEQUENCE));
     }
 
     /** Returns the document of a session that accepts any writer. */
@@ -93,19 +129,17 @@ final class SessionDocuments {
         return MethodCall.notFound("event session", id);
     }
 
-    static SessionInfo describe(StateView view, EventKeys keys, DocumentBuilder session, boolean withSummary) {
+    static SessionInfo describe(MethodCall call, StateView view, EventKeys keys, DocumentBuilder session, boolean withSummary) {
         StoredEntry newest = view.find(keys.events());
-        SessionSummary summary = withSummary ? summary(view, keys) : null;
-        return newest == null
-                ? describe(session, 0, session.text("created_at"), summary)
+        SessionSummary summary = withSummary ? summary(call, view, keys) : null;
+        return newest == null || newest.isTombstone()
+                ? describe(session, Keys.version(view, keys.events()), session.text("created_at"), summary)
                 : describe(session, newest.version(), EventImports.newestTime(view, keys, session, newest), summary);
     }
 
     static SessionInfo describe(
             DocumentBuilder session, long events, String updatedAt, @Nullable SessionSummary summary) {
-        DocumentBuilder stored = session.object("labels");
-        Map<String, String> labels = new LinkedHashMap<>();
-        stored.toNode().members().keySet().forEach(name -> labels.put(name, stored.text(name)));
+        Map<String, String> labels = session.object("labels").texts();
         return new SessionInfo(
                 session.text("id"),
                 session.text("name").isEmpty() ? null : session.text("name"),
@@ -114,11 +148,12 @@ final class SessionDocuments {
                 events,
                 labels.isEmpty() ? null : labels,
                 writers(session),
-                summary);
+                summary,
+                firstSequence(session) == 1 ? null : Long.valueOf(firstSequence(session)));
     }
 
-    /** Reads the totals, the pauses and the last event, so the cost does not depend on the session's length. */
-    static SessionSummary summary(StateView view, EventKeys keys) {
+    /** Reads the totals, the pauses, the unfinished runs and the last event, so the cost does not depend on the length. */
+    static SessionSummary summary(MethodCall call, StateView view, EventKeys keys) {
         DocumentBuilder totals = EventReads.totals(view, keys.totals());
         long length = Keys.version(view, keys.events());
         DocumentBuilder last =
@@ -126,8 +161,11 @@ final class SessionDocuments {
         String lastType = last == null ? null : last.text("type");
         int pauses = Pauses.count(view, keys);
         SessionStatus ended = NewEvent.ERROR.equals(lastType) ? SessionStatus.FAILED : SessionStatus.OK;
+        SessionStatus attended = pauses > 0 ? SessionStatus.PAUSED : ended;
+        String id = keys.agent().id().substring(ReservedKeys.SESSION.length());
+        boolean isAbandoned = UnfinishedRuns.of(call, view, id).stream().anyMatch(run -> run.isAbandoned(call, view));
         return new SessionSummary(
-                pauses > 0 ? SessionStatus.PAUSED : ended,
+                isAbandoned ? SessionStatus.FAILED : attended,
                 lastType,
                 pauses,
                 EventReads.tokens(totals),

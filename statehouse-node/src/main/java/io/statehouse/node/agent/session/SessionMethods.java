@@ -48,6 +48,7 @@ public final class SessionMethods {
         return call.begin(
                 ReadPoint.NOW,
                 view -> SessionDocuments.describe(
+                        call,
                         view,
                         keys,
                         SessionDocuments.require(view, keys, request.id()),

@@ -12,9 +12,11 @@ import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.reserved.LayerKeys;
+import io.statehouse.node.reserved.StoredApproval;
 import io.statehouse.node.service.ReadPoint;
 import io.statehouse.proto.agent.AgentMethod.None;
 import io.statehouse.proto.agent.RawJson;
+import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
 import io.statehouse.proto.agent.SessionContract;
 import io.statehouse.proto.agent.SessionContract.DeleteSession;
 import io.statehouse.proto.agent.SessionContract.PruneSessions;
@@ -33,18 +35,25 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Deletes, purges and prunes event sessions.
  *
  * <p>A delete removes only the session's document. A purge also deletes all its other keys, so that retention can free them. It takes
  * one commit per page of keys; the session is gone with the first, and repeating the purge finishes one that was interrupted.
+ * Both withdraw the unused approvals of the session's pauses. A prune spares a session that has one, or a live run.
  */
 public final class SessionRemoval {
     /** Leaves room for the index entries within one transaction. */
     private static final int PAGE_KEYS = 900;
+
+    /** The most approvals that one commit withdraws. */
+    private static final int WITHDRAWALS_MAX = 200;
 
     /** One call of a prune examines this many sessions, for about this long, and then returns a cursor. */
     private static final int PRUNE_SESSIONS_MAX = 1_000;
@@ -71,6 +80,7 @@ public final class SessionRemoval {
         String id = request.id();
         boolean isPurge = Defaults.isTrue(request.purge());
         EventKeys keys = EventKeys.of(call, id);
+        boolean isMissing = false;
         try {
             call.commitBlind(
                     List.of(new KeyOperation.Delete(keys.session())),
@@ -79,15 +89,57 @@ public final class SessionRemoval {
             if (e.kind() != ErrorKind.CONFLICT) {
                 throw e;
             }
-            if (!isPurge || call.query(ReadPoint.NOW, view -> Keys.version(view, keys.session())) == 0) {
-                throw SessionDocuments.notFound(id);
-            }
+            isMissing = !isPurge || call.query(ReadPoint.NOW, view -> Keys.version(view, keys.session())) == 0;
+        }
+        // Also for a session that is gone, because an earlier delete may have been interrupted here.
+        withdrawApprovals(call, id);
+        if (isMissing) {
+            throw SessionDocuments.notFound(id);
         }
         if (!isPurge) {
             return ContractCodec.raw(DocumentBuilder.NULL);
         }
-        Outcome outcome = purge(call, id, 0, view -> true, call.endOfWait(PURGE_TIME.toMillis()));
-        return ContractCodec.raw(ContractCodec.encode(new Purge(outcome == Outcome.PURGED)));
+        // A session that exists again has started after this purge was complete.
+        Outcome outcome = purge(
+                call, id, 0, view -> !Keys.hasValue(view, keys.session()), call.endOfWait(PURGE_TIME.toMillis()));
+        return ContractCodec.raw(ContractCodec.encode(new Purge(outcome != Outcome.UNFINISHED)));
+    }
+
+    /** Withdraws the unused approvals of a deleted session, one bounded commit at a time. */
+    private static void withdrawApprovals(MethodCall call, String id) {
+        Withdrawals withdrawals = new Withdrawals(call);
+        Function<StateView, Decisions.Step<Boolean>> page = view -> {
+            SessionChange change = new SessionChange(call, view, id);
+            if (Keys.document(change.watch(change.keys().session())) == null) {
+                unusedApprovals(call, view, id)
+                        .filter(withdrawals::canWithdraw)
+                        .limit(WITHDRAWALS_MAX)
+                        .forEach(approval -> withdrawals.withdraw(change, approval, "its session was deleted"));
+            }
+            return change.operations().isEmpty()
+                    ? MethodCall.answer(false)
+                    : MethodCall.propose(change.operations(), change.conditions());
+        };
+        boolean hasMore = true;
+        while (hasMore) {
+            hasMore = Withdrawals.retryingLostGrants(() -> call.withNewId().commit(page, done -> true));
+        }
+    }
+
+    private static Stream<StoredApproval> unusedApprovals(MethodCall call, StateView view, String id) {
+        return Pauses.of(call, view, id).stream()
+                .map(Pauses.Open::approval)
+                .filter(Objects::nonNull)
+                .map(approval -> StoredApproval.find(view, call.namespace(), approval))
+                .filter(Objects::nonNull)
+                .filter(StoredApproval::isUnused);
+    }
+
+    /** Returns whether a session waits for an approval or for its use, or has a run whose worker holds a lease. */
+    private static boolean isInUse(MethodCall call, StateView view, String id) {
+        return unusedApprovals(call, view, id).findAny().isPresent()
+                || UnfinishedRuns.of(call, view, id).stream()
+                        .anyMatch(run -> run.status() == RunStatus.RUNNING && !run.isAbandoned(call, view));
     }
 
     /** Purges the sessions without activity for some time, oldest first; {@code next} is null after the last. */
@@ -110,7 +162,7 @@ public final class SessionRemoval {
         long next = page.size() < PRUNE_SESSIONS_MAX ? 0 : page.getLast().number() + 1;
         for (SessionIndex.Listed listed : page) {
             EventKeys keys = EventKeys.of(call, listed.id());
-            Predicate<StateView> isOld = view -> lastActiveMillis(view, keys) < cutoff;
+            Predicate<StateView> isOld = view -> lastActiveMillis(view, keys) < cutoff && !isInUse(call, view, listed.id());
             if (!call.query(ReadPoint.HERE, isOld::test)) {
                 continue;
             }
@@ -182,13 +234,18 @@ public final class SessionRemoval {
                 deletes.add(new KeyOperation.Delete(first));
             }
         }
-        // A pause takes two deletes, so a page with pauses ends early.
+        // A pause or an unfinished run takes two deletes, so a page with them ends early.
         int taken = 0;
         while (taken < page.size() && deletes.size() < PAGE_KEYS) {
             Key key = page.get(taken++);
             deletes.add(new KeyOperation.Delete(key));
             if (key.name().startsWith(LayerKeys.PAUSE)) {
                 deletes.add(new KeyOperation.Delete(Pauses.indexKey(call, id, key)));
+            } else if (key.name().startsWith(EventKeys.RUN_RECORD)) {
+                Key indexed = UnfinishedRuns.indexKey(call, id, key.name().substring(EventKeys.RUN_RECORD.length()));
+                if (Keys.hasValue(view, indexed)) {
+                    deletes.add(new KeyOperation.Delete(indexed));
+                }
             }
         }
         if (taken == page.size() && call.timeline().equals(TimelineId.MAIN)) {
@@ -198,10 +255,11 @@ public final class SessionRemoval {
                 deletes.add(new KeyOperation.Delete(index.item(number)));
             }
         }
-        return deletes.isEmpty()
-                ? MethodCall.answer(None.NULL)
-                : MethodCall.propose(
-                        List.copyOf(deletes), List.of(Keys.unchanged(keys.events(), view.find(keys.events()))));
+        // A run that starts or is acquired without an event changes only the table of runs.
+        List<CommitCondition> unchanged = Stream.of(keys.events(), keys.session(), keys.runTable())
+                .map(key -> Keys.unchanged(key, view.find(key)))
+                .toList();
+        return deletes.isEmpty() ? MethodCall.answer(None.NULL) : MethodCall.propose(List.copyOf(deletes), unchanged);
     }
 
     /** Returns the first keys that hold a value; fewer than {@code max} only if there are no more. */

@@ -2,6 +2,7 @@ package io.statehouse.node.agent.tool;
 
 import io.statehouse.node.agent.method.ContractCodec;
 import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.proto.agent.RawJson;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.proto.agent.ToolContract.ToolInfo;
 import io.statehouse.statemachine.Agent;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * output. The reference stays if the result does not fit the response, or if the result itself looks like a reference,
  * which clients would resolve again.
  */
-final class LargeResults {
+public final class LargeResults {
     /** Room for the other members of a response. */
     private static final int RESPONSE_MARGIN_BYTES = 64 << 10;
 
@@ -36,9 +37,14 @@ final class LargeResults {
     private LargeResults() {}
 
     static ToolInfo resolve(MethodCall call, ToolInfo tool) {
-        String name = referenceIn(ContractCodec.node(tool.output()));
+        return tool.withOutput(resolve(call, tool.output()));
+    }
+
+    /** Returns the result that an output refers to, or else the output itself. Blocks. */
+    public static RawJson resolve(MethodCall call, RawJson output) {
+        String name = referenceIn(ContractCodec.node(output));
         JsonNode result = name == null ? null : read(call, name);
-        return result == null || referenceIn(result) != null ? tool : tool.withOutput(ContractCodec.raw(result));
+        return result == null || referenceIn(result) != null ? output : ContractCodec.raw(result);
     }
 
     private static @Nullable String referenceIn(JsonNode output) {

@@ -11,6 +11,7 @@ import io.statehouse.node.agent.session.Recording;
 import io.statehouse.node.decision.Decisions;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.reserved.LayerKeys;
+import io.statehouse.proto.agent.RawJson;
 import io.statehouse.proto.agent.RunContract.Recorded;
 import io.statehouse.proto.agent.ToolContract;
 import io.statehouse.proto.agent.ToolContract.ClaimTool;
@@ -28,7 +29,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One call of {@code tools.claim}: grants the tool call to the caller, or reports its state. */
-final class ToolClaims {
+public final class ToolClaims {
     private static final Duration KEEP_DEFAULT = Duration.ofDays(30);
     private static final Duration CLAIM_DEFAULT = Duration.ofSeconds(30);
 
@@ -48,14 +49,19 @@ final class ToolClaims {
         this.call = call;
         this.request = request;
         this.recording = Recording.of(call, request.record());
-        this.inputHash = IdempotencyKey.hash(
-                JsonWriter.text(IdempotencyKey.canonical("input", ContractCodec.node(request.input()))));
+        this.inputHash = inputHash(request.input());
         String given = request.key();
         this.key = given == null || given.isEmpty() ? "auto:" + request.tool() + ":" + inputHash : given;
         this.isGrantable = call.mayHaveEffects();
     }
 
-    static KeyOperation heartbeat(MethodCall call, String key, String holder, @Nullable Long ttlMs) {
+    /** Returns the hash by which a record recognizes the input of its call. */
+    public static String inputHash(RawJson input) {
+        return IdempotencyKey.hash(JsonWriter.text(IdempotencyKey.canonical("input", ContractCodec.node(input))));
+    }
+
+    /** Returns the write that keeps a claim alive for {@code ttlMs}. */
+    public static KeyOperation heartbeat(MethodCall call, String key, String holder, @Nullable Long ttlMs) {
         return new KeyOperation.Put(
                 ToolRecord.heartbeatKey(call, key),
                 DocumentBuilder.empty().with("holder", holder).toJson(),
@@ -100,19 +106,22 @@ final class ToolClaims {
         StoredEntry entry = view.find(ToolRecord.ledgerKey(call, key));
         if (entry == null || entry.isTombstone()) {
             // Every earlier claim was a version of the key, and versions keep growing after the record expires.
-            return grantFirst(entry == null ? 0 : entry.version(), entry, view);
+            return grant(first(entry == null ? 0 : entry.version()), entry, view);
         }
         ToolRecord record = ToolRecord.of(entry);
         if (record == null || !record.tool().equals(request.tool())) {
             throw otherInput();
         }
-        // An erasure removes the hash. The call then matches any input, and its status decides whether it runs again.
-        boolean isErased = record.inputHash().isEmpty();
-        if (!isErased && !record.inputHash().equals(inputHash)) {
+        if (LedgerPointers.isReplaced(call, view, record)) {
+            throw otherInput();
+        }
+        if (!record.isErased() && !record.inputHash().equals(inputHash)) {
             if (record.status() != ToolStatus.FAILED || !Defaults.isTrue(request.replaceFailed())) {
                 throw otherInput();
             }
-            return grantFirst(record.token(), entry, view);
+            ToolRecord replacement = first(record.token());
+            replacement.setPointer(record.pointer());
+            return grant(replacement, entry, view);
         }
         boolean isAbandoned = record.isAbandoned(call, view);
         if (isAbandoned || (record.status() == ToolStatus.AMBIGUOUS && record.wasReportedUnknown())) {
@@ -122,7 +131,7 @@ final class ToolClaims {
             }
         }
         if (isAbandoned) {
-            return MethodCall.propose(List.of(record.current(call, view).put(call)), unchanged(entry));
+            return MethodCall.propose(record.current(call, view).writes(call), unchanged(entry));
         }
         return mayRetry(record, view)
                 ? grant(record, entry, view)
@@ -140,11 +149,11 @@ final class ToolClaims {
                 && record.notBeforeMillis() <= call.nowMillis(view);
     }
 
-    private Decisions.Step<ToolClaim> grantFirst(long lastToken, @Nullable StoredEntry entry, StateView view) {
+    private ToolRecord first(long lastToken) {
         if (!isGrantable) {
             throw MethodCall.withoutEffects(request.tool());
         }
-        return grant(ToolRecord.unclaimed(key, request.tool(), inputHash, lastToken), entry, view);
+        return ToolRecord.unclaimed(key, request.tool(), inputHash, lastToken);
     }
 
     private Decisions.Step<ToolClaim> grant(ToolRecord record, @Nullable StoredEntry entry, StateView view) {
@@ -167,7 +176,8 @@ final class ToolClaims {
             operations.add(new KeyOperation.Delete(grant));
             conditions.add(new CommitCondition.Exists(grant));
         }
-        operations.addFirst(record.put(call));
+        operations.addAll(0, record.writes(call));
+        conditions.addAll(LedgerPointers.unchanged(call, view, record));
         operations.add(heartbeat(call, key, request.holder(), request.ttlMs()));
         if (request.session() != null && !request.session().isEmpty()) {
             // Lists this commit in the session's history, where an erasure finds the call. A delete leaves no key

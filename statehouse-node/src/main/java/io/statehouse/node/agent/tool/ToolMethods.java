@@ -21,7 +21,6 @@ import io.statehouse.proto.agent.ToolContract.ToolInfo;
 import io.statehouse.proto.agent.ToolContract.ToolStatus;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.CommitCondition;
-import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.StateView;
 import java.util.List;
@@ -139,7 +138,7 @@ public final class ToolMethods {
                     change.accept(record, view);
                     return recording.propose(
                             view,
-                            List.of(record.put(call), new KeyOperation.Delete(ToolRecord.heartbeatKey(call, key))),
+                            record.settlement(call),
                             List.of(Keys.unchanged(ledgerKey(call, key), entry)));
                 },
                 (done, recorded) -> {

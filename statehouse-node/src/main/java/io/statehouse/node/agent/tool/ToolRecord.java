@@ -14,9 +14,12 @@ import io.statehouse.proto.agent.Word;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.KeyOperation;
+import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonNode.JsonObject;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.StateView;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,11 +29,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It edits the stored document in place, so members that a newer release wrote survive a rolling upgrade.
  */
-final class ToolRecord {
+public final class ToolRecord {
     /** Set when the holder itself reported the outcome as unknown. */
     private static final String REPORTED_UNKNOWN = "reported_unknown";
 
     private static final String RECONCILED_BY = "reconciled_by";
+
+    /** Holds the facts that a guard adds to a claim. */
+    private static final String GUARD = "guard";
+
+    /** Holds the name of the key that points to this record; see {@link LedgerPointers}. */
+    private static final String POINTER = "pointer";
 
     private final DocumentBuilder document;
 
@@ -39,7 +48,7 @@ final class ToolRecord {
     }
 
     /** Returns a record that has not been claimed yet; its first claim gets a token above {@code lastToken}. */
-    static ToolRecord unclaimed(String key, String tool, String inputHash, long lastToken) {
+    public static ToolRecord unclaimed(String key, String tool, String inputHash, long lastToken) {
         return new ToolRecord(DocumentBuilder.empty()
                 .with("key", key)
                 .with("tool", tool)
@@ -50,7 +59,7 @@ final class ToolRecord {
     }
 
     /** Returns the record in an entry, or null if it holds none. An operator can put anything there. */
-    static @Nullable ToolRecord of(@Nullable StoredEntry entry) {
+    public static @Nullable ToolRecord of(@Nullable StoredEntry entry) {
         JsonBytes value = entry == null ? null : entry.value();
         if (value == null || value.isInParts() || !(DocumentBuilder.node(value) instanceof JsonObject object)) {
             return null;
@@ -59,41 +68,41 @@ final class ToolRecord {
         return record.key().isEmpty() ? null : record;
     }
 
-    static Key ledgerKey(MethodCall call, String key) {
+    public static Key ledgerKey(MethodCall call, String key) {
         return call.agent(ReservedKeys.TOOLS).key(ToolCallKey.recordName(key));
     }
 
     /** Returns the key that exists for as long as the holder of the claim sends heartbeats. */
-    static Key heartbeatKey(MethodCall call, String key) {
+    public static Key heartbeatKey(MethodCall call, String key) {
         return call.agent(ReservedKeys.TOOL_CLAIMS).key(ToolCallKey.recordName(key));
     }
 
-    String key() {
+    public String key() {
         return document.text("key");
     }
 
-    String tool() {
+    public String tool() {
         return document.text("tool");
     }
 
-    String inputHash() {
+    public String inputHash() {
         return document.text("input_sha256");
     }
 
     /** An unrecognized status counts as ambiguous, so the tool does not run again. */
-    ToolStatus status() {
+    public ToolStatus status() {
         return Objects.requireNonNullElse(Word.find(ToolStatus.class, document.text("status")), ToolStatus.AMBIGUOUS);
     }
 
-    boolean isSettled() {
+    public boolean isSettled() {
         return status() == ToolStatus.SUCCEEDED || status() == ToolStatus.FAILED;
     }
 
-    long attempt() {
+    public long attempt() {
         return document.number("attempt");
     }
 
-    long token() {
+    public long token() {
         return document.number("token");
     }
 
@@ -102,8 +111,46 @@ final class ToolRecord {
     }
 
     /** Returns the id of the approval that a claim consumed, or an empty string. */
-    String approval() {
+    public String approval() {
         return document.text("approval");
+    }
+
+    /** Returns the session that the latest claim named, or null. */
+    public @Nullable String session() {
+        return document.optionalText("session");
+    }
+
+    public JsonNode output() {
+        return document.node("output");
+    }
+
+    public String error() {
+        return document.text("error");
+    }
+
+    /** An erasure removes the hash. The call then matches any input, and its status decides whether it runs again. */
+    public boolean isErased() {
+        return inputHash().isEmpty();
+    }
+
+    /** Returns what a guard stored with the latest claim, or null if {@code tools.claim} made it. */
+    public @Nullable DocumentBuilder guard() {
+        // A member of an earlier release leaves the facts of the previous claim in place.
+        return document.object(GUARD).number("claim") == token() ? document.object(GUARD) : null;
+    }
+
+    public void setGuard(DocumentBuilder facts) {
+        document.with(GUARD, facts.with("claim", token()));
+    }
+
+    public @Nullable String pointer() {
+        return document.optionalText(POINTER);
+    }
+
+    public void setPointer(@Nullable String name) {
+        if (name != null || document.has(POINTER)) {
+            document.with(POINTER, name);
+        }
     }
 
     long notBeforeMillis() {
@@ -115,11 +162,15 @@ final class ToolRecord {
         return document.number("granted_again");
     }
 
-    boolean wasReportedUnknown() {
+    public boolean wasReportedUnknown() {
         return document.has(REPORTED_UNKNOWN);
     }
 
-    boolean lacksResult() {
+    public boolean wasReconciled() {
+        return document.flag("reconciled");
+    }
+
+    public boolean lacksResult() {
         return status() == ToolStatus.SUCCEEDED && document.text("error").startsWith(ReservedKeys.RESULT_NOT_STORED);
     }
 
@@ -129,7 +180,7 @@ final class ToolRecord {
     }
 
     /** Makes an abandoned call ambiguous, as readers see it even before that is stored. */
-    ToolRecord current(MethodCall call, StateView view) {
+    public ToolRecord current(MethodCall call, StateView view) {
         if (isAbandoned(call, view)) {
             document.with("status", ToolStatus.AMBIGUOUS.word())
                     .with("error", "the claimer ended without saying whether the effect happened");
@@ -138,7 +189,7 @@ final class ToolRecord {
     }
 
     /** Starts the next attempt. */
-    void start(String holder, long nowMillis, long keepMillis, @Nullable String session) {
+    public void start(String holder, long nowMillis, long keepMillis, @Nullable String session) {
         document.with("status", ToolStatus.RUNNING.word())
                 .with("attempt", attempt() + 1)
                 .with("token", token() + 1)
@@ -148,7 +199,7 @@ final class ToolRecord {
                 .with("not_before", 0)
                 .with("output", DocumentBuilder.NULL)
                 .with("error", DocumentBuilder.NULL);
-        Stream.of(REPORTED_UNKNOWN, RECONCILED_BY)
+        Stream.of(REPORTED_UNKNOWN, RECONCILED_BY, GUARD)
                 .filter(document::has)
                 .forEach(name -> document.with(name, DocumentBuilder.NULL));
         if (session != null) {
@@ -160,11 +211,11 @@ final class ToolRecord {
         document.with("granted_again", repeats() + 1);
     }
 
-    void identify(String key, String inputHash) {
+    public void identify(String key, String inputHash) {
         document.with("key", key).with("input_sha256", inputHash);
     }
 
-    void setApproval(String id) {
+    public void setApproval(String id) {
         document.with("approval", id);
     }
 
@@ -172,7 +223,7 @@ final class ToolRecord {
         document.with("not_before", millis);
     }
 
-    void markReportedUnknown() {
+    public void markReportedUnknown() {
         document.with(REPORTED_UNKNOWN, true);
     }
 
@@ -181,23 +232,47 @@ final class ToolRecord {
      *
      * @param by who reconciled the call; empty if unknown
      */
-    void markReconciled(String by) {
+    public void markReconciled(String by) {
         document.with("reconciled", true);
         if (!by.isEmpty()) {
             document.with(RECONCILED_BY, by);
         }
     }
 
-    void setOutcome(ToolStatus status, @Nullable RawJson output, @Nullable String error) {
+    public void setOutcome(ToolStatus status, @Nullable RawJson output, @Nullable String error) {
         document.with("status", status.word())
                 .with("output", ContractCodec.node(output))
                 .with("error", error);
     }
 
-    /** Returns the write that stores the record. Only a settled call expires. */
-    KeyOperation put(MethodCall call) {
-        return new KeyOperation.Put(
+    /** Returns the writes that store the record and then its pointer. Only a settled call expires. */
+    public List<KeyOperation> writes(MethodCall call) {
+        var put = new KeyOperation.Put(
                 ledgerKey(call, key()), document.toJson(), isSettled() ? document.number("keep_ms") : 0);
+        String pointer = pointer();
+        return pointer == null ? List.of(put) : List.of(put, LedgerPointers.put(call, pointer, this, put.lifetime()));
+    }
+
+    /** Returns the writes that store the outcome of the claim and end its heartbeat. */
+    public List<KeyOperation> settlement(MethodCall call) {
+        List<KeyOperation> operations = new ArrayList<>(writes(call));
+        operations.add(new KeyOperation.Delete(heartbeatKey(call, key())));
+        return operations;
+    }
+
+    /** Returns the log time at which an ambiguous call was reported as unknown, or at which its heartbeat expired. */
+    public long ambiguousSinceMillis(MethodCall call, StateView view) {
+        List<StoredEntry> heartbeats = view.versions(heartbeatKey(call, key()), Long.MAX_VALUE, 2, Long.MAX_VALUE);
+        if (heartbeats.isEmpty()) {
+            return Objects.requireNonNull(view.find(ledgerKey(call, key()))).wallMillis();
+        }
+        StoredEntry newest = heartbeats.getFirst();
+        if (!newest.isTombstone()) {
+            return newest.expiresMillis();
+        }
+        // The delete that follows an expiry may be committed later, which must not move the time.
+        long expired = heartbeats.getLast().expiresMillis();
+        return wasReportedUnknown() || expired == 0 ? newest.wallMillis() : Math.min(expired, newest.wallMillis());
     }
 
     ToolInfo describe(@Nullable Long ambiguousMillis) {

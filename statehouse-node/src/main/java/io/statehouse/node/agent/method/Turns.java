@@ -1,4 +1,4 @@
-package io.statehouse.node.agent.budget;
+package io.statehouse.node.agent.method;
 
 import io.statehouse.node.decision.WaiterThreads;
 import io.statehouse.node.error.Refusals;
@@ -12,22 +12,29 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Queues this node's reservations for each budget in order of arrival.
+ * Queues this node's commits for each contended name, such as a budget, in order of arrival.
  *
- * <p>This is only an optimization: of concurrent reservations one commits, and the others would conflict and retry.
+ * <p>This is only an optimization: of concurrent decisions one commits, and the others would conflict and retry.
  */
-final class Turns {
+public final class Turns {
     private static final int LOCKS = 256;
 
     private final List<ReentrantLock> locks =
             Stream.generate(() -> new ReentrantLock(true)).limit(LOCKS).toList();
+
+    private final String others;
+
+    /** @param others describes the work for which a caller waits, for the error after a timeout */
+    public Turns(String others) {
+        this.others = others;
+    }
 
     /**
      * Runs the work while holding the locks of all names.
      *
      * @param endNanos the deadline for acquiring them, as a {@link System#nanoTime}
      */
-    <T> T inTurn(Collection<String> names, long endNanos, Supplier<T> work) {
+    public <T> T inTurn(Collection<String> names, long endNanos, Supplier<T> work) {
         // A fixed lock order prevents deadlocks.
         List<ReentrantLock> wanted = names.stream()
                 .map(name -> Math.floorMod(name.hashCode(), LOCKS))
@@ -49,10 +56,10 @@ final class Turns {
 
     /** Gives up this thread's slot while it waits, because the holder of the lock may need it. */
     @SuppressWarnings("try") // the resource is only closed
-    private static void take(ReentrantLock lock, long endNanos) {
+    private void take(ReentrantLock lock, long endNanos) {
         try (var idle = WaiterThreads.idle()) {
             if (!lock.tryLock(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-                throw Refusals.notReady("timed out waiting for other reservations from the same budget");
+                throw Refusals.notReady("timed out waiting for " + others);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -1,0 +1,70 @@
+package io.statehouse.node.agent.approval;
+
+import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.node.agent.session.StoredRun;
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.reserved.StoredApproval;
+import io.statehouse.statemachine.command.CommitCondition;
+import io.statehouse.statemachine.command.KeyOperation;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the stored form of a request for an approval, for {@code approval.request} and for guards. */
+public final class ApprovalRequests {
+    /** Leaves room in the key of a grant. */
+    private static final int ID_BYTES_MAX = 512;
+
+    private ApprovalRequests() {}
+
+    /**
+     * The source of a request.
+     *
+     * @param timeline all timelines share one queue of approvals, so the person who decides must see this
+     */
+    public record Origin(
+            @Nullable String requester,
+            String timeline,
+            @Nullable String session) {}
+
+    public static DocumentBuilder document(
+            String id, ApprovedAction action, Origin origin, @Nullable String reason, long ttlMillis) {
+        if (id.getBytes(StandardCharsets.UTF_8).length > ID_BYTES_MAX) {
+            throw Refusals.invalid("id", "has more than " + ID_BYTES_MAX + " bytes");
+        }
+        return DocumentBuilder.empty()
+                .with("id", id)
+                .with("action", action.action())
+                .with("arguments", action.arguments())
+                .with("digest", action.digest())
+                .with("requester", origin.requester())
+                .with("reason", reason)
+                .with("ttl_ms", ttlMillis)
+                .with("timeline", origin.timeline())
+                .with("session", origin.session());
+    }
+
+    /** Adds the id and the labels of the run that makes a request. */
+    public static DocumentBuilder inRun(DocumentBuilder request, StoredRun run) {
+        DocumentBuilder labels = DocumentBuilder.empty();
+        run.labels().forEach(labels::with);
+        return request.with("run", run.id()).with("labels", labels);
+    }
+
+    /** Returns the writes that store a request and make it pending. */
+    public static List<KeyOperation> writes(MethodCall call, DocumentBuilder request) {
+        String id = request.text("id");
+        return List.of(
+                new KeyOperation.Put(StoredApproval.requestKey(call.namespace(), id), request.toJson()),
+                new KeyOperation.Put(
+                        StoredApproval.openKey(call.namespace(), id),
+                        DocumentBuilder.empty().toJson(),
+                        request.number("ttl_ms")));
+    }
+
+    /** Returns the condition that the request's id is unused. */
+    public static CommitCondition isNew(MethodCall call, DocumentBuilder request) {
+        return new CommitCondition.Absent(StoredApproval.requestKey(call.namespace(), request.text("id")));
+    }
+}

@@ -1,0 +1,183 @@
+package io.statehouse.node.agent.guard;
+
+import io.statehouse.node.agent.approval.ApprovalRequests;
+import io.statehouse.node.agent.approval.ApprovedAction;
+import io.statehouse.node.agent.method.ContractCodec;
+import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.session.SessionChange;
+import io.statehouse.node.agent.session.StepEvents;
+import io.statehouse.node.agent.session.StoredRun;
+import io.statehouse.node.agent.session.Withdrawals;
+import io.statehouse.node.agent.tool.ToolRecord;
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.reserved.StoredApproval;
+import io.statehouse.proto.agent.GuardContract.BeginGuard;
+import io.statehouse.proto.agent.GuardContract.GuardPauseKind;
+import io.statehouse.proto.agent.GuardContract.RefusalStatus;
+import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.command.CommitCondition;
+import io.statehouse.statemachine.command.KeyOperation;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Requests, reports and consumes the approval of one guarded call.
+ *
+ * <p>A call that has had an approval always needs one, even if a deployment has relaxed its guard since.
+ */
+final class CallApproval {
+    /** The most approvals that one call requests. */
+    private static final int APPROVALS_MAX = 1_000;
+
+    private final SessionChange change;
+    private final BeginGuard request;
+    private final GuardedCall call;
+    private final StepEvents events;
+    private final Withdrawals withdrawals;
+
+    /** The call's latest stored approval, or null if it has none. */
+    private final @Nullable StoredApproval stored;
+
+    /** The id of the approval that is pending or usable after this decision, or null. */
+    private @Nullable String unused;
+
+    CallApproval(BeginGuard request, GuardedCall call, StepEvents events, Withdrawals withdrawals) {
+        this.change = events.change();
+        this.request = request;
+        this.call = call;
+        this.events = events;
+        this.withdrawals = withdrawals;
+        this.stored = find(Objects.requireNonNullElse(call.approval(), call.id()));
+        this.unused = stored != null && stored.isUnused() ? stored.id() : null;
+    }
+
+    private @Nullable StoredApproval find(String id) {
+        return StoredApproval.find(change.view(), change.call().namespace(), id);
+    }
+
+    boolean isRequired() {
+        return request.policy().approval() || stored != null || call.approval() != null;
+    }
+
+    @Nullable
+    String unused() {
+        return unused;
+    }
+
+    void withdraw(String reason) {
+        if (stored != null && stored.id().equals(unused)) {
+            withdrawals.withdraw(events, stored, reason);
+            unused = null;
+        }
+    }
+
+    /**
+     * Returns the verdict that keeps the call from being claimed, or null if it is approved.
+     *
+     * @param reason the explanation for the person who decides, if a new approval is requested
+     */
+    @Nullable
+    Verdict check(LedgerSlot slot, StoredRun run, @Nullable String reason) {
+        if (stored == null || stored.withdrawal() != null) {
+            return requestNew(slot, run, reason);
+        }
+        if (stored.status() == StoredApproval.Status.REFUSED || stored.status() == StoredApproval.Status.EXPIRED) {
+            return reject(slot, stored);
+        }
+        if (!coversArguments(stored)) {
+            withdraw("the arguments of its call changed");
+            return requestNew(slot, run, reason);
+        }
+        // One approval covers all attempts with the same arguments, but not a claim that another call made in between.
+        ToolRecord record = slot.record();
+        if (stored.status() == StoredApproval.Status.USED && (record == null || !record.approval().equals(stored.id()))) {
+            return requestNew(slot, run, reason);
+        }
+        call.setApproval(stored.id(), request.arguments().digest());
+        events.approvalRequested(stored.id());
+        return stored.status() == StoredApproval.Status.PENDING
+                ? new Verdict.Pause(slot.key(), GuardPauseKind.APPROVAL, stored.id())
+                : report(slot, stored, StoredApproval.Status.APPROVED);
+    }
+
+    /** Uses the approval in the commit of the claim, unless an earlier claim has. */
+    void consume() {
+        if (stored != null && stored.status() == StoredApproval.Status.APPROVED) {
+            Key grant = StoredApproval.grantKey(change.call().namespace(), stored.id(), stored.digest());
+            change.require(new CommitCondition.Exists(grant));
+            change.write(new KeyOperation.Delete(grant));
+            unused = null;
+        }
+    }
+
+    /** An approval that a client without runs requested shows the real digest only if its mask changed the arguments. */
+    private boolean coversArguments(StoredApproval approval) {
+        String digest = request.arguments().digest();
+        if (call.approval() != null) {
+            return call.approvedDigest().equals(digest);
+        }
+        DocumentBuilder shown = DocumentBuilder.of(approval.request().document()).object("arguments");
+        return approval.digest().equals(action().digest())
+                || (approval.action().equals(request.tool()) && shown.text("@digest").equals(digest));
+    }
+
+    private ApprovedAction action() {
+        return ApprovedAction.of(request.tool(), ContractCodec.node(request.arguments().input()));
+    }
+
+    private Verdict requestNew(LedgerSlot slot, StoredRun run, @Nullable String reason) {
+        String id = freeId();
+        var origin = new ApprovalRequests.Origin(request.call().agent(), withdrawals.timeline(), change.sessionId());
+        DocumentBuilder document = ApprovalRequests.inRun(
+                ApprovalRequests.document(id, action(), origin, reason, request.policy().approvalTtlMs()), run);
+        ApprovalRequests.writes(change.call(), document).forEach(change::write);
+        change.require(ApprovalRequests.isNew(change.call(), document));
+        call.setApproval(id, request.arguments().digest());
+        events.approvalRequested(id);
+        unused = id;
+        return new Verdict.Pause(slot.key(), GuardPauseKind.APPROVAL, id);
+    }
+
+    private String freeId() {
+        for (int number = 1; number <= APPROVALS_MAX; number++) {
+            String id = number == 1 ? call.id() : call.id() + "~" + number;
+            if (find(id) == null) {
+                return id;
+            }
+        }
+        throw Refusals.limitExceeded("approvalsPerCallMax", APPROVALS_MAX, APPROVALS_MAX + 1L);
+    }
+
+    private Verdict reject(LedgerSlot slot, StoredApproval approval) {
+        Verdict revise = report(slot, approval, approval.status());
+        if (revise != null) {
+            return revise;
+        }
+        String reason = maskedReason(approval);
+        String text = "Not executed: the approval was " + approval.status().word() + "."
+                + (reason.isEmpty() ? "" : " Reason: " + reason);
+        return new Verdict.Refuse(slot.key(), RefusalStatus.REJECTED, text);
+    }
+
+    /** Records a decision. Only the client has the mask, so it is asked to mask the decision's reason first. */
+    private @Nullable Verdict report(LedgerSlot slot, StoredApproval approval, StoredApproval.Status status) {
+        if (status == StoredApproval.Status.APPROVED && !events.lacksDecision(approval.id(), status.word())) {
+            return null;
+        }
+        String reason = decision(approval).text("reason");
+        if (!reason.isEmpty() && request.reason() == null) {
+            return new Verdict.Revise(slot.key(), null, reason);
+        }
+        events.approvalDecided(approval.id(), status.word(), decision(approval).text("by"), maskedReason(approval));
+        return null;
+    }
+
+    private String maskedReason(StoredApproval approval) {
+        return decision(approval).text("reason").isEmpty() ? "" : Objects.requireNonNullElse(request.reason(), "");
+    }
+
+    private static DocumentBuilder decision(StoredApproval approval) {
+        StoredApproval.Written decision = approval.decision();
+        return decision == null ? DocumentBuilder.empty() : DocumentBuilder.of(decision.document());
+    }
+}

@@ -1,0 +1,249 @@
+package io.statehouse.node.agent.guard;
+
+import io.statehouse.node.agent.method.ContractCodec;
+import io.statehouse.node.agent.method.Defaults;
+import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.node.agent.method.ToolCallKey;
+import io.statehouse.node.agent.run.RunFences;
+import io.statehouse.node.agent.run.UndeliveredClaims;
+import io.statehouse.node.agent.session.SessionChange;
+import io.statehouse.node.agent.session.StepEvents;
+import io.statehouse.node.agent.session.StoredRun;
+import io.statehouse.node.agent.session.Withdrawals;
+import io.statehouse.node.agent.tool.ToolClaims;
+import io.statehouse.node.agent.tool.ToolRecord;
+import io.statehouse.proto.agent.GuardContract.BeginGuard;
+import io.statehouse.proto.agent.GuardContract.GuardPauseKind;
+import io.statehouse.proto.agent.GuardContract.GuardedStep;
+import io.statehouse.proto.agent.GuardContract.RefusalStatus;
+import io.statehouse.proto.agent.RawJson;
+import io.statehouse.proto.agent.ReservedKeys;
+import io.statehouse.proto.agent.RunContract.PauseKind;
+import io.statehouse.proto.agent.ToolContract.ToolStatus;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Decides one guarded call whose identity is known: by its ledger record, the session's other effects and its approval. */
+final class CallDecision {
+    private static final String OTHER_OWNER = "Not executed: this action was already requested.";
+
+    /** The digits of a record's name that distinguish the events of a call that waits for several others. */
+    private static final int NAME_DIGITS = 8;
+
+    private final SessionChange change;
+    private final BeginGuard request;
+    private final Permissions permissions;
+    private final StoredRun run;
+    private final CallOwner owner;
+    private final SessionEffects effects;
+    private final GuardedCall call;
+    private final LedgerSlot slot;
+    private final StepEvents events;
+    private final CallApproval approval;
+
+    /**
+     * The limits of the request's timeline.
+     *
+     * @param mayHaveEffects whether the timeline allows claims
+     */
+    record Permissions(Withdrawals withdrawals, boolean mayHaveEffects) {}
+
+    private CallDecision(
+            SessionChange change,
+            BeginGuard request,
+            Permissions permissions,
+            StoredRun run,
+            SessionEffects effects,
+            GuardedCall call) {
+        GuardedStep at = request.call();
+        this.change = change;
+        this.request = request;
+        this.permissions = permissions;
+        this.run = run;
+        this.owner = CallOwner.of(at.agent(), run.user());
+        this.effects = effects;
+        this.call = call;
+        this.slot = LedgerSlot.find(change, call, request.key());
+        this.events = new StepEvents(change, at.step(), at.agent(), at.parent(), run.id(), at.callId(), request.tool());
+        this.approval = new CallApproval(request, call, events, permissions.withdrawals());
+    }
+
+    /** Returns the verdict on a request, and adds all that it implies to the change. */
+    static Verdict decide(SessionChange change, BeginGuard request, Permissions permissions) {
+        StoredRun run = RunFences.require(change, request.call().run());
+        CallOwner owner = CallOwner.of(request.call().agent(), run.user());
+        SessionEffects effects = new SessionEffects(change, request);
+        String key = request.key() == null ? request.id() : request.key().name();
+        Verdict verdict = switch (new CallFinder(change, request, run, owner, effects).find()) {
+            case CallFinder.Found.Busy busy -> waitFor(change, key, busy.record());
+            case CallFinder.Found.Call(GuardedCall call) ->
+                call.isNew() || owner.maySee(call.owner(), true)
+                        ? new CallDecision(change, request, permissions, run, effects, call).decide()
+                        : new Verdict.Refuse(key, RefusalStatus.CONFLICT, OTHER_OWNER);
+        };
+        if (verdict instanceof Verdict.Revise) {
+            change.discard();
+        }
+        boolean isDeferred = verdict instanceof Verdict.Wait || verdict instanceof Verdict.Reconcile;
+        return isDeferred && Defaults.isTrue(request.checkOnly()) ? new Verdict.Execute(verdict.key(), null) : verdict;
+    }
+
+    private static Verdict waitFor(SessionChange change, String key, ToolRecord running) {
+        return new Verdict.Wait(key, ToolRecord.heartbeatKey(change.call(), running.key()));
+    }
+
+    private Verdict decide() {
+        StoredArguments sent = StoredArguments.of(request.arguments());
+        StoredArguments kept = keptArguments(sent);
+        if (kept.hasShapeOf(sent) && !kept.hasValuesOf(sent)) {
+            return new Verdict.Revise(requestedKey(), kept.defaults(), null);
+        }
+        call.reach(request, owner);
+        effects.markPausesLeftBehind(call);
+        Verdict answered = byRecord();
+        Verdict verdict = answered == null ? claim() : answered;
+        updatePause(verdict);
+        call.save();
+        return verdict;
+    }
+
+    /** An unknown outcome is reconciled with the defaults that its tool ran with, even if another call made the claim. */
+    private StoredArguments keptArguments(StoredArguments sent) {
+        ToolRecord record = slot.record();
+        DocumentBuilder guard = record == null ? null : record.guard();
+        boolean isUnknown = record != null
+                && guard != null
+                && record.status() == ToolStatus.AMBIGUOUS
+                && owner.maySee(record, change)
+                && StoredArguments.read(guard).hasShapeOf(sent);
+        return isUnknown ? StoredArguments.read(Objects.requireNonNull(guard)) : call.arguments();
+    }
+
+    private String requestedKey() {
+        return request.key() == null ? call.id() : request.key().name();
+    }
+
+    /** Returns the verdict that the ledger implies, or null if the call has had no effect yet. */
+    private @Nullable Verdict byRecord() {
+        ToolRecord record = slot.record();
+        if (record == null) {
+            return hasLostItsRecord()
+                    ? new Verdict.Refuse(
+                            slot.key(),
+                            RefusalStatus.ERROR,
+                            "Not executed: this call was already attempted, and its outcome is no longer kept.")
+                    : null;
+        }
+        if (slot.isPrivateTo(call) && !call.hasClaimed(record)) {
+            call.setClaim(record, null);
+        }
+        Verdict verdict = record.status() == ToolStatus.FAILED ? null : conflict(record);
+        if (verdict == null && record.status() != ToolStatus.FAILED) {
+            slot.ensurePointer();
+        }
+        if (verdict == null && record.status() == ToolStatus.AMBIGUOUS) {
+            verdict = new UnknownOutcome(request, events, slot).decide();
+        }
+        if (call.hasClaimed(record)) {
+            call.setFailed(record.status() == ToolStatus.FAILED);
+        }
+        if (verdict != null || record.status() == ToolStatus.FAILED) {
+            return verdict;
+        }
+        return record.status() == ToolStatus.RUNNING
+                ? waitFor(change, slot.key(), record)
+                : new Verdict.Reuse(slot.key(), result(record));
+    }
+
+    private boolean hasLostItsRecord() {
+        String claimed = call.ledgerKey();
+        return claimed != null
+                && call.mayHaveEffect()
+                && ToolRecord.of(change.view().find(ToolRecord.ledgerKey(change.call(), claimed))) == null;
+    }
+
+    private @Nullable Verdict conflict(ToolRecord record) {
+        if (record.isErased()) {
+            return null;
+        }
+        if (!owner.maySee(record, change)) {
+            return new Verdict.Refuse(requestedKey(), RefusalStatus.CONFLICT, OTHER_OWNER);
+        }
+        DocumentBuilder guard = record.guard();
+        boolean isEqual = guard == null
+                ? record.inputHash().equals(ToolClaims.inputHash(request.arguments().input()))
+                : StoredArguments.read(guard).given().equals(request.arguments().given());
+        return call.hasClaimed(record) || (isEqual && record.tool().equals(request.tool()))
+                ? null
+                : new Verdict.Refuse(
+                        requestedKey(),
+                        RefusalStatus.CONFLICT,
+                        "Not executed: " + requestedKey() + " was already requested with different arguments.");
+    }
+
+    private static RawJson result(ToolRecord record) {
+        if (record.lacksResult() && record.output().equals(DocumentBuilder.NULL)) {
+            String why = record.error().substring(ReservedKeys.RESULT_NOT_STORED.length());
+            return ContractCodec.raw(DocumentBuilder.string("Already executed, but the result is unavailable: " + why));
+        }
+        return ContractCodec.raw(record.output());
+    }
+
+    private Verdict claim() {
+        if (!permissions.mayHaveEffects()) {
+            throw MethodCall.withoutEffects(request.tool());
+        }
+        boolean isFirst = call.ledgerKey() == null;
+        ToolRecord unresolved = isFirst ? effects.unresolvedBesides(call, slot.key()) : null;
+        if (unresolved != null) {
+            return behind(unresolved);
+        }
+        String skipped = effects.skippedEffect(call);
+        boolean needsApproval = approval.isRequired() || skipped != null;
+        Verdict unapproved = needsApproval ? approval.check(slot, run, skipped) : null;
+        if (unapproved != null) {
+            return unapproved;
+        }
+        if (Defaults.isTrue(request.checkOnly())) {
+            return new Verdict.Execute(slot.key(), null);
+        }
+        approval.consume();
+        ToolRecord claimed = slot.claim(request, owner, call.approval());
+        call.setClaim(claimed, request.call().run());
+        new UndeliveredClaims(change).add(claimed, call.firstStep());
+        return new Verdict.Execute(slot.key(), claimed.token());
+    }
+
+    /** Returns the verdict on a call that might repeat another one, whose outcome is not known yet. */
+    private Verdict behind(ToolRecord other) {
+        if (other.status() == ToolStatus.RUNNING) {
+            return waitFor(change, slot.key(), other);
+        }
+        String occurrence = ToolCallKey.recordName(other.key()).substring(0, NAME_DIGITS) + "-" + other.token();
+        events.outcomeUnknown(occurrence, other.key(), UnknownOutcome.error(other));
+        return new Verdict.Pause(slot.key(), GuardPauseKind.OUTCOME_UNKNOWN, other.key());
+    }
+
+    /** An unused approval always has a pause, by which the end of its run finds and withdraws it. */
+    private void updatePause(Verdict verdict) {
+        if (verdict instanceof Verdict.Reuse) {
+            approval.withdraw("the action was already executed");
+        } else if (verdict instanceof Verdict.Refuse) {
+            approval.withdraw("its call was refused");
+        }
+        String agent = request.call().agent();
+        String unused = approval.unused();
+        boolean isOver = verdict instanceof Verdict.Execute
+                || verdict instanceof Verdict.Reuse
+                || verdict instanceof Verdict.Refuse;
+        if (verdict instanceof Verdict.Pause pause) {
+            PauseKind kind = pause.kind() == GuardPauseKind.APPROVAL ? PauseKind.APPROVAL : PauseKind.TOOL;
+            call.pause(agent, kind, pause.id(), unused);
+        } else if (unused != null) {
+            call.pause(agent, PauseKind.APPROVAL, unused, unused);
+        } else if (isOver && !Defaults.isTrue(request.checkOnly())) {
+            call.unpause();
+        }
+    }
+}

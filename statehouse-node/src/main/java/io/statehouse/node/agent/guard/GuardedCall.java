@@ -1,0 +1,222 @@
+package io.statehouse.node.agent.guard;
+
+import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.Keys;
+import io.statehouse.node.agent.method.ToolCallKey;
+import io.statehouse.node.agent.session.EventKeys;
+import io.statehouse.node.agent.session.Pauses;
+import io.statehouse.node.agent.session.SessionChange;
+import io.statehouse.node.agent.tool.ToolRecord;
+import io.statehouse.node.reserved.LayerKeys;
+import io.statehouse.proto.agent.GuardContract.BeginGuard;
+import io.statehouse.proto.agent.GuardContract.GuardedStep;
+import io.statehouse.proto.agent.RunContract.NewPause;
+import io.statehouse.proto.agent.RunContract.PauseKind;
+import io.statehouse.proto.agent.RunLifecycleContract.RunFence;
+import io.statehouse.statemachine.Key;
+import java.util.HexFormat;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stored state of one guarded call, in the agent of its session.
+ *
+ * <p>A model may plan the same call several times, and a deployment may change its event key. The record is stored under
+ * the call's first step, and each later step is an alias of it.
+ */
+final class GuardedCall {
+    private static final String ALIAS = "alias";
+
+    private final SessionChange change;
+    private final DocumentBuilder document;
+
+    private GuardedCall(SessionChange change, DocumentBuilder document) {
+        this.change = change;
+        this.document = document;
+    }
+
+    /** Returns a call that no attempt has reached yet. */
+    static GuardedCall create(SessionChange change, String step, String id) {
+        return new GuardedCall(
+                change, DocumentBuilder.empty().with("first_step", step).with("id", id));
+    }
+
+    /** Returns the call of a step, or null if the step is unknown. */
+    static @Nullable GuardedCall find(SessionChange change, String step) {
+        DocumentBuilder stored = Keys.document(change.view(), key(change, step));
+        if (stored != null && stored.has(ALIAS)) {
+            stored = Keys.document(change.view(), key(change, stored.text(ALIAS)));
+        }
+        return stored == null ? null : new GuardedCall(change, stored);
+    }
+
+    /** Returns the prefix of the keys that list a run's calls with one tool and equal arguments, oldest first. */
+    static String listPrefix(String run, String tool, String given) {
+        return LayerKeys.CALL + "run/" + EventKeys.hash(run) + "/" + EventKeys.hash(tool + "\n" + given) + "/";
+    }
+
+    private static Key key(SessionChange change, String step) {
+        return change.keys().agent().key(LayerKeys.CALL + "step/" + EventKeys.hash(step));
+    }
+
+    String firstStep() {
+        return document.text("first_step");
+    }
+
+    /** Returns the step by which the call was reached last. */
+    String step() {
+        return document.text("step");
+    }
+
+    /** Returns the id of the call's first approval, which is also its ledger key unless it has a business key. */
+    String id() {
+        return document.text("id");
+    }
+
+    String run() {
+        return document.text("run");
+    }
+
+    String callId() {
+        return document.text("call_id");
+    }
+
+    @Nullable
+    String plan() {
+        return document.optionalText("plan");
+    }
+
+    boolean isNew() {
+        return !document.has("step");
+    }
+
+    boolean wasReachedBy(RunFence attempt) {
+        return run().equals(attempt.id()) && document.text("invocation").equals(attempt.invocation());
+    }
+
+    CallOwner owner() {
+        return CallOwner.read(document);
+    }
+
+    StoredArguments arguments() {
+        return StoredArguments.read(document);
+    }
+
+    /** Returns whether the model has been given a result. */
+    boolean isClosed() {
+        return document.flag("closed");
+    }
+
+    void close() {
+        document.with("closed", true);
+    }
+
+    /** Returns the id of the call's latest approval, or null if it has none. */
+    @Nullable
+    String approval() {
+        return document.optionalText("approval");
+    }
+
+    /** Returns the digest of the real arguments for which that approval was requested. */
+    String approvedDigest() {
+        return document.text("approved_digest");
+    }
+
+    void setApproval(String id, String digest) {
+        document.with("approval", id).with("approved_digest", digest);
+    }
+
+    /** Returns the ledger key of the call's latest claim, or null if it has never been claimed. */
+    @Nullable
+    String ledgerKey() {
+        return document.optionalText("key");
+    }
+
+    /** Returns whether the record's latest claim is this call's. */
+    boolean hasClaimed(ToolRecord record) {
+        String key = ledgerKey();
+        return key != null
+                && ToolCallKey.recordName(key).equals(ToolCallKey.recordName(record.key()))
+                && document.number("claim") == record.token();
+    }
+
+    /** Returns the attempt that made the latest claim. */
+    RunFence claimant() {
+        return new RunFence(document.text("claim_run"), document.text("claim_invocation"));
+    }
+
+    /** @param claimant null if {@code tools.claim} made the claim */
+    void setClaim(ToolRecord record, @Nullable RunFence claimant) {
+        document.with("key", record.key())
+                .with("claim", record.token())
+                .with("claim_run", claimant == null ? null : claimant.id())
+                .with("claim_invocation", claimant == null ? null : claimant.invocation())
+                .with("failed", false);
+    }
+
+    /** Returns whether the call has a claim that is not known to have failed. */
+    boolean mayHaveEffect() {
+        return ledgerKey() != null && !document.flag("failed");
+    }
+
+    void setFailed(boolean isFailed) {
+        document.with("failed", isFailed);
+    }
+
+    /** Makes the call that of a request's step and attempt, and stores the keys by which later requests find it. */
+    void reach(BeginGuard request, CallOwner owner) {
+        GuardedStep at = request.call();
+        if (!at.step().equals(firstStep())) {
+            change.watch(key(change, at.step()));
+            change.put(
+                    key(change, at.step()),
+                    DocumentBuilder.empty().with(ALIAS, firstStep()).toNode());
+        }
+        String given = request.arguments().given();
+        if (!run().equals(at.run().id()) || !arguments().given().equals(given)) {
+            String order = HexFormat.of().toHexDigits(change.view().at().value());
+            String name = listPrefix(at.run().id(), request.tool(), given) + order + "/" + EventKeys.hash(firstStep());
+            change.put(change.keys().agent().key(name), DocumentBuilder.string(firstStep()));
+        }
+        document.with("closed", isClosed() && at.step().equals(step()))
+                .with("step", at.step())
+                .with("run", at.run().id())
+                .with("invocation", at.run().invocation())
+                .with("call_id", at.callId());
+        if (request.plan() != null) {
+            document.with("plan", request.plan());
+        }
+        owner.writeTo(document);
+        StoredArguments.of(request.arguments()).writeTo(document);
+    }
+
+    /**
+     * Replaces the call's pause by one at its current step.
+     *
+     * @param unusedApproval the approval to withdraw if the run ends without this call
+     */
+    void pause(String agent, PauseKind kind, String ref, @Nullable String unusedApproval) {
+        if (!pauseId().equals(step())) {
+            Pauses.remove(change, pauseId());
+        }
+        Pauses.put(change, new NewPause(step(), agent, kind, ref), run(), unusedApproval);
+        document.with("pause", step());
+    }
+
+    /** Removes the call's pause, also one that a client without runs made at its current step. */
+    void unpause() {
+        Pauses.remove(change, pauseId());
+        Pauses.remove(change, step());
+    }
+
+    String pauseId() {
+        return Objects.requireNonNullElse(document.optionalText("pause"), firstStep());
+    }
+
+    /** Writes the record if it has changed, on the condition that no other decision has. */
+    void save() {
+        Key key = key(change, firstStep());
+        change.watch(key);
+        change.put(key, document.toNode());
+    }
+}

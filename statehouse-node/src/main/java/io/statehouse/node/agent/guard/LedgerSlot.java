@@ -1,0 +1,153 @@
+package io.statehouse.node.agent.guard;
+
+import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.Keys;
+import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.node.agent.method.ToolCallKey;
+import io.statehouse.node.agent.session.SessionChange;
+import io.statehouse.node.agent.tool.LedgerPointers;
+import io.statehouse.node.agent.tool.ToolClaims;
+import io.statehouse.node.agent.tool.ToolRecord;
+import io.statehouse.proto.agent.GuardContract.BeginGuard;
+import io.statehouse.proto.agent.GuardContract.BusinessKey;
+import io.statehouse.proto.agent.RawJson;
+import io.statehouse.proto.agent.ToolContract.ToolStatus;
+import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.command.CommitCondition;
+import io.statehouse.statemachine.command.Lifetime;
+import io.statehouse.statemachine.state.StoredEntry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The place of a guarded call in the tool ledger: the record that answers it, or the key under which it is claimed. */
+final class LedgerSlot {
+    private final SessionChange change;
+    private final String key;
+    private final @Nullable ToolRecord record;
+
+    /** The name of the pointer that the record needs because its key is masked, or null. */
+    private final @Nullable String pointer;
+
+    private LedgerSlot(SessionChange change, String key, @Nullable ToolRecord record, @Nullable String pointer) {
+        this.change = change;
+        this.key = key;
+        this.record = record;
+        this.pointer = pointer;
+    }
+
+    /**
+     * Looks under every key that the call has or has had, and makes the change conditional on them. The first record that
+     * has not failed answers the call.
+     */
+    static LedgerSlot find(SessionChange change, GuardedCall call, @Nullable BusinessKey business) {
+        MethodCall method = change.call();
+        List<Key> places = new ArrayList<>();
+        Stream.of(call.ledgerKey(), call.id())
+                .filter(Objects::nonNull)
+                .forEach(key -> places.add(ToolRecord.ledgerKey(method, key)));
+        if (business != null) {
+            Key unmasked = LedgerPointers.key(method, business.sha256());
+            places.add(Objects.requireNonNullElse(LedgerPointers.target(method, change.watch(unmasked)), unmasked));
+        }
+        String name = business == null ? call.id() : business.name();
+        for (Key place : places) {
+            ToolRecord record = read(change, place);
+            if (record == null || record.status() == ToolStatus.FAILED) {
+                continue;
+            }
+            if (isUnder(record, name)) {
+                break;
+            }
+            return new LedgerSlot(change, record.key(), record, record.pointer());
+        }
+        boolean isMasked = business != null && !business.sha256().equals(ToolCallKey.recordName(name));
+        String pointer = business != null && isMasked ? business.sha256() : null;
+        return new LedgerSlot(change, name, read(change, ToolRecord.ledgerKey(method, name)), pointer);
+    }
+
+    private static boolean isUnder(ToolRecord record, String key) {
+        return ToolCallKey.recordName(record.key()).equals(ToolCallKey.recordName(key));
+    }
+
+    private static @Nullable ToolRecord read(SessionChange change, Key place) {
+        ToolRecord record = ToolRecord.of(change.watch(place));
+        return record == null ? null : record.current(change.call(), change.view());
+    }
+
+    String key() {
+        return key;
+    }
+
+    @Nullable
+    ToolRecord record() {
+        return record;
+    }
+
+    /** Returns whether the record is under the call's own id, where no other call can be. */
+    boolean isPrivateTo(GuardedCall call) {
+        return record != null && isUnder(record, call.id());
+    }
+
+    /** Adds the pointer to a record that a client without runs has stored, so that it survives a change of the mask. */
+    void ensurePointer() {
+        if (record == null || pointer == null || record.pointer() != null || !isPointerFree(pointer)) {
+            return;
+        }
+        if (record.isSettled()) {
+            StoredEntry entry = change.view().find(ToolRecord.ledgerKey(change.call(), key));
+            long expires = Objects.requireNonNull(entry).expiresMillis();
+            Lifetime lifetime = expires == 0 ? new Lifetime.Unbounded() : new Lifetime.Until(expires);
+            change.write(LedgerPointers.put(change.call(), pointer, record, lifetime));
+        } else if (record.status() == ToolStatus.AMBIGUOUS) {
+            record.setPointer(pointer);
+            record.writes(change.call()).forEach(change::write);
+        }
+    }
+
+    private boolean isPointerFree(String name) {
+        return !Keys.hasValue(change.view(), LedgerPointers.key(change.call(), name));
+    }
+
+    /** Settles an unknown outcome. */
+    void reconcile(ToolStatus status, @Nullable RawJson output, @Nullable String error) {
+        ToolRecord unknown = Objects.requireNonNull(record);
+        unknown.markReconciled(change.call().callerName());
+        unknown.setOutcome(status, output, error);
+        unknown.settlement(change.call()).forEach(change::write);
+    }
+
+    /**
+     * Claims the call. The slot has no record, or one that has failed.
+     *
+     * @param approval the approval that covers all attempts with these arguments, or null
+     */
+    ToolRecord claim(BeginGuard request, CallOwner owner, @Nullable String approval) {
+        MethodCall call = change.call();
+        String inputHash = ToolClaims.inputHash(request.arguments().input());
+        ToolRecord claimed = record;
+        if (claimed == null || !(claimed.isErased() || claimed.inputHash().equals(inputHash))) {
+            // Every earlier claim was a version of the key, and versions keep growing after the record expires.
+            long lastToken = Keys.version(change.view(), ToolRecord.ledgerKey(call, key));
+            claimed = ToolRecord.unclaimed(key, request.tool(), inputHash, record == null ? lastToken : record.token());
+        }
+        claimed.identify(key, inputHash);
+        claimed.start(
+                request.holder(),
+                call.nowMillis(change.view()),
+                Math.max(1, request.policy().keepMs()),
+                change.sessionId());
+        claimed.setPointer(pointer);
+        claimed.setGuard(StoredArguments.of(request.arguments()).writeTo(owner.writeTo(DocumentBuilder.empty())));
+        if (approval != null) {
+            claimed.setApproval(approval);
+        }
+        claimed.writes(call).forEach(change::write);
+        change.require(new CommitCondition.Absent(ToolRecord.heartbeatKey(call, key)));
+        change.write(ToolClaims.heartbeat(
+                call, key, request.holder(), request.policy().claimMs()));
+        return claimed;
+    }
+}

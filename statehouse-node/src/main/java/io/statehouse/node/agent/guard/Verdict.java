@@ -1,0 +1,67 @@
+package io.statehouse.node.agent.guard;
+
+import io.statehouse.proto.agent.GuardContract.AddedEvent;
+import io.statehouse.proto.agent.GuardContract.DefaultArgument;
+import io.statehouse.proto.agent.GuardContract.GuardDecision;
+import io.statehouse.proto.agent.GuardContract.GuardPauseKind;
+import io.statehouse.proto.agent.GuardContract.GuardVerdict;
+import io.statehouse.proto.agent.GuardContract.RefusalStatus;
+import io.statehouse.proto.agent.RawJson;
+import io.statehouse.proto.agent.RunContract.Recorded;
+import io.statehouse.statemachine.Key;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The answer to one round of {@code guard.begin}. */
+sealed interface Verdict {
+    /** @param claim null if the request only checks */
+    record Execute(String key, @Nullable Long claim) implements Verdict {}
+
+    record Reuse(String key, RawJson output) implements Verdict {}
+
+    record Refuse(String key, RefusalStatus status, String text) implements Verdict {}
+
+    /** @param id the approval, or the ledger key of the unknown outcome */
+    record Pause(String key, GuardPauseKind kind, String id) implements Verdict {}
+
+    /** @param until the key whose removal ends the wait */
+    record Wait(String key, Key until) implements Verdict {}
+
+    record Reconcile(String key, long claim, long askedAtMillis) implements Verdict {}
+
+    record Revise(
+            String key,
+            @Nullable List<DefaultArgument> defaults,
+            @Nullable String reason) implements Verdict {}
+
+    /** Returns the ledger key of the call. */
+    String key();
+
+    /** Returns the response that carries this verdict. */
+    default GuardDecision toDecision(@Nullable Recorded recorded, @Nullable List<AddedEvent> events) {
+        GuardVerdict verdict = switch (this) {
+            case Execute execute -> GuardVerdict.EXECUTE;
+            case Reuse reuse -> GuardVerdict.REUSE;
+            case Refuse refuse -> GuardVerdict.REFUSE;
+            case Pause pause -> GuardVerdict.PAUSE;
+            case Wait wait -> GuardVerdict.WAIT;
+            case Reconcile reconcile -> GuardVerdict.RECONCILE;
+            case Revise revise -> GuardVerdict.REVISE;
+        };
+        Long granted = this instanceof Execute execute ? execute.claim() : null;
+        return new GuardDecision(
+                verdict,
+                key(),
+                this instanceof Reconcile reconcile ? Long.valueOf(reconcile.claim()) : granted,
+                this instanceof Reuse reuse ? reuse.output() : null,
+                this instanceof Refuse refuse ? refuse.status() : null,
+                this instanceof Refuse refuse ? refuse.text() : null,
+                this instanceof Pause pause ? pause.kind() : null,
+                this instanceof Pause pause ? pause.id() : null,
+                this instanceof Reconcile reconcile ? Long.valueOf(reconcile.askedAtMillis()) : null,
+                this instanceof Revise revise ? revise.defaults() : null,
+                this instanceof Revise revise ? revise.reason() : null,
+                recorded,
+                events);
+    }
+}

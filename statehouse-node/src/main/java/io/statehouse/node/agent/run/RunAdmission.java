@@ -1,0 +1,182 @@
+package io.statehouse.node.agent.run;
+
+import io.statehouse.node.agent.method.ContractCodec;
+import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.node.agent.session.Pauses;
+import io.statehouse.node.agent.session.StoredRun;
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.error.ServiceException;
+import io.statehouse.proto.agent.RunLifecycleContract;
+import io.statehouse.proto.agent.RunLifecycleContract.AcquireMode;
+import io.statehouse.proto.agent.RunLifecycleContract.AcquireVerdict;
+import io.statehouse.proto.agent.RunLifecycleContract.OnMessage;
+import io.statehouse.proto.agent.RunLifecycleContract.PausedCall;
+import io.statehouse.proto.agent.RunLifecycleContract.RunAcquisition;
+import io.statehouse.proto.agent.RunLifecycleContract.RunInfo;
+import io.statehouse.proto.agent.RunLifecycleContract.RunSpec;
+import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
+import io.statehouse.statemachine.json.JsonNode;
+import io.statehouse.statemachine.json.JsonWriter;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Decides whether an invocation starts a run, continues one or must wait, and makes that change. */
+final class RunAdmission {
+    /** The most runs that one commit supersedes. The next message supersedes the rest. */
+    private static final int SUPERSEDED_MAX = 32;
+
+    private final RunTable table;
+    private final PauseSweep sweep;
+    private final RunSpec spec;
+    private final RunOwner owner;
+    private final RunCandidates candidates;
+
+    RunAdmission(RunTable table, PauseSweep sweep, RunSpec spec, RunOwner owner) {
+        this.table = table;
+        this.sweep = sweep;
+        this.spec = spec;
+        this.owner = owner;
+        this.candidates = new RunCandidates(table, spec, owner);
+        sweep.reset();
+    }
+
+    /** Throws INVALID_REQUEST or LIMIT_EXCEEDED for a description that no run can have. */
+    static void validate(RunSpec spec, AcquireMode mode) {
+        if (spec.agent() == null && mode != AcquireMode.RESUME) {
+            throw Refusals.invalid("agent", "missing");
+        }
+        requireSmall("runContextBytesMax", ContractCodec.node(spec.context()));
+        DocumentBuilder labels = DocumentBuilder.empty();
+        Objects.requireNonNullElse(spec.labels(), Map.<String, String>of()).forEach(labels::with);
+        requireSmall("runLabelsBytesMax", labels.toNode());
+    }
+
+    private static void requireSmall(String limit, JsonNode value) {
+        long bytes = JsonWriter.write(value).length();
+        if (bytes > RunLifecycleContract.CONTEXT_BYTES_MAX) {
+            throw Refusals.limitExceeded(limit, RunLifecycleContract.CONTEXT_BYTES_MAX, bytes);
+        }
+    }
+
+    /** Decides {@code record.run.start}: starts the run, or throws if the caller must use {@code runs.acquire}. */
+    void startWithEvents(String id, boolean isForced) {
+        StoredRun known = table.find(id);
+        if (known == null) {
+            if (!isForced && (candidates.find(AcquireMode.NEW) != null || refusal() != null)) {
+                throw exists("session " + table.change().sessionId() + " has an unfinished run");
+            }
+            supersede();
+            table.start(id, spec, owner);
+        } else if (!isForced && !known.invocation().equals(owner.invocation())) {
+            throw exists("run " + id + " exists");
+        } else if (!isForced && known.status() == RunStatus.SUPERSEDED) {
+            throw RunFences.lost(id);
+        }
+    }
+
+    private static ServiceException exists(String fact) {
+        return MethodCall.ruleBroken(fact + "; call runs.acquire; nothing was applied", "run_exists");
+    }
+
+    /** Decides {@code runs.acquire}. */
+    RunAcquisition acquire(String id, boolean isNamed, AcquireMode mode) {
+        RunAcquisition repeated = alreadyOwned();
+        if (repeated != null) {
+            return repeated;
+        }
+        StoredRun candidate = isNamed ? named(id) : candidates.find(mode);
+        if (candidate == null) {
+            return start(id, mode);
+        }
+        RunStatus status = table.views().status(candidate);
+        if (status == RunStatus.RUNNING || status == RunStatus.SUPERSEDED) {
+            AcquireVerdict verdict = status == RunStatus.RUNNING ? AcquireVerdict.WAIT : AcquireVerdict.SUPERSEDED;
+            return new RunAcquisition(verdict, table.views().describe(candidate, status), null, null);
+        }
+        table.acquire(candidate, owner);
+        return owned(candidate);
+    }
+
+    /** Returns the verdict that this attempt has already received, or null if it owns no run. */
+    @Nullable
+    RunAcquisition alreadyOwned() {
+        return table.unfinished().stream()
+                .filter(run -> run.isOwnedBy(owner.invocation()))
+                .findAny()
+                .map(this::owned)
+                .orElse(null);
+    }
+
+    private RunAcquisition owned(StoredRun run) {
+        AcquireVerdict verdict = run.previous() == null ? AcquireVerdict.STARTED : AcquireVerdict.ACQUIRED;
+        return new RunAcquisition(verdict, table.views().describe(run, RunStatus.RUNNING), run.previous(), null);
+    }
+
+    private @Nullable StoredRun named(String id) {
+        StoredRun run = table.find(id);
+        if (run != null && !candidates.isOfSameUser(run)) {
+            throw MethodCall.ruleBroken("run " + id + " belongs to another user; use another run id", "other_user");
+        }
+        return run;
+    }
+
+    private RunAcquisition start(String id, AcquireMode mode) {
+        if (table.find(id) != null) {
+            throw MethodCall.ruleBroken("run " + id + " exists; use another id, or set is_named", "run_exists");
+        }
+        if (mode == AcquireMode.NEW) {
+            RunAcquisition refusal = refusal();
+            if (refusal != null) {
+                return refusal;
+            }
+            supersede();
+        }
+        StoredRun run = table.start(id, spec, owner);
+        RunInfo started =
+                run.describe(table.change().sessionId(), RunStatus.RUNNING, ContractCodec.node(spec.context()), null);
+        return new RunAcquisition(AcquireVerdict.STARTED, started, null, null);
+    }
+
+    /** Returns the verdict for a message that must not interrupt a pause, or null if the message may start a run. */
+    private @Nullable RunAcquisition refusal() {
+        if (spec.onMessage() != OnMessage.REFUSE) {
+            return null;
+        }
+        RunViews views = table.views();
+        StoredRun paused = table.unfinished().stream()
+                .filter(run -> run.status() == RunStatus.PAUSED)
+                .max(Comparator.comparingLong(StoredRun::order))
+                .orElse(null);
+        Stream<Pauses.Open> pauses = paused == null
+                ? views.pauses().stream().filter(open -> RunScope.of(spec).containsRunless(table.change(), open))
+                : views.pausesOf(paused);
+        PausedCall pause =
+                pauses.min(Comparator.comparing(views::isReady)).map(views::describe).orElse(null);
+        RunInfo run = paused == null ? null : views.describe(paused, views.status(paused));
+        return run == null && pause == null ? null : new RunAcquisition(AcquireVerdict.PAUSED, run, null, pause);
+    }
+
+    private void supersede() {
+        RunScope scope = RunScope.of(spec);
+        List<StoredRun> superseded = table.unfinished().stream()
+                .filter(run -> scope.contains(run) && !candidates.isRunningHere(run))
+                .filter(run -> table.views().status(run) != RunStatus.RUNNING)
+                .sorted(Comparator.comparingLong(StoredRun::order))
+                .limit(SUPERSEDED_MAX)
+                .toList();
+        for (StoredRun run : superseded) {
+            if (run.status() == RunStatus.RUNNING) {
+                // Its worker may be alive, and may pause a call until this commit fences it.
+                sweep.repeatAfterCommit();
+            }
+            table.supersede(run);
+        }
+        table.failed().stream().filter(scope::contains).forEach(table::retire);
+        sweep.removeStale(table, scope, PauseSweep.SUPERSEDED);
+    }
+}

@@ -1,0 +1,93 @@
+package io.statehouse.node.agent.run;
+
+import io.statehouse.node.agent.session.StoredRun;
+import io.statehouse.proto.agent.RunLifecycleContract.AcquireMode;
+import io.statehouse.proto.agent.RunLifecycleContract.RunSpec;
+import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the run that an invocation without a run id continues. */
+final class RunCandidates {
+    /** The statuses of candidates, the preferred one first. */
+    private static final List<RunStatus> PREFERENCE =
+            List.of(RunStatus.READY, RunStatus.ABANDONED, RunStatus.FAILED, RunStatus.PAUSED, RunStatus.RUNNING);
+
+    private final RunTable table;
+    private final RunSpec spec;
+    private final RunOwner owner;
+    private final Map<String, String> labels;
+
+    RunCandidates(RunTable table, RunSpec spec, RunOwner owner) {
+        this.table = table;
+        this.spec = spec;
+        this.owner = owner;
+        this.labels = Objects.requireNonNullElse(spec.labels(), Map.of());
+    }
+
+    @Nullable
+    StoredRun find(AcquireMode mode) {
+        return switch (mode) {
+            case NEW -> best(this::isSameMessage).orElse(null);
+            case CONTINUE -> best(this::mayContinue).orElse(null);
+            case RESUME -> best(this::mayContinue).or(this::recentlyEnded).orElse(null);
+        };
+    }
+
+    /** Returns whether the invocation names no user, or the run's. */
+    boolean isOfSameUser(StoredRun run) {
+        String user = labels.get(StoredRun.USER_LABEL);
+        return user == null || user.equals(run.user());
+    }
+
+    /** Returns whether the calling worker is itself running the run, whatever the state of its lease. */
+    boolean isRunningHere(StoredRun run) {
+        return run.status() == RunStatus.RUNNING
+                && run.worker().equals(owner.worker())
+                && run.isOn(table.change().call());
+    }
+
+    private Optional<StoredRun> best(Predicate<StoredRun> matches) {
+        return Stream.concat(table.unfinished().stream(), table.failed().stream())
+                .filter(matches)
+                .min(Comparator.comparing((StoredRun run) -> !Objects.equals(run.instructions(), spec.instructions()))
+                        .thenComparingInt(run -> PREFERENCE.indexOf(table.views().status(run)))
+                        .thenComparing(StoredRun::order, Comparator.reverseOrder()));
+    }
+
+    private boolean isSameMessage(StoredRun run) {
+        return spec.input() != null
+                && spec.input().equals(run.input())
+                && run.agent().equals(spec.agent())
+                && run.labels().equals(labels)
+                && !isRunningHere(run);
+    }
+
+    /** A run that began at a tool call has no input, and so matches any. */
+    private boolean mayContinue(StoredRun run) {
+        return RunScope.of(spec).contains(run)
+                && isOfSameUser(run)
+                && (spec.input() == null || run.input() == null || spec.input().equals(run.input()));
+    }
+
+    private Optional<StoredRun> recentlyEnded() {
+        RunScope scope = RunScope.of(spec);
+        if (spec.history() != null) {
+            return table.ended().stream()
+                    .filter(run -> scope.contains(run) && isOfSameUser(run) && spec.history().equals(run.history()))
+                    .findFirst();
+        }
+        // A pause without a run is newer than the runs that have ended, so it is what the caller resumes.
+        boolean hasRunlessPause =
+                table.views().pauses().stream().anyMatch(open -> scope.containsRunless(table.change(), open));
+        return hasRunlessPause
+                ? Optional.empty()
+                : table.ended().stream().filter(this::mayContinue).findFirst();
+    }
+}

@@ -1,0 +1,143 @@
+package io.statehouse.node.agent.run;
+
+import io.statehouse.node.agent.method.Defaults;
+import io.statehouse.node.agent.method.Method;
+import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.node.agent.session.EventKeys;
+import io.statehouse.node.agent.session.SessionChange;
+import io.statehouse.node.agent.session.SessionDecision;
+import io.statehouse.node.agent.session.StoredRun;
+import io.statehouse.proto.agent.AgentMethod.None;
+import io.statehouse.proto.agent.RunContract;
+import io.statehouse.proto.agent.RunContract.RecordEvents;
+import io.statehouse.proto.agent.RunLifecycleContract;
+import io.statehouse.proto.agent.RunLifecycleContract.AcquireRun;
+import io.statehouse.proto.agent.RunLifecycleContract.AcquireVerdict;
+import io.statehouse.proto.agent.RunLifecycleContract.ReleaseRun;
+import io.statehouse.proto.agent.RunLifecycleContract.RenewWorker;
+import io.statehouse.proto.agent.RunLifecycleContract.RunAcquisition;
+import io.statehouse.proto.agent.RunLifecycleContract.RunRelease;
+import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The methods that change who owns a run.
+ *
+ * <p>Each is one conditional commit. An attempt's token identifies a retry, even under a new transaction id.
+ */
+public final class RunMethods {
+    /** A waiting acquisition notices an expired lease at once, and a released run after this time. */
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    private final RunCommits commits;
+
+    public RunMethods(RunCommits commits) {
+        this.commits = commits;
+    }
+
+    public Map<String, Method> all() {
+        return Map.ofEntries(
+                Method.of(RunContract.RECORD, (call, request) -> new RunRecording(commits, call, request).record()),
+                Method.of(RunLifecycleContract.ACQUIRE, this::acquire),
+                Method.of(RunLifecycleContract.RELEASE, this::release),
+                Method.nonBlocking(RunLifecycleContract.HEARTBEAT, RunMethods::heartbeat));
+    }
+
+    /** Every round uses the same transaction id. It stays free until one commits, which a retry then finds. */
+    private RunAcquisition acquire(MethodCall call, AcquireRun request) {
+        RunAdmission.validate(request.spec(), request.mode());
+        long end = call.endOfWait(Defaults.or(request.waitMs(), 0));
+        RunAcquisition acquisition = tryAcquire(call, request);
+        while (acquisition.verdict() == AcquireVerdict.WAIT && System.nanoTime() - end < 0) {
+            String worker = Objects.requireNonNull(Objects.requireNonNull(acquisition.run()).owner());
+            long now = System.nanoTime();
+            call.awaitRemoval(StoredRun.leaseKey(call, worker), now + Math.min(end - now, POLL.toNanos()));
+            acquisition = tryAcquire(call, request);
+        }
+        return acquisition;
+    }
+
+    private RunAcquisition tryAcquire(MethodCall call, AcquireRun request) {
+        String sessionId = request.sessionId();
+        var owner = new RunOwner(request.worker(), request.invocation(), request.leaseMs());
+        var sweep = new PauseSweep(call, sessionId);
+        var decision = new SessionDecision(
+                call, sessionId, new RecordEvents(sessionId, null, null, request.create(), null, null, null, null));
+        Function<SessionChange, RunAdmission> admission =
+                change -> new RunAdmission(new RunTable(change), sweep, request.spec(), owner);
+        SessionDecision.Result<RunAcquisition> result = commits.inTurn(
+                call,
+                sessionId,
+                () -> decision.commit(
+                        change -> admission
+                                .apply(change)
+                                .acquire(request.id(), Defaults.isTrue(request.isNamed()), request.mode()),
+                        (done, present) -> {
+                            RunAcquisition owned = admission
+                                    .apply(new SessionChange(call, present, sessionId))
+                                    .alreadyOwned();
+                            if (owned == null) {
+                                throw RunFences.lost(request.id());
+                            }
+                            return owned;
+                        }));
+        sweep.finish();
+        return result.answer();
+    }
+
+    private RunRelease release(MethodCall call, ReleaseRun request) {
+        var sweep = new PauseSweep(call, request.sessionId());
+        var decision = new SessionDecision(call, request.sessionId(), request.record());
+        EventKeys keys = EventKeys.of(call, request.sessionId());
+        SessionDecision.Result<Boolean> result = commits.inTurn(
+                call,
+                request.sessionId(),
+                () -> decision.commit(
+                        change -> release(new RunTable(change), sweep, request),
+                        (done, present) -> isReleased(StoredRun.find(present, keys, request.id()), request)));
+        sweep.finish();
+        return new RunRelease(result.answer(), result.recorded());
+    }
+
+    private static boolean release(RunTable table, PauseSweep sweep, ReleaseRun request) {
+        sweep.reset();
+        StoredRun run = table.find(request.id());
+        if (run == null || !run.isOwnedBy(request.invocation())) {
+            return isReleased(run, request);
+        }
+        switch (request.status()) {
+            case PAUSED -> {
+                table.pause(run);
+                sweep.removeDisplaced(table, run.id());
+            }
+            case COMPLETED -> {
+                table.end(run, RunStatus.COMPLETED, request.error());
+                sweep.removeStale(table, RunScope.of(run), PauseSweep.COMPLETED);
+            }
+            case FAILED -> {
+                table.end(run, RunStatus.FAILED, request.error());
+                // The run may have pushed the oldest failed one out of the table.
+                sweep.removeStale(table, null, "");
+            }
+        }
+        return true;
+    }
+
+    /** Returns whether an earlier request of the same attempt has made this release. */
+    private static boolean isReleased(@Nullable StoredRun run, ReleaseRun request) {
+        return run != null
+                && run.invocation().equals(request.invocation())
+                && run.status().word().equals(request.status().word());
+    }
+
+    private static CompletableFuture<None> heartbeat(MethodCall call, RenewWorker request) {
+        return call.beginBlind(List.of(RunOwner.lease(call, request.worker(), request.leaseMs())), List.of())
+                .thenApply(done -> None.NULL);
+    }
+}

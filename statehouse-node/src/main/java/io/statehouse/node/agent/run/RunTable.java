@@ -1,0 +1,200 @@
+package io.statehouse.node.agent.run;
+
+import io.statehouse.node.agent.method.ContractCodec;
+import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.Keys;
+import io.statehouse.node.agent.session.EventKeys;
+import io.statehouse.node.agent.session.SessionChange;
+import io.statehouse.node.agent.session.StoredRun;
+import io.statehouse.node.agent.session.UnfinishedRuns;
+import io.statehouse.node.reserved.LayerKeys;
+import io.statehouse.proto.agent.RunLifecycleContract.RunSpec;
+import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
+import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.command.CommitCondition;
+import io.statehouse.statemachine.command.KeyOperation;
+import io.statehouse.statemachine.json.JsonNode.JsonString;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The runs of one session during a decision, including the changes that it has made to them.
+ *
+ * <p>The table's own key lists the runs that ended last, and the failed ones that can still be continued. Every start,
+ * acquisition and end writes that key conditionally, which serializes them.
+ */
+final class RunTable {
+    /** The key prefix that lists the runs in the order of their start. */
+    static final String ORDER = LayerKeys.RUN + "order/";
+
+    /** The length of each of the two lists. */
+    private static final int LISTED_MAX = 8;
+
+    private final SessionChange change;
+    private final RunViews views;
+    private final long nowMillis;
+    private final Map<String, Optional<StoredRun>> byHash = new HashMap<>();
+
+    /** The hashes of the runs that ended last, newest first. */
+    private final List<String> ended;
+
+    /** The hashes of the failed runs that no new message has followed, newest first. */
+    private final List<String> failed;
+
+    private long lastOrder;
+
+    RunTable(SessionChange change) {
+        this.change = change;
+        this.views = new RunViews(change.call(), change.view(), change.sessionId());
+        this.nowMillis = change.call().nowMillis(change.view());
+        DocumentBuilder stored = Objects.requireNonNullElseGet(
+                Keys.document(change.watch(change.keys().runTable())), DocumentBuilder::empty);
+        this.ended = hashes(stored, "ended");
+        this.failed = hashes(stored, "failed");
+        this.lastOrder = stored.number("order");
+    }
+
+    private static List<String> hashes(DocumentBuilder stored, String name) {
+        return new ArrayList<>(
+                stored.items(name).stream().map(hash -> ((JsonString) hash).value()).toList());
+    }
+
+    SessionChange change() {
+        return change;
+    }
+
+    RunViews views() {
+        return views;
+    }
+
+    @Nullable
+    StoredRun find(String id) {
+        return load(EventKeys.hash(id)).orElse(null);
+    }
+
+    private Optional<StoredRun> load(String hash) {
+        return byHash.computeIfAbsent(
+                hash, same -> Optional.ofNullable(StoredRun.byHash(change.view(), change.keys(), hash)));
+    }
+
+    List<StoredRun> unfinished() {
+        return UnfinishedRuns.of(change.call(), change.view(), change.sessionId()).stream()
+                .map(run -> byHash.computeIfAbsent(run.hash(), same -> Optional.of(run))
+                        .orElseThrow())
+                .filter(StoredRun::isUnfinished)
+                .toList();
+    }
+
+    /** Returns the failed runs that an invocation without a run id may continue. */
+    List<StoredRun> failed() {
+        return failed.stream().flatMap(hash -> load(hash).stream()).toList();
+    }
+
+    /** Returns the runs that ended last, newest first. */
+    List<StoredRun> ended() {
+        return ended.stream().flatMap(hash -> load(hash).stream()).toList();
+    }
+
+    /** Returns whether a run keeps its pauses and approvals. */
+    boolean isContinuable(StoredRun run) {
+        return run.isUnfinished() || failed.contains(run.hash());
+    }
+
+    StoredRun start(String id, RunSpec spec, RunOwner owner) {
+        // A time, unlike a count, also orders the runs that a merge brings from another timeline.
+        lastOrder = Math.max(lastOrder + 1, nowMillis);
+        EventKeys keys = change.keys();
+        StoredRun run = StoredRun.create(id, spec, lastOrder, Keys.version(change.view(), keys.events()), nowMillis);
+        byHash.put(run.hash(), Optional.of(run));
+        change.put(
+                keys.agent().key(ORDER + HexFormat.of().toHexDigits(lastOrder) + "/" + run.hash()),
+                DocumentBuilder.empty().toNode());
+        if (spec.context() != null) {
+            change.put(RunViews.contextKey(keys, run), ContractCodec.node(spec.context()));
+        }
+        beginAttempt(run, owner, null);
+        return run;
+    }
+
+    /** Gives a run to another attempt, which fences the earlier ones. */
+    void acquire(StoredRun run, RunOwner owner) {
+        requireStillAbandoned(run);
+        beginAttempt(run, owner, views.status(run));
+    }
+
+    private void beginAttempt(StoredRun run, RunOwner owner, @Nullable RunStatus previous) {
+        run.beginAttempt(change.call(), owner.worker(), owner.invocation(), previous, nowMillis);
+        owner.ensureLease(change);
+        ended.remove(run.hash());
+        failed.remove(run.hash());
+        save(run);
+        saveLists();
+    }
+
+    void pause(StoredRun run) {
+        run.setStatus(RunStatus.PAUSED, null, nowMillis);
+        save(run);
+    }
+
+    void supersede(StoredRun run) {
+        requireStillAbandoned(run);
+        end(run, RunStatus.SUPERSEDED, null);
+    }
+
+    void end(StoredRun run, RunStatus status, @Nullable String error) {
+        run.setStatus(status, error, nowMillis);
+        prepend(ended, run);
+        if (status == RunStatus.FAILED) {
+            prepend(failed, run);
+        }
+        save(run);
+        saveLists();
+    }
+
+    /** Makes a failed run one that only its id or its history finds. */
+    void retire(StoredRun run) {
+        failed.remove(run.hash());
+        saveLists();
+    }
+
+    /** A heartbeat between the decision and its commit keeps the run with its worker. */
+    private void requireStillAbandoned(StoredRun run) {
+        if (run.status() == RunStatus.RUNNING && run.isOn(change.call())) {
+            change.require(new CommitCondition.Absent(StoredRun.leaseKey(change.call(), run.worker())));
+        }
+    }
+
+    private static void prepend(List<String> hashes, StoredRun run) {
+        hashes.addFirst(run.hash());
+        if (hashes.size() > LISTED_MAX) {
+            hashes.removeLast();
+        }
+    }
+
+    private void save(StoredRun run) {
+        Key key = change.keys().run(run.hash());
+        change.watch(key);
+        change.put(key, run.toNode());
+        Key indexed = UnfinishedRuns.indexKey(change.call(), change.sessionId(), run.hash());
+        if (run.isUnfinished()) {
+            change.put(indexed, DocumentBuilder.string(change.sessionId()));
+        } else {
+            change.delete(indexed);
+        }
+    }
+
+    /** Writes the key even if its value is the same, because concurrent decisions depend on its version. */
+    private void saveLists() {
+        DocumentBuilder stored = DocumentBuilder.empty()
+                .with("order", lastOrder)
+                .with("ended", DocumentBuilder.strings(ended))
+                .with("failed", DocumentBuilder.strings(failed));
+        change.write(new KeyOperation.Put(change.keys().runTable(), stored.toJson()));
+    }
+}

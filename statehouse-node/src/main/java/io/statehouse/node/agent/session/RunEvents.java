@@ -1,0 +1,83 @@
+package io.statehouse.node.agent.session;
+
+import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.Keys;
+import io.statehouse.statemachine.command.KeyOperation;
+import io.statehouse.statemachine.json.JsonNode;
+import io.statehouse.statemachine.state.StoredEntry;
+import io.statehouse.statemachine.view.NamedEntry;
+import io.statehouse.statemachine.view.PageRequest;
+import io.statehouse.statemachine.view.StateView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the events that runs have recorded, by their keys. */
+public final class RunEvents {
+    private static final int NESTING_MAX = 16;
+
+    /** A run's input is at its beginning, so this many events leave room for those of concurrent runs. */
+    private static final int INPUT_EVENTS_MAX = 500;
+
+    private static final long INPUT_BYTES_MAX = 2L << 20;
+
+    private RunEvents() {}
+
+    /** Returns the payload of the event with this key, or null if the session has none. */
+    public static @Nullable DocumentBuilder payload(StateView view, EventKeys keys, String eventKey) {
+        StoredEntry marker = view.find(keys.marker(eventKey));
+        if (marker == null || marker.isTombstone()) {
+            return null;
+        }
+        // The event is one of those that the marker's commit appended.
+        long last = LatestPayloads.lastCommittedBy(view, keys, marker.commitTs(), Keys.version(view, keys.events()));
+        for (long number = last; number > 0; number--) {
+            StoredEntry item = view.find(KeyOperation.Append.item(keys.events(), number));
+            DocumentBuilder event = Keys.document(item);
+            if (item == null || event == null || !item.commitTs().equals(marker.commitTs())) {
+                return null;
+            }
+            if (event.object("payload").text("key").equals(eventKey)) {
+                return event.object("payload");
+            }
+        }
+        return null;
+    }
+
+    /** Returns the agent of the outermost tool call that encloses a step, or null if the step was not recorded. */
+    public static @Nullable String outermostAgent(StateView view, EventKeys keys, String step) {
+        String agent = null;
+        String current = step;
+        for (int depth = 0; current != null && depth < NESTING_MAX; depth++) {
+            DocumentBuilder called = payload(view, keys, current + "/called");
+            if (called == null) {
+                break;
+            }
+            agent = called.text("agent");
+            current = called.optionalText("parent");
+        }
+        return agent;
+    }
+
+    /** Returns the user messages that precede a run's first model request. */
+    public static List<JsonNode> input(StateView view, EventKeys keys, StoredRun run) {
+        String after = KeyOperation.Append.item(keys.events(), run.eventsBefore()).name();
+        var request = new PageRequest(keys.events().name() + "/", after, INPUT_EVENTS_MAX, INPUT_BYTES_MAX);
+        List<JsonNode> messages = new ArrayList<>();
+        for (NamedEntry item : view.scan(keys.agent(), request).items()) {
+            DocumentBuilder event = Objects.requireNonNull(Keys.document(item.entry()));
+            DocumentBuilder payload = event.object("payload");
+            if (!payload.text("run").equals(run.id())) {
+                continue;
+            }
+            if (event.text("type").equals("llm_request")) {
+                break;
+            }
+            if (event.text("type").equals("user_message")) {
+                messages.add(payload.node("message"));
+            }
+        }
+        return messages;
+    }
+}

@@ -1,0 +1,201 @@
+package io.statehouse.node.agent.session;
+
+import io.statehouse.node.agent.method.ContractCodec;
+import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.Keys;
+import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.proto.agent.RawJson;
+import io.statehouse.proto.agent.ReservedKeys;
+import io.statehouse.proto.agent.RunLifecycleContract.RunInfo;
+import io.statehouse.proto.agent.RunLifecycleContract.RunSpec;
+import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
+import io.statehouse.proto.agent.Word;
+import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.json.JsonNode;
+import io.statehouse.statemachine.view.StateView;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stored record of a run, in the agent of its session.
+ *
+ * <p>It edits the stored document in place, so members that a newer release wrote survive a rolling upgrade. The context
+ * has a key of its own, because the record is written again by every attempt.
+ */
+public final class StoredRun {
+    /** The label that names the person for whom a run acts. */
+    public static final String USER_LABEL = "user";
+
+    private static final int ERROR_CHARS_MAX = 4_096;
+
+    private final DocumentBuilder document;
+
+    private StoredRun(DocumentBuilder document) {
+        this.document = document;
+    }
+
+    /**
+     * Returns a run that has had no attempt yet.
+     *
+     * @param order sorts the runs of a session by their start
+     * @param eventsBefore the session's last sequence number before the run
+     */
+    public static StoredRun create(String id, RunSpec spec, long order, long eventsBefore, long nowMillis) {
+        return new StoredRun(DocumentBuilder.empty()
+                .with("id", id)
+                .with("agent", Objects.requireNonNullElse(spec.agent(), ""))
+                .with("labels", SessionDocuments.labels(spec.labels()))
+                .with("version", spec.version())
+                .with("input", spec.input())
+                .with("history", spec.history())
+                .with("instructions", spec.instructions())
+                .with("order", order)
+                .with("events_before", eventsBefore)
+                .with("started_at", DocumentBuilder.time(nowMillis)));
+    }
+
+    /** Returns a run by its id, or null if it or its session does not exist. */
+    public static @Nullable StoredRun find(StateView view, EventKeys keys, String id) {
+        return byHash(view, keys, EventKeys.hash(id));
+    }
+
+    /** Like {@link #find}, given the {@link #hash} of the id. */
+    public static @Nullable StoredRun byHash(StateView view, EventKeys keys, String hash) {
+        DocumentBuilder document = Keys.document(view, keys.run(hash));
+        return document == null || !Keys.hasValue(view, keys.session()) ? null : new StoredRun(document);
+    }
+
+    /** Returns the key that exists for as long as a worker sends heartbeats. */
+    public static Key leaseKey(MethodCall call, String worker) {
+        return call.agent(ReservedKeys.WORKERS).key(EventKeys.hash(worker));
+    }
+
+    public String id() {
+        return document.text("id");
+    }
+
+    public String hash() {
+        return EventKeys.hash(id());
+    }
+
+    /** Returns the agent, or an empty string if a resume for any agent started the run. */
+    public String agent() {
+        return document.text("agent");
+    }
+
+    public Map<String, String> labels() {
+        return document.object("labels").texts();
+    }
+
+    public @Nullable String user() {
+        return document.object("labels").optionalText(USER_LABEL);
+    }
+
+    public @Nullable String input() {
+        return document.optionalText("input");
+    }
+
+    public @Nullable String history() {
+        return document.optionalText("history");
+    }
+
+    public @Nullable String instructions() {
+        return document.optionalText("instructions");
+    }
+
+    public long order() {
+        return document.number("order");
+    }
+
+    long eventsBefore() {
+        return document.number("events_before");
+    }
+
+    public long attempt() {
+        return document.number("attempt");
+    }
+
+    public String worker() {
+        return document.text("worker");
+    }
+
+    /** Returns the token of the latest attempt. */
+    public String invocation() {
+        return document.text("invocation");
+    }
+
+    /** Returns the stored status, which is never ready or abandoned. An unrecognized one counts as failed. */
+    public RunStatus status() {
+        return Objects.requireNonNullElse(Word.find(RunStatus.class, document.text("status")), RunStatus.FAILED);
+    }
+
+    /** Returns the status from which the latest attempt acquired the run, or null for the first. */
+    public @Nullable RunStatus previous() {
+        return Word.find(RunStatus.class, document.text("previous"));
+    }
+
+    public boolean isUnfinished() {
+        return status() == RunStatus.RUNNING || status() == RunStatus.PAUSED;
+    }
+
+    /** Returns whether this attempt owns the run. That needs no lease: it ends when another attempt takes over. */
+    public boolean isOwnedBy(String invocation) {
+        return status() == RunStatus.RUNNING && invocation().equals(invocation);
+    }
+
+    /** Returns whether the run is running without a lease. A copy that a fork or a merge made has no worker. */
+    public boolean isAbandoned(MethodCall call, StateView view) {
+        return status() == RunStatus.RUNNING && !(isOn(call) && Keys.hasValue(view, leaseKey(call, worker())));
+    }
+
+    /** Returns whether the latest attempt began on the timeline of the call. */
+    public boolean isOn(MethodCall call) {
+        return document.number("timeline") == call.timeline().id();
+    }
+
+    /** Starts the next attempt. */
+    public void beginAttempt(
+            MethodCall call, String worker, String invocation, @Nullable RunStatus previous, long nowMillis) {
+        document.with("attempt", attempt() + 1)
+                .with("worker", worker)
+                .with("invocation", invocation)
+                .with("timeline", call.timeline().id())
+                .with("previous", previous == null ? null : previous.word());
+        setStatus(RunStatus.RUNNING, null, nowMillis);
+    }
+
+    public void setStatus(RunStatus status, @Nullable String error, long nowMillis) {
+        String shown = error == null || error.codePointCount(0, error.length()) <= ERROR_CHARS_MAX
+                ? error
+                : error.substring(0, error.offsetByCodePoints(0, ERROR_CHARS_MAX)) + "...";
+        document.with("status", status.word()).with("error", shown).with("updated_at", DocumentBuilder.time(nowMillis));
+    }
+
+    public JsonNode toNode() {
+        return document.toNode();
+    }
+
+    /**
+     * Describes the run.
+     *
+     * @param status the stored or the derived status
+     */
+    public RunInfo describe(String sessionId, RunStatus status, JsonNode context, @Nullable List<RawJson> input) {
+        return new RunInfo(
+                id(),
+                sessionId,
+                agent(),
+                status,
+                labels(),
+                ContractCodec.raw(context),
+                document.optionalText("version"),
+                attempt(),
+                status == RunStatus.RUNNING ? worker() : null,
+                document.text("started_at"),
+                document.text("updated_at"),
+                document.optionalText("error"),
+                input);
+    }
+}

@@ -1,0 +1,80 @@
+package io.statehouse.node.agent.session;
+
+import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.node.error.ErrorKind;
+import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.reserved.StoredApproval;
+import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.command.CommitCondition;
+import io.statehouse.statemachine.command.CreateTimeline;
+import io.statehouse.statemachine.command.KeyOperation;
+import java.util.function.Supplier;
+
+/**
+ * Withdraws approvals that no call will use.
+ *
+ * <p>It removes the key that makes an approval pending or usable, on the condition that it exists. A withdrawal therefore
+ * excludes a concurrent decision or use, and needs only the writer role.
+ */
+public final class Withdrawals {
+    /** The status of the {@code approval_decided} event. */
+    public static final String STATUS = "withdrawn";
+
+    private static final int GRANT_RACES_MAX = 8;
+
+    private final String timeline;
+
+    /** Creates the withdrawals of one method call. Blocks, so it must not be called inside a decision. */
+    public Withdrawals(MethodCall call) {
+        this.timeline = call.timelineName();
+    }
+
+    /** Repeats a commit that failed because a grant ended after it was read, which is reported as FENCED, not as a conflict. */
+    public static <T> T retryingLostGrants(Supplier<T> commit) {
+        for (int races = 1; ; races++) {
+            try {
+                return commit.get();
+            } catch (ServiceException e) {
+                if (e.kind() != ErrorKind.FENCED || !e.details().containsKey("approval") || races == GRANT_RACES_MAX) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Returns the name of the timeline on which the method was called. */
+    public String timeline() {
+        return timeline;
+    }
+
+    /** Returns whether {@link #withdraw} would change the approval. A timeline cannot withdraw the approvals of others. */
+    public boolean canWithdraw(StoredApproval approval) {
+        String requestedOn = DocumentBuilder.of(approval.request().document()).text("timeline");
+        return approval.isUnused() && (timeline.equals(CreateTimeline.MAIN) || timeline.equals(requestedOn));
+    }
+
+    /** Withdraws an approval if it is unused, and returns whether it did. */
+    public boolean withdraw(SessionChange change, StoredApproval approval, String reason) {
+        if (!canWithdraw(approval)) {
+            return false;
+        }
+        String namespace = change.call().namespace();
+        Key alive = approval.status() == StoredApproval.Status.PENDING
+                ? StoredApproval.openKey(namespace, approval.id())
+                : StoredApproval.grantKey(namespace, approval.id(), approval.digest());
+        change.require(new CommitCondition.Exists(alive));
+        change.write(new KeyOperation.Delete(alive));
+        change.put(
+                StoredApproval.withdrawalKey(namespace, approval.id()),
+                DocumentBuilder.empty().with("reason", reason).toNode());
+        return true;
+    }
+
+    /** Like {@link #withdraw}, and records the withdrawal as an event of the tool call. */
+    public void withdraw(StepEvents events, StoredApproval approval, String reason) {
+        if (withdraw(events.change(), approval, reason)) {
+            events.approvalDecided(approval.id(), STATUS, "", reason);
+        }
+    }
+}
