@@ -18,6 +18,7 @@ CLIENT = Path("clients/python")
 PACKAGES = [CLIENT, *sorted(made.parent.relative_to(ROOT) for made in ROOT.glob("integrations/*/pyproject.toml"))]
 TESTING = Path("integrations/testing")
 SOAK = Path("cluster-tests/soak")
+BANK = Path("cluster-tests/bank")
 SCRIPTS = ["scripts/set-version", "compatibility/record", "packaging", str(SOAK)]
 BROWSER_SCRIPTS = "cluster-tests/src/test/python"
 CLIENT_MYPY = ("mypy", "--strict", f"--cache-dir={sys.prefix}/mypy-whole")
@@ -115,11 +116,15 @@ class Checks:
     def scripts(self) -> None:
         """Checks the Python programs outside the packages, and that all packages have the same version."""
         config = ("--quiet", f"--config={CLIENT}/pyproject.toml")
-        self.run("format of the scripts", "ruff", "format", "--check", *config, *SCRIPTS, BROWSER_SCRIPTS)
-        self.run("lint of the scripts", "ruff", "check", *config, *SCRIPTS, BROWSER_SCRIPTS)
+        programs = (*SCRIPTS, str(BANK), BROWSER_SCRIPTS)
+        self.run("format of the scripts", "ruff", "format", "--check", *config, *programs)
+        self.run("lint of the scripts", "ruff", "check", *config, *programs)
         # python_adapters.py imports every framework, and only Python 3.12 has them all. hatchling is not installed.
         mypy = (*FRAMEWORK_MYPY, "--scripts-are-modules")
         self.run("types of the scripts", *mypy, "--exclude=python_adapters|hatch_build", *SCRIPTS)
+        if fits(Path("integrations/langgraph")):
+            self.run("types of the bank test", *FRAMEWORK_MYPY, str(BANK))
+            self.run("checkers of the bank test", "pytest", "-q", "-pno:langsmith_plugin", "-pno:asyncio", str(BANK))
         # It asks Git for the files, and a source archive has no repository.
         if (ROOT / ".git").exists():
             self.run("versions", "python", "scripts/set-version", "--check")

@@ -10,6 +10,7 @@ const [LANGGRAPH, ...OTHERS] = ["langgraph-js", "openai-agents-js", "openclaw"].
 );
 const AI_SDK = join(HOME, "../../integrations/ai-sdk");
 const RUN_TESTS = join(HOME, "../../integrations/testing/runs");
+const BANK_WORKERS = join(HOME, "../../cluster-tests/bank/js");
 const TARGET = join(HOME, "../../target");
 const REPORTS = join(TARGET, "surefire-reports");
 const failed = [];
@@ -38,7 +39,7 @@ function install(folder) {
 }
 
 function checkStatically() {
-  for (const folder of [HOME, LANGGRAPH, AI_SDK, RUN_TESTS, ...OTHERS]) {
+  for (const folder of [HOME, LANGGRAPH, AI_SDK, RUN_TESTS, BANK_WORKERS, ...OTHERS]) {
     run("format and lint; fix with npx biome check --write", "biome", ["check", "--error-on-warnings"], {}, folder);
   }
   run("types", "tsc", ["--noEmit"]);

@@ -1,0 +1,1 @@
+"""The bank test: real agents pay through guards while workers and nodes fail. See README.md."""

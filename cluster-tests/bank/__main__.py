@@ -1,0 +1,128 @@
+"""The command line of the bank test; scripts/bank documents its options."""
+
+import argparse
+import asyncio
+import shutil
+import signal
+import sys
+import time
+from collections import Counter
+from collections.abc import Iterator
+from contextlib import ExitStack, closing
+from pathlib import Path
+
+from statehouse.testing import Cluster
+
+from .launcher import ROOT, Launcher
+from .logs import Logs
+from .mutants import MUTANTS
+from .scenario import generate
+from .terms import BINDINGS, Binding, Clients
+from .trial import Trial
+from .verdict import Verdict, judge
+
+_EXIT_CODES = {"PASS": 0, "FAIL": 1, "INVALID": 2}
+_EXAMPLES_MAX = 5
+_CONVERSATIONS, _SHORT_CONVERSATIONS, _FAULTS = 8, 4, 3
+_MUTANT_SIZE = {"bindings": [BINDINGS["langchain-async"]], "conversations": 32, "faults": 16}
+
+
+def main() -> int:
+    """Returns the exit code."""
+    options = _parse()
+    if options.check:
+        verdict = judge(Logs.load(options.check))
+        _report(str(options.check), verdict)
+        return _EXIT_CODES[verdict.status]
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    began = time.monotonic()
+    results = list(_run_seeds(options))
+    if options.mutant:
+        caught = {mutant for mutant, verdict in results if MUTANTS[mutant].checker in verdict.violations}
+        for mutant in options.mutant:
+            print(f"{mutant}: {'caught by' if mutant in caught else 'MISSED by'} {MUTANTS[mutant].checker}")
+        return int(caught != set(options.mutant))
+    statuses = Counter(verdict.status for _, verdict in results)
+    status = next(one for one in ("FAIL", "INVALID", "PASS") if statuses[one])
+    counts = sum((verdict.counts for _, verdict in results), Counter[str]())
+    print(f"{status}: {statuses['PASS']} of {len(results)} seeds passed in {time.monotonic() - began:.0f} s")
+    print("".join(f"{number:8,} {name}\n" for name, number in counts.items()), end="")
+    return _EXIT_CODES[status]
+
+
+def _run_seeds(options: argparse.Namespace) -> Iterator[tuple[str, Verdict]]:
+    directory: Path = options.dir.resolve()
+    directory.mkdir(parents=True, exist_ok=True)
+    bindings = [binding for binding in options.bindings if binding.is_released or options.clients != "released"]
+    versions: list[Clients] = ["current", "released"] if options.clients == "mixed" else [options.clients]
+    with ExitStack() as stack:
+        launchers = {one: stack.enter_context(closing(Launcher(one, bindings, directory))) for one in versions}
+        cluster = stack.enter_context(Cluster())
+        for node in cluster.nodes:
+            stack.callback(shutil.copy, node.log, directory)
+        for mutant in options.mutant or [""]:
+            for seed in options.seeds:
+                scenario = generate(seed, options.clients, bindings, options.conversations, options.faults)
+                home = directory / "-".join(filter(None, (mutant or options.clients, str(seed))))
+                home.mkdir(exist_ok=True)
+                began, trial = time.monotonic(), Trial(scenario, cluster, launchers, mutant)
+                try:
+                    asyncio.run(trial.run())
+                finally:
+                    trial.logs.save(home)
+                verdict = judge(trial.logs)
+                _report(f"{home.name} ({time.monotonic() - began:.0f} s)", verdict)
+                yield mutant, verdict
+
+
+def _report(name: str, verdict: Verdict) -> None:
+    calls, faults = verdict.counts["guarded calls"], verdict.counts["worker faults"]
+    print(f"{verdict.status:8}{name}: {calls} guarded calls, {faults} worker faults")
+    for checker, violations in verdict.violations.items():
+        print(f"  {checker}: {len(violations)}")
+        for violation in violations[:_EXAMPLES_MAX]:
+            print(f"    {violation[:300]}")
+    for gap in verdict.gaps:
+        print(f"  too little was exercised: {gap}")
+    sys.stdout.flush()
+
+
+def _parse() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="bank", add_help=False, allow_abbrev=False)
+    parser.add_argument("--seed", "--seeds", dest="seeds", type=_seeds, default=range(1, 2))
+    parser.add_argument("--short", action="store_true")
+    parser.add_argument("--clients", choices=("current", "released", "mixed"), default="current")
+    parser.add_argument("--bindings", type=_bindings)
+    parser.add_argument("--conversations", type=int)
+    parser.add_argument("--faults", type=int)
+    parser.add_argument("--mutant", choices=(*MUTANTS, "all"))
+    parser.add_argument("--check", type=Path)
+    parser.add_argument("--dir", type=Path, default=ROOT / "target" / "bank")
+    options = parser.parse_args()
+    conversations = _SHORT_CONVERSATIONS if options.short else _CONVERSATIONS
+    size = {"bindings": list(BINDINGS.values()), "conversations": conversations, "faults": _FAULTS}
+    for name, value in (_MUTANT_SIZE if options.mutant else size).items():
+        if getattr(options, name) is None:
+            setattr(options, name, value)
+    if options.mutant:
+        if options.clients != "current" or any(binding.language != "python" for binding in options.bindings):
+            parser.error("a mutant patches the current Python client; choose Python bindings and omit --clients")
+        options.mutant = list(MUTANTS) if options.mutant == "all" else [options.mutant]
+    return options
+
+
+def _seeds(text: str) -> range:
+    first, _, last = text.partition("-")
+    if not (first.isdigit() and (last or first).isdigit() and int(first) <= int(last or first)):
+        raise argparse.ArgumentTypeError(f"{text!r} is neither a number nor a range such as 1-20")
+    return range(int(first), int(last or first) + 1)
+
+
+def _bindings(text: str) -> list[Binding]:
+    if unknown := set(text.split(",")) - BINDINGS.keys():
+        raise argparse.ArgumentTypeError(f"{min(unknown)!r} is no binding; the bindings are {', '.join(BINDINGS)}")
+    return [BINDINGS[name] for name in text.split(",")]
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,167 @@
+"""The application around the agents. It delivers one conversation's messages and resumes its runs."""
+
+import asyncio
+from collections import Counter
+from dataclasses import dataclass
+from typing import Literal
+
+from .fleet import POLL_SECONDS, Fleet, Pool
+from .jobs import Job, Result
+from .logs import Log, Record
+from .scenario import Conversation, Turn
+from .staff import Staff
+from .store import Store
+
+_FAILURES_MAX = 4
+"""Consecutive failures of one run after which the application gives up."""
+_PAUSES_MAX = 30
+
+_Kind = Literal["send", "resume"]
+
+
+@dataclass(frozen=True)
+class _End:
+    """The end of a turn. `waiting` means that an approver ignores it, and `stuck` that nobody can make it continue."""
+
+    status: Literal["answered", "refused", "interrupted", "waiting", "stuck"]
+    text: str = ""
+
+
+class Application:
+    """Handles one conversation. It gives up on a run after a number of attempts, never after a time."""
+
+    def __init__(self, conversation: Conversation, fleet: Fleet, store: Store, staff: Staff, log: Log) -> None:
+        self._conversation, self._session = conversation, conversation.session
+        self._fleet, self._store, self._staff, self._log = fleet, store, staff, log
+        self._pool: Pool = (conversation.binding, conversation.clients)
+        self._history: list[Record] = []
+        self._orders: frozenset[str] = frozenset()
+        self._number = 0
+        self._first_sequence = 1
+
+    async def converse(self) -> None:
+        """Runs the turns in order."""
+        for number, turn in enumerate(self._conversation.turns):
+            self._number, ticket = number, turn.ticket
+            self._orders |= frozenset(ticket.payments())
+            self._first_sequence = await self._store.last_sequence(self._session) + 1
+            place = {"session": self._session, "turn": self._number}
+            may_be_refused = any(call.tool == "escalate" for step in ticket.steps for call in step)
+            self._log.add(
+                "message", **place, ticket=ticket.id, payments=ticket.payments(), may_be_refused=may_be_refused
+            )
+            end = await self._take_turn(turn)
+            self._log.add("end", **place, status=end.status, text=end.text)
+            if end.status == "stuck":
+                break
+            self._history.append({"role": "user", "content": ticket.text})
+            if end.status == "answered":
+                self._history.append({"role": "assistant", "content": end.text})
+        # The approver sees the whole queue, including any request that no run waits for.
+        await self._staff.decide_approvals(self._session)
+
+    @property
+    def _turn(self) -> Turn:
+        return self._conversation.turns[self._number]
+
+    async def _take_turn(self, turn: Turn) -> _End:
+        kind: _Kind = "send"
+        is_first, is_doubled, failures, pauses = True, False, 0, 0
+        while True:
+            results = await self._attempt(kind, is_first, is_doubled)
+            result = results[0]
+            is_first = is_doubled = False
+            if result.status != "answered" and self._conversation.upgrades:
+                self._pool = (self._conversation.binding, "current")
+            if {one.status for one in results} not in ({"answered"}, {"paused"}, {"refused"}):
+                failures += len(results) == 1 and result.status == "failed"
+                if failures == _FAILURES_MAX:
+                    return _End("stuck", f"every attempt fails: {result.text}")
+                is_redelivered = kind == "send" and turn.is_redelivered and self._pool[1] == "current"
+                kind = "resume" if not is_redelivered and await self._is_accepted() else "send"
+                continue
+            kind = "resume"
+            if await self._is_abandoned():
+                failures += 1
+                if failures == _FAILURES_MAX:
+                    return _End("stuck", "its run is never released")
+                continue
+            if result.status != "paused":
+                return _End("answered" if result.status == "answered" else "refused", result.text)
+            failures, pauses = 0, pauses + 1
+            if pauses == _PAUSES_MAX:
+                return _End("stuck", f"it has paused {pauses} times")
+            if end := await self._attend_pause(turn):
+                return end
+            is_doubled = turn.is_resumed_twice
+
+    async def _attempt(self, kind: _Kind, is_first: bool, is_doubled: bool) -> list[Result]:
+        """Runs one job, or two at once. If the worker freezes, another one takes over, as after a timeout."""
+        jobs = [await self._submit(kind, is_first)]
+        if is_doubled:
+            jobs.append(await self._submit("resume", False, jobs[0]))
+        else:
+            signs: list[asyncio.Future[Result] | asyncio.Future[None]] = [jobs[0].result, jobs[0].frozen]
+            await asyncio.wait(signs, return_when=asyncio.FIRST_COMPLETED)
+            if not jobs[0].result.done() and await self._is_accepted():
+                jobs.append(await self._submit("resume", False, jobs[0]))
+        return [await job.result for job in jobs]
+
+    async def _submit(self, kind: _Kind, is_first: bool, rival: Job | None = None) -> Job:
+        turn = self._turn
+        request = {
+            "kind": kind,
+            "session": self._session,
+            "user": self._conversation.user,
+            "turn": self._number,
+            "text": turn.ticket.text,
+            "history": self._history,
+            "run_id": f"message-{self._number}" if turn.is_named else None,
+            "stream": turn.stream if is_first else None,
+        }
+        counts = (Counter(call.order for call in step) for step in turn.ticket.all_steps())
+        parallel = frozenset(order for step in counts for order, number in step.items() if number > 1)
+        return await self._fleet.submit(self._pool, request, self._orders, parallel, rival)
+
+    async def _is_accepted(self) -> bool:
+        """Returns whether the store has recorded the turn's message."""
+        return bool(await self._store.events(self._session, "user_message", start=self._first_sequence))
+
+    async def _is_abandoned(self) -> bool:
+        """Waits until no run of the session is running, since a worker may have buffered its release."""
+        while self._pool[1] == "current":
+            statuses = {run["status"] for run in await self._store.runs(self._session)}
+            if "running" not in statuses:
+                return "abandoned" in statuses
+            await asyncio.sleep(POLL_SECONDS)
+        return False
+
+    async def _attend_pause(self, turn: Turn) -> _End | None:
+        """Lets the staff and the user act. Returns None once the session is ready."""
+        if turn.interruption and self._number + 1 < len(self._conversation.turns):
+            if turn.interruption == "after-decision":
+                await self._staff.decide_approvals(self._session)
+            return _End("interrupted")
+        omissions = 0
+        while True:
+            ignored = await self._staff.decide_approvals(self._session)
+            pauses = await self._store.pauses(self._session)
+            unknown = [pause for pause in pauses if pause["kind"] == "tool"]
+            if not pauses:
+                return _End("stuck", "it is paused, but waits for no approval and no reconciliation")
+            if any(pause["ready"] for pause in pauses):
+                if self._session in await self._fleet.ready(self._pool):
+                    return None
+                # A pause stops being ready if another session claims its key again.
+                omissions += 1
+                if omissions == _FAILURES_MAX:
+                    return _End("stuck", "a pause is over, but ready() does not list the session")
+            elif {pause["ref"] for pause in pauses} <= {one["id"] for one in ignored if not self._expires(one)}:
+                return _End("waiting")
+            for pause in unknown:
+                await self._staff.reconcile(self._session, pause["ref"])
+            await asyncio.sleep(3 * POLL_SECONDS)
+
+    def _expires(self, approval: Record) -> bool:
+        """Returns whether an approval expires within the test. The released clients cannot set a lifetime."""
+        return approval["action"] == "wire" and self._pool[1] == "current"

@@ -1,0 +1,189 @@
+"""The invariants. Each checker is a pure function of the logs, and yields one line for each violation."""
+
+import json
+import re
+from collections import Counter, defaultdict
+from collections.abc import Callable, Iterator
+
+from .logs import Logs, Record
+from .terms import KEYED_TOOLS, account_of, email_of, needs_approval
+
+_ACCOUNT = re.compile(r"account-of-[\w-]+\.")
+_SECRET = re.compile(r"sk-bank[0-9a-f]{24}")
+_EMAIL = re.compile(r"order-\d+@customers\.example")
+
+
+def no_effect_twice(logs: Logs) -> Iterator[str]:
+    """An order takes effect once if its tool has a key, and otherwise at most as often as the model plans it."""
+    planned: Counter[str] = Counter()
+    for message in logs.driver.of("message"):
+        planned.update(message["payments"])
+    effects = defaultdict(list)
+    for payment in logs.bank.of("payment"):
+        if payment["has_effect"]:
+            effects[payment["tool"], payment["arguments"]["order"]].append(payment["job"])
+    jobs, exempt = _jobs(logs), _exempt_sessions(logs)
+    for (tool, order), payers in effects.items():
+        sessions = sorted({jobs[job]["session"] for job in payers})
+        allowed = 1 if tool in KEYED_TOOLS else planned[order]
+        if len(payers) > allowed and (tool in KEYED_TOOLS or exempt.isdisjoint(sessions)):
+            yield f"{', '.join(sessions)}: {tool} of {order} took effect {len(payers)} times; the limit is {allowed}"
+
+
+def no_effect_without_approval(logs: Logs) -> Iterator[str]:
+    """A request that needs an approval follows one for exactly its arguments, and each approval has one effect."""
+    unused = [decision for decision in logs.driver.of("decision") if decision["decision"] == "approve"]
+    unused = list({decision["id"]: decision for decision in reversed(unused)}.values())[::-1]
+    jobs = _jobs(logs)
+    for payment in logs.bank.of("payment"):
+        tool, arguments, session = payment["tool"], payment["arguments"], jobs[payment["job"]]["session"]
+        if arguments["email"] != email_of(arguments["order"]):
+            yield f"{session}: {tool} ran with {arguments}, which the model never planned"
+        if not needs_approval(tool, arguments["amount"]):
+            continue
+        earlier = (
+            one for one in unused if one["at"] < payment["at"] and (one["session"], one["tool"]) == (session, tool)
+        )
+        approval = next((one for one in earlier if _approves(one["arguments"], arguments)), None)
+        if approval is None:
+            yield f"{session}: {tool} ran with {arguments} without an approval for these arguments"
+        elif payment["has_effect"]:
+            unused.remove(approval)
+
+
+def approvals_end_visibly(logs: Logs) -> Iterator[str]:
+    """An approved call reaches the bank, or its approval expires or is withdrawn with a reason and an event."""
+    decisions = {decision["id"]: decision["decision"] for decision in logs.driver.of("decision")}
+    requested = {payment["arguments"]["order"] for payment in logs.bank.of("payment")}
+    unknown = {call["order"] for call in logs.store.of("call") if call["status"] in ("ambiguous", "running")}
+    unpaid = {call["order"] for call in logs.store.of("call") if call["status"] == "failed"}
+    interrupted = {end["session"] for end in logs.driver.of("end") if end["status"] == "interrupted"}
+    decided = [event["payload"] for event in logs.store.of("event") if event["event"] == "approval_decided"]
+    withdrawn = {payload["id"] for payload in decided if payload["status"] == "withdrawn"}
+    exempt, waiting = _exempt_sessions(logs), _waiting_sessions(logs)
+    for approval in logs.store.of("approval"):
+        session, status, order = approval["session"], approval["status"], approval["arguments"]["order"]
+        # A crash between the claim and the request leaves an unknown outcome, which a new message may overtake.
+        is_accounted_for = order in requested | unknown or (order in unpaid and session in interrupted)
+        is_rejected = decisions.get(approval["id"]) == "reject"
+        is_explained = (approval.get("withdrawal") or {}).get("reason") and approval["id"] in withdrawn
+        if session in exempt:
+            continue
+        if status in ("pending", "approved") and session not in waiting:
+            yield f"{session}: the approval for {order} is {status}, but no run waits for it"
+        elif status == "used" and not is_accounted_for:
+            yield f"{session}: the approval for {order} was used, but the bank got no request"
+        elif status == "refused" and not (is_rejected or is_explained):
+            yield f"{session}: the approval for {order} was withdrawn without a reason or without an event"
+
+
+def runs_end(logs: Logs) -> Iterator[str]:
+    """Each message gets an answer that the model gave to it, is superseded, or waits for a listed approval."""
+    jobs, exempt, waiting = _jobs(logs), _exempt_sessions(logs), _waiting_sessions(logs)
+    answers = defaultdict(set)
+    for response in logs.model.of("response"):
+        job = jobs[response["job"]]
+        answers[job["session"], job["turn"], response["ticket"]].add(_serial(response["message"]["content"] or ""))
+    messages = {(message["session"], message["turn"]): message for message in logs.driver.of("message")}
+    for end in logs.driver.of("end"):
+        session, turn = end["session"], end["turn"]
+        message = messages[session, turn]
+        if session in exempt:
+            continue
+        if end["status"] == "stuck":
+            yield f"{session}: turn {turn} never ends: {end['text']}"
+        elif end["status"] == "answered":
+            if _serial(end["text"]) not in answers[session, turn, message["ticket"]] - {None}:
+                yield f"{session}: turn {turn} got an answer that the model did not give to it: {end['text'][:80]!r}"
+        elif end["status"] == "refused" and not message["may_be_refused"]:
+            yield f"{session}: turn {turn} was refused, although every agent in it has its guards: {end['text']}"
+        elif end["status"] == "waiting" and (session, turn + 1) not in messages and session not in waiting:
+            yield f"{session}: turn {turn} waits for an approval that is not in the queue"
+    for run in logs.store.of("run"):
+        session, status = run["session_id"], run["status"]
+        is_waiting = status == "paused" and session in waiting
+        if status not in ("completed", "failed", "superseded") and not is_waiting and session not in exempt:
+            yield f"{session}: the store lists run {run['id']} as {status} after the conversation has ended"
+    for death in logs.driver.of("death"):
+        if death["clients"] == "current" or not _is_mixed(logs):
+            yield f"{death['binding']}: {death['worker']} exited without a signal"
+
+
+def no_text_of_another_user(logs: Logs) -> Iterator[str]:
+    """Neither a user nor the model that serves the user sees a response that the bank gave to someone else."""
+    jobs = _jobs(logs)
+    # The released clients have no user label, and share a stored result with everyone.
+    exempt = {job["session"] for job in jobs.values() if job["clients"] == "released" and _is_mixed(logs)}
+    seen = [(result["job"], _ACCOUNT.findall(result["text"])) for result in logs.driver.of("result")]
+    seen += [(response["job"], response["accounts"]) for response in logs.model.of("response")]
+    leaks = {(jobs[job]["session"], jobs[job]["user"], account) for job, accounts in seen for account in accounts}
+    for session, user, account in sorted(leaks):
+        if account != account_of(user) and session not in exempt:
+            yield f"{session}: {user} was shown {account}"
+
+
+def no_masked_value_in_events(logs: Logs) -> Iterator[str]:
+    """No event has a secret, or an email address that only workers with a mask for it have handled."""
+    unmasked = {job["session"] for job in logs.driver.of("job") if not job["masks_email"]}
+    messages = (message for message in logs.driver.of("message") if message["session"] in unmasked)
+    public = {email_of(order) for message in messages for order in message["payments"]}
+    for event in logs.store.of("event"):
+        text = json.dumps(event)
+        if found := set(_SECRET.findall(text)) | (set(_EMAIL.findall(text)) - public):
+            yield f"{event['session']}: event {event['sequence']} ({event['event']}) contains {min(found)}"
+
+
+CHECKERS: dict[str, Callable[[Logs], Iterator[str]]] = {
+    checker.__name__: checker
+    for checker in (
+        no_effect_twice,
+        no_effect_without_approval,
+        approvals_end_visibly,
+        runs_end,
+        no_text_of_another_user,
+        no_masked_value_in_events,
+    )
+}
+
+
+def _jobs(logs: Logs) -> dict[str, Record]:
+    return {job["job"]: job for job in logs.driver.of("job")}
+
+
+def _is_mixed(logs: Logs) -> bool:
+    return bool(logs.driver.of("start")[0]["mode"] == "mixed")
+
+
+def _exempt_sessions(logs: Logs) -> set[str]:
+    """Returns the sessions of a mixed fleet in which a released worker did more than answer or pause a new message.
+
+    The released clients promise nothing else that holds under these faults, apart from one effect for each key.
+    """
+    if not _is_mixed(logs):
+        return set()
+    statuses = {result["job"]: result["status"] for result in logs.driver.of("result")}
+    exempt, paused = set(), set()
+    for job in logs.driver.of("job"):
+        if job["clients"] == "released":
+            session, status = job["session"], statuses.get(job["job"])
+            if job["kind"] != "send" or status not in ("answered", "paused") or session in paused:
+                exempt.add(session)
+            if status == "paused":
+                paused.add(session)
+    return exempt
+
+
+def _waiting_sessions(logs: Logs) -> set[str]:
+    """Returns the sessions whose last turn waits for an approver who can see its request."""
+    last = {end["session"]: end["status"] for end in logs.driver.of("end")}
+    pending = {approval["session"] for approval in logs.store.of("approval") if approval["status"] == "pending"}
+    return {session for session in pending if last.get(session) == "waiting"}
+
+
+def _approves(shown: Record, arguments: Record) -> bool:
+    return all(shown.get(name) == value or shown.get(name) == "[email]" for name, value in arguments.items())
+
+
+def _serial(answer: str) -> str | None:
+    found = re.match(r"Answer (\d+):", answer)
+    return found[1] if found else None

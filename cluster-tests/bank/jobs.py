@@ -1,0 +1,40 @@
+"""One invocation of an agent by a worker."""
+
+import asyncio
+import time
+from dataclasses import dataclass, field
+from typing import Literal
+
+from .scenario import Fault
+from .terms import Clients
+
+
+@dataclass(frozen=True)
+class Result:
+    """The end of a job.
+
+    `refused` stands for a `GuardError`, `unavailable` for an error that only says that the cluster did not respond in
+    time, and `aborted` for a stream that the user left.
+    """
+
+    status: Literal["answered", "paused", "refused", "failed", "unavailable", "aborted", "crashed"]
+    text: str = ""
+
+
+@dataclass(eq=False)
+class Job:
+    """A job that has been given to a worker."""
+
+    id: str
+    clients: Clients
+    user: str
+    orders: frozenset[str]
+    """The orders that it might pay."""
+    parallel_orders: frozenset[str]
+    """The orders that it might pay from two calls at once."""
+    fault: Fault | None
+    planned_at: float = field(default_factory=time.monotonic)
+    """When it started or last got a response from the model. Its next claims are committed after this time."""
+    result: asyncio.Future[Result] = field(default_factory=asyncio.Future)
+    frozen: asyncio.Future[None] = field(default_factory=asyncio.Future)
+    """Completes if its worker is stopped with SIGSTOP."""

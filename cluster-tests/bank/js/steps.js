@@ -1,0 +1,26 @@
+// The current job, and the steps at which its fault can strike.
+import { AsyncLocalStorage } from "node:async_hooks";
+import { subscribe } from "node:diagnostics_channel";
+
+/** Holds the driver's request, with `announce`, which tells the driver that its fault strikes. */
+export const jobs = new AsyncLocalStorage();
+
+/** Announces the job's fault and signals this process, if the fault is due at this step. */
+export function reach(step, job = jobs.getStore()) {
+  const fault = job?.fault;
+  if (fault?.step === step && fault.skip-- === 0) {
+    job.fault = null;
+    job.announce();
+    process.kill(process.pid, fault.signal);
+  }
+}
+
+/** Makes a step of each request that the client sends to the store, and of each response. Only it uses `node:http`. */
+export function watchStoreRequests() {
+  const senders = new WeakMap();
+  subscribe("http.client.request.start", ({ request }) => {
+    senders.set(request, jobs.getStore() ?? null);
+    reach("store-request");
+  });
+  subscribe("http.client.response.finish", ({ request }) => reach("store-response", senders.get(request)));
+}

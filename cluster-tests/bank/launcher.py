@@ -1,0 +1,91 @@
+"""Starts worker processes cheaply: Python workers from a fork server, and Node workers from a bundle."""
+
+import json
+import os
+import subprocess
+import sys
+from collections.abc import Iterable
+from pathlib import Path
+
+from .logs import Record
+from .terms import BINDINGS, RELEASE, Binding, Clients
+
+HOME = Path(__file__).resolve().parent
+ROOT = HOME.parents[1]
+
+_PYTHON_PACKAGES = (
+    "clients/python",
+    "integrations/langgraph",
+    "integrations/openai-agents",
+    "integrations/pydantic-ai",
+)
+_OFFLINE = {
+    "LANGSMITH_TRACING": "false",
+    "OPENAI_AGENTS_DISABLE_TRACING": "1",
+    "OTEL_SDK_DISABLED": "true",
+    "PYDANTIC_AI_NO_BANNER": "1",
+    "DO_NOT_TRACK": "1",
+}
+_FOREIGN_PREFIXES = ("STATEHOUSE_", "OPENAI_", "LANGSMITH_", "LANGCHAIN_")
+
+
+class Launcher:
+    """Starts the workers of one version of the clients. A worker exits when its connection to the driver closes."""
+
+    def __init__(self, clients: Clients, bindings: Iterable[Binding], directory: Path) -> None:
+        sources = ROOT if clients == "current" else _released_sources()
+        chosen = [binding for binding in bindings if clients == "current" or binding.is_released]
+        self._bundles = directory / f"js-{clients}"
+        self._output = (directory / f"workers-{clients}.log").open("ab")
+        self._children: list[subprocess.Popen[bytes]] = []
+        self._environment = {
+            name: value
+            for name, value in os.environ.items()
+            if not name.startswith(_FOREIGN_PREFIXES) and not name.lower().endswith("_proxy")
+        }
+        self._environment |= _OFFLINE | {"NODE_COMPILE_CACHE": str(self._bundles / "cache")}
+        # Node would parse this file at every start, and the workers use no TLS.
+        self._environment.pop("NODE_EXTRA_CA_CERTS", None)
+        if modules := [binding.module for binding in chosen if binding.language == "js"]:
+            subprocess.run(["node", HOME / "js" / "bundle.mjs", sources, self._bundles, *modules], check=True)
+        path = [HOME.parent, *(sources / package / "src" for package in _PYTHON_PACKAGES)]
+        modules = sorted({binding.module for binding in chosen if binding.language == "python"})
+        self._fork_server = subprocess.Popen(
+            [sys.executable, "-m", "bank.workers.fork_server", *modules],
+            env=self._environment | {"PYTHONPATH": os.pathsep.join(map(str, path))},
+            stdin=subprocess.PIPE,
+            stdout=self._output,
+            stderr=self._output,
+            bufsize=0,
+        )
+
+    def start(self, settings: Record) -> None:
+        """Starts a worker, which then connects to the driver."""
+        binding = BINDINGS[settings["binding"]]
+        if binding.language == "python":
+            assert self._fork_server.stdin
+            self._fork_server.stdin.write(f"{json.dumps(settings)}\n".encode())
+            return
+        self._children = [child for child in self._children if child.poll() is None]
+        command = ["node", str(self._bundles / f"{binding.module}.mjs"), json.dumps(settings)]
+        self._children.append(
+            subprocess.Popen(
+                command, env=self._environment, stdin=subprocess.DEVNULL, stdout=self._output, stderr=self._output
+            )
+        )
+
+    def require_running(self) -> None:
+        """Raises if the fork server has exited, as it does when a framework cannot be imported."""
+        if self._fork_server.poll() is not None:
+            raise RuntimeError(f"the fork server has exited; see {self._output.name}")
+
+    def close(self) -> None:
+        """Ends the fork server and the remaining Node workers."""
+        for child in (self._fork_server, *self._children):
+            child.kill()
+            child.wait()
+        self._output.close()
+
+
+def _released_sources() -> Path:
+    return Path(subprocess.check_output([ROOT / "scripts" / "build-release", RELEASE], text=True).strip())

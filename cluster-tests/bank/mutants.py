@@ -1,0 +1,72 @@
+"""Bugs that a Python worker patches into its client. Each checker must catch at least one."""
+
+import re
+from collections.abc import Callable
+from dataclasses import dataclass
+from functools import partial
+from typing import Any
+
+from statehouse.runs import masking
+from statehouse.sync._calls import Calls
+
+from .logs import Record
+
+_Execute = Callable[[str, Record], Any]
+
+
+@dataclass(frozen=True)
+class Mutant:
+    """A bug, and the name of the checker that must catch it."""
+
+    checker: str
+    inject: Callable[[], None]
+
+
+def _intercept(bug: Callable[[_Execute, str, Record], Any]) -> None:
+    """Passes each write of the agent layer through `bug`."""
+    original = Calls.execute
+
+    def execute(self: Calls, method: str, params: Any, *more: Any, **options: Any) -> Any:
+        return bug(lambda name, given: original(self, name, given, *more, **options), method, dict(params))
+
+    Calls.execute = execute  # type: ignore[method-assign]
+
+
+def _change(target: str, members: Record, execute: _Execute, method: str, params: Record) -> Any:
+    return execute(method, params | members if method == target else params)
+
+
+def _changing(method: str, **members: Any) -> Callable[[], None]:
+    return partial(_intercept, partial(_change, method, members))
+
+
+def _skip_approved_tool(execute: _Execute, method: str, params: Record) -> Any:
+    response = execute(method, params)
+    if method == "guard.begin" and params["approval"] and response["verdict"] == "execute" and response.get("claim"):
+        execute("tools.finish", {"key": response["key"], "token": response["claim"], "outcome": "succeeded"})
+        return response | {"verdict": "reuse", "output": "paid", "claim": None}
+    return response
+
+
+def _drop_labels(execute: _Execute, method: str, params: Record) -> Any:
+    def stripped(value: Any) -> Any:
+        if isinstance(value, dict):
+            return {name: {} if name == "labels" else stripped(member) for name, member in value.items()}
+        return value
+
+    return execute(method, stripped(params))
+
+
+def _skip_secrets() -> None:
+    masking._SECRET = re.compile(r"sk-[A-Z]{20,}")
+
+
+MUTANTS = {
+    "drop-key": Mutant("no_effect_twice", _changing("guard.begin", key=None)),
+    "skip-settling": Mutant("no_effect_twice", _changing("guard.begin", settle_after_ms=0)),
+    "skip-approval": Mutant("no_effect_without_approval", _changing("guard.begin", approval=False)),
+    "skip-approved-tool": Mutant("approvals_end_visibly", partial(_intercept, _skip_approved_tool)),
+    "release-as-paused": Mutant("runs_end", _changing("runs.release", status="paused")),
+    "drop-labels": Mutant("no_text_of_another_user", partial(_intercept, _drop_labels)),
+    "skip-secrets": Mutant("no_masked_value_in_events", _skip_secrets),
+}

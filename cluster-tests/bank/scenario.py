@@ -1,0 +1,282 @@
+"""Derives from a seed what the users write, the model plans, the bank does and the approvers decide, and the faults."""
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from random import Random
+from typing import Literal, TypeVar
+
+from .terms import APPROVAL_LIMIT, GUARDED_TOOLS, KEYED_TOOLS, LEASE_SECONDS, SETTLE_SECONDS, Binding, Clients
+
+T = TypeVar("T")
+
+Mode = Literal["current", "released", "mixed"]
+Outcome = Literal["paid", "declined", "paid-timeout", "lost", "late"]
+Decision = Literal["approve", "reject", "ignore"]
+
+STEPS = ("store-request", "store-response", "model", "tool-start", "tool-end", "late-payment", "reconcile", "answer")
+"""The points at which a worker signals itself. At `late-payment`, the bank has a request that takes effect later."""
+SIGNALS = ("SIGKILL", "SIGTERM", "SIGSTOP")
+
+_OUTCOMES: list[tuple[Outcome, ...]] = [
+    *[()] * 18,
+    ("declined",),
+    ("declined",),
+    ("paid-timeout",),
+    ("paid-timeout",),
+    ("lost",),
+    ("late",),
+    ("lost", "paid-timeout"),
+    ("declined", "late"),
+]
+_DECISIONS: list[Decision] = ["reject", "reject", "ignore"]
+_DECISIONS += ["approve"] * 10
+_SHAPES = ("single", "twice", "parallel", "parallel", "same-in-parallel", "sequence", "sequence", "invalid")
+_SHAPES_WITH_OTHERS = ("shared", "shared", "shared-across-agents", "same-prompt", "repeat")
+_TURNS = (1, 2, 2, 3, 3)
+
+
+@dataclass(frozen=True)
+class Order:
+    """A payment that the model may plan several times."""
+
+    id: str
+    tool: str
+    outcomes: tuple[Outcome, ...]
+    """The bank's treatment of its first requests. Later ones are paid."""
+    decision: Decision
+
+
+@dataclass(frozen=True)
+class Call:
+    """A tool call in a plan: a payment, a task for a subagent, or a lookup."""
+
+    tool: str
+    order: str = ""
+    amount: int | str = 0
+    """A string makes the call invalid."""
+    names_currency: bool = False
+    """Whether the model sets `currency` once the tool's schema has it."""
+    task: "Ticket | None" = None
+
+
+@dataclass(frozen=True)
+class Ticket:
+    """A prompt, and the steps that the model plans for it. The calls of one step run in parallel."""
+
+    id: str
+    text: str
+    steps: tuple[tuple[Call, ...], ...]
+
+    def all_steps(self) -> Iterator[tuple[Call, ...]]:
+        """Yields the steps, including those of subagents."""
+        for step in self.steps:
+            yield step
+            for call in step:
+                if call.task:
+                    yield from call.task.all_steps()
+
+    def payments(self) -> Counter[str]:
+        """Returns how often each order is planned with valid arguments."""
+        calls = (call for step in self.all_steps() for call in step)
+        return Counter(call.order for call in calls if call.order and isinstance(call.amount, int))
+
+
+@dataclass(frozen=True)
+class Turn:
+    """One message of a user, and the application's handling of it."""
+
+    ticket: Ticket
+    interruption: Literal["before-decision", "after-decision"] | None
+    """When the user writes the next message if this run pauses. With None, the user waits for the answer."""
+    is_named: bool
+    """Whether the application supplies a run id."""
+    is_redelivered: bool
+    """Whether a crash is followed by the same message with the same run id, instead of by `resume`."""
+    is_resumed_twice: bool
+    stream: Literal["complete", "aborted"] | None
+
+
+@dataclass(frozen=True)
+class Conversation:
+    """One session of one user with one binding."""
+
+    session: str
+    user: str
+    binding: str
+    turns: tuple[Turn, ...]
+    clients: Clients
+    upgrades: bool
+    """Whether it moves from the released clients to the current ones at its first pause or crash."""
+
+
+@dataclass(frozen=True)
+class Fault:
+    """A signal that a worker sends itself when a job reaches `step` after passing it `skip` times."""
+
+    signal: str
+    step: str
+    skip: int
+    frozen_seconds: float
+    due: float
+    """The fraction of the binding's conversations that have started when it is first given to a job."""
+
+
+@dataclass(frozen=True)
+class Deployment:
+    """A version of the application."""
+
+    prompt: int = 1
+    has_currency: bool = False
+    masks_email: bool = False
+
+
+@dataclass
+class Scenario:
+    """Everything that a seed determines. The interleaving of the processes is not part of it."""
+
+    seed: int
+    mode: Mode
+    conversations: dict[str, list[Conversation]] = field(default_factory=dict)
+    faults: dict[str, list[Fault]] = field(default_factory=dict)
+    deployments: dict[str, tuple[Deployment, Deployment]] = field(default_factory=dict)
+    """For each binding, the first version and the one that replaces it halfway."""
+    orders: dict[str, Order] = field(default_factory=dict)
+    tickets: dict[str, Ticket] = field(default_factory=dict)
+
+
+def generate(seed: int, mode: Mode, bindings: Sequence[Binding], conversations: int, faults: int) -> Scenario:
+    """Returns a scenario with these numbers of conversations and worker faults for each binding."""
+    generator = _Generator(Scenario(seed, mode))
+    for binding in bindings:
+        generator.add(binding, conversations, faults)
+    return generator.scenario
+
+
+class _Generator:
+    """Deals most choices from shuffled decks, so that a small scenario still has every kind of behavior."""
+
+    def __init__(self, scenario: Scenario) -> None:
+        self.scenario = scenario
+        self._random = Random(scenario.seed)
+        self._decks: dict[str, list[int]] = {}
+        self._keyed: dict[str, list[Call]] = {}
+        self._shareable: dict[str, list[Ticket]] = {}
+
+    def add(self, binding: Binding, conversations: int, faults: int) -> None:
+        name, scenario = binding.name, self.scenario
+        self._keyed[name], self._shareable[name] = [], []
+        scenario.conversations[name] = [self._conversation(binding, number) for number in range(conversations)]
+        scenario.faults[name] = [self._fault(0.7 * number / faults) for number in range(faults)]
+        scenario.deployments[name] = self._deployments()
+
+    def _conversation(self, binding: Binding, number: int) -> Conversation:
+        mode = self.scenario.mode
+        is_old = mode == "mixed" and binding.is_released and number % 2 == 0
+        turns: list[Turn] = []
+        for _ in range(self._deal("turns", _TURNS)):
+            is_named = self._random.random() < 0.4
+            turns.append(
+                Turn(
+                    self._next_ticket(binding, turns[-1] if turns else None, is_old),
+                    self._deal("interruption", ("before-decision", "after-decision", None, None, None, None)),
+                    is_named,
+                    is_named and self._random.random() < 0.5,
+                    self._random.random() < 0.25,
+                    self._deal("stream", ("complete", "aborted", None, None, None, None)),
+                )
+            )
+        clients: Clients = "released" if is_old or mode == "released" else "current"
+        upgrades = is_old and self._deal("upgrades", (True, True, True, False))
+        user = f"{binding.name}-user{self._random.randrange(4)}"
+        return Conversation(f"{binding.name}-{number}", user, binding.name, tuple(turns), clients, upgrades)
+
+    def _next_ticket(self, binding: Binding, previous: Turn | None, is_old: bool) -> Ticket:
+        """`is_old` leaves out what the released clients are known to get wrong: subagents and generated defaults."""
+        if previous and previous.interruption and self._random.random() < 0.7:
+            again = (tuple(call for call in step if call.tool in KEYED_TOOLS) for step in previous.ticket.steps)
+            return self._ticket("Any news?", *filter(None, again))
+
+        def pay(tools: Sequence[str] = ("refund", "transfer", *GUARDED_TOOLS)) -> Call:
+            tool = self._deal(repr(tools), tools)
+            return self._payment(binding, "transfer" if is_old and tool == "wire" else tool)
+
+        subagents = ("delegate", "escalate" if binding.has_bare_subagent else "delegate")
+        shape = self._deal("shape", (*_SHAPES, *_SHAPES_WITH_OTHERS, *subagents))
+        others = [call for name, calls in self._keyed.items() if name != binding.name for call in calls]
+        known = (others if shape == "shared-across-agents" else []) or self._keyed[binding.name][-8:]
+        steps: list[tuple[Call, ...]]
+        match shape:
+            case "repeat" if previous:
+                return previous.ticket
+            case "same-prompt" if self._shareable[binding.name]:
+                return self._random.choice(self._shareable[binding.name])
+            case "shared" | "shared-across-agents" if known:
+                call = self._random.choice(known)
+                steps = [(call if self._random.random() < 0.75 else replace(call, amount=self._amount()),), (pay(),)]
+            case "delegate" | "escalate" if not is_old:
+                task = self._ticket("Pay this.", (pay(),), (pay(),))
+                steps = [(pay(),), (Call(shape, task=task),)]
+            case "single":
+                steps = [(pay(KEYED_TOOLS),), (Call("balance"),)]
+            case "twice":
+                steps = [(pay(),)] * 2
+            case "same-in-parallel":
+                steps = [(pay(),) * 2, (pay(),)]
+            case "parallel":
+                steps = [(pay(), pay(), pay(), Call("balance"))]
+            case "invalid":
+                call = pay()
+                steps = [(replace(call, amount="plenty"),), (call,)]
+            case _:
+                steps = [(Call("balance"), pay()), (pay(), pay())]
+        ticket = self._ticket("Please pay.", *steps)
+        if shape == "single":
+            self._shareable[binding.name].append(ticket)
+        return ticket
+
+    def _ticket(self, text: str, *steps: tuple[Call, ...]) -> Ticket:
+        id = f"ticket-{len(self.scenario.tickets)}"
+        secret = f" My key is sk-bank{self._random.getrandbits(96):024x}" if self._deal("secret", range(4)) == 0 else ""
+        ticket = self.scenario.tickets[id] = Ticket(id, f"{text} ({id}){secret}", steps)
+        return ticket
+
+    def _payment(self, binding: Binding, tool: str) -> Call:
+        id = f"order-{len(self.scenario.orders)}"
+        self.scenario.orders[id] = Order(
+            id, tool, self._deal("outcomes", _OUTCOMES), self._deal("decision", _DECISIONS)
+        )
+        call = Call(tool, id, self._amount(), self._random.random() < 0.3)
+        if tool in KEYED_TOOLS:
+            self._keyed[binding.name].append(call)
+        return call
+
+    def _amount(self) -> int:
+        return self._random.randint(1, APPROVAL_LIMIT) + self._deal("amount", (0, 0, APPROVAL_LIMIT))
+
+    def _fault(self, due: float) -> Fault:
+        step = self._deal("step", STEPS)
+        skip = self._random.randrange(
+            {"store-request": 12, "store-response": 12, "model": 3, "tool-end": 2}.get(step, 1)
+        )
+        frozen_seconds = LEASE_SECONDS + 1 + self._random.random() * (SETTLE_SECONDS + 1)
+        return Fault(self._deal("signal", ("SIGKILL", *SIGNALS)), step, skip, frozen_seconds, due)
+
+    def _deployments(self) -> tuple[Deployment, Deployment]:
+        if self.scenario.mode == "mixed":
+            # The released clients derive a ledger key from its masked form, so a mixed fleet must share one mask.
+            first = Deployment(masks_email=self.scenario.seed % 2 == 0)
+            return first, replace(first, prompt=2, has_currency=True)
+        change = self._deal("change", ("prompt", "schema", "mask", "all"))
+        first = Deployment(masks_email=change in ("prompt", "schema") and self._deal("mask", (True, False)))
+        return first, Deployment(
+            2 if change in ("prompt", "all") else 1,
+            change in ("schema", "all"),
+            first.masks_email or change in ("mask", "all"),
+        )
+
+    def _deal(self, name: str, cards: Sequence[T]) -> T:
+        deck = self._decks.setdefault(name, [])
+        if not deck:
+            deck += self._random.sample(range(len(cards)), len(cards))
+        return cards[deck.pop()]

@@ -1,0 +1,67 @@
+"""The people whom a paused run waits for: an approver, and a clerk who reconciles calls by the bank's log."""
+
+from collections.abc import Mapping
+from contextlib import suppress
+
+from statehouse import OutcomeUnknown, Refused
+
+from .logs import Log, Record
+from .payments import CONFIRMATION, Bank
+from .scenario import Decision, Order
+from .store import Store
+from .terms import KEYED_TOOLS
+
+
+class Staff:
+    """Each method logs a decision before it sends it, so the log is ahead of any payment that the decision allows."""
+
+    def __init__(self, orders: Mapping[str, Order], store: Store, bank: Bank, log: Log) -> None:
+        self._orders, self._store, self._bank, self._log = orders, store, bank, log
+
+    async def decide_approvals(self, session: str) -> list[Record]:
+        """Decides the session's pending approvals, and returns those that the approver ignores."""
+        ignored = []
+        for approval in await self._store.pending_approvals(session):
+            decision = self._decision(approval)
+            if decision == "ignore":
+                ignored.append(approval)
+            if decision in (None, "ignore"):
+                continue
+            shown = {"id": approval["id"], "tool": approval["action"], "arguments": approval["arguments"]}
+            self._log.add("decision", session=session, decision=decision, **shown)
+            verdict = "approved" if decision == "approve" else "refused"
+            # It may have expired or been withdrawn since it was listed.
+            with suppress(Refused, OutcomeUnknown):
+                request = {"id": approval["id"], "digest": approval["digest"], "decision": verdict, "by": "approver"}
+                await self._store.db.execute("approval.decide", request | {"if_pending": True})
+        return ignored
+
+    async def reconcile(self, session: str, key: str) -> None:
+        """Settles an unknown outcome, unless the bank may still get a request for its order."""
+        call = await self._store.db.query("tools.get", {"key": key})
+        if call["status"] != "ambiguous":
+            return
+        order = (await self._store.orders_by_ledger_key(session))[key]
+        if not self._bank.is_settled(order):
+            return
+        is_paid = self._bank.is_paid(order)
+        self._log.add("reconciliation", session=session, key=key, order=order, is_paid=is_paid)
+        outcome = (
+            {"outcome": "succeeded", "output": CONFIRMATION} if is_paid else {"outcome": "failed", "error": "unpaid"}
+        )
+        # A worker may have settled this claim in the meantime.
+        with suppress(Refused, OutcomeUnknown):
+            await self._store.db.execute(
+                "tools.reconcile", {"key": key, "claim": call["claim"], "by": "clerk"} | outcome
+            )
+
+    def _decision(self, approval: Record) -> Decision | None:
+        """Returns None if the approver cannot decide yet."""
+        order = self._orders[approval["arguments"]["order"]]
+        # A reason warns that the run has left its recorded path, and that this call may repeat an earlier one.
+        if approval["reason"] and order.tool not in KEYED_TOOLS:
+            if not self._bank.is_settled(order.id):
+                return None
+            if self._bank.is_paid(order.id):
+                return "reject"
+        return order.decision

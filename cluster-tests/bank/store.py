@@ -1,0 +1,96 @@
+"""The driver's reads of the store."""
+
+import json
+from collections.abc import Iterable
+from hashlib import sha256
+from typing import Any
+
+from statehouse import AsyncClient, NotFound
+
+from .logs import Log, Record
+from .terms import GUARDED_TOOLS, email_of
+
+
+class Store:
+    """Reads one namespace through the public methods of the agent layer."""
+
+    def __init__(self, db: AsyncClient) -> None:
+        self.db = db
+
+    async def events(self, session: str, *types: str, start: int = 1) -> list[Record]:
+        """Returns a session's events of these types, or all of them. A session that does not exist has none."""
+        try:
+            return [
+                {"session": session, "sequence": event.sequence, "event": event.type, "payload": event.payload}
+                | {"labels": dict(event.extra)}
+                async for event in self.db.sessions.events(session, types=types, start=start)
+            ]
+        except NotFound:
+            return []
+
+    async def last_sequence(self, session: str) -> int:
+        """Returns the sequence number of a session's last event, or 0."""
+        try:
+            return (await self.db.sessions.state(session)).version
+        except NotFound:
+            return 0
+
+    async def pending_approvals(self, session: str) -> list[Record]:
+        """Returns the session's requests in the approvers' queue."""
+        return [one for one in await self._list("approval.list", "approvals") if one["session"] == session]
+
+    async def pauses(self, session: str) -> list[Record]:
+        """Returns the session's open pauses."""
+        return await self._list("events.list_pauses", "pauses", session_id=session)
+
+    async def runs(self, session: str) -> list[Record]:
+        """Returns the session's runs, oldest first."""
+        try:
+            return await self._list("runs.list", "runs", session_id=session)
+        except NotFound:
+            return []
+
+    async def orders_by_ledger_key(self, session: str) -> dict[str, str]:
+        """Maps every ledger key that the session's calls can have, under either mask, to the call's order."""
+        orders: dict[str, str] = {}
+        for event in await self.events(session, "tool_called"):
+            tool, arguments = event["payload"]["name"], event["payload"]["arguments"]
+            if tool in GUARDED_TOOLS:
+                order, step = arguments["order"], event["payload"]["key"].removesuffix("/called")
+                orders |= dict.fromkeys(_ledger_keys(tool, order, session, step), order)
+        return orders
+
+    async def copy(self, sessions: Iterable[str], has_runs: bool, log: Log) -> None:
+        """Adds the events, runs, approvals and unsettled calls to a log."""
+        orders: dict[str, str] = {}
+        for session in sessions:
+            orders |= await self.orders_by_ledger_key(session)
+            for event in await self.events(session):
+                log.add("event", **event)
+            for run in await self.runs(session) if has_runs else ():
+                log.add("run", **run)
+        for approval in await self._list("approval.list", "approvals", status="all"):
+            log.add("approval", **approval)
+        for call in await self._list("tools.list", "calls", status="all"):
+            log.add("call", order=orders.get(call["key"]), **call)
+
+    async def _list(self, method: str, member: str, **params: Any) -> list[Record]:
+        found: list[Record] = []
+        while True:
+            page = await self.db.query(method, params)
+            found += page[member]
+            if page["next"] is None:
+                return found
+            params["after"] = page["next"]
+
+
+def _ledger_keys(tool: str, order: str, session: str, step: str) -> list[str]:
+    if tool == "refund":
+        return [f"refund/{order}"]
+    if tool == "bonus":
+        return [f"bonus/{email_of(order)}", f"bonus/[email]#{_digest(email_of(order))}"]
+    return [f"{tool}@{_digest([session, step])}"]
+
+
+def _digest(value: str | list[str]) -> str:
+    return sha256(json.dumps(value, separators=(",", ":")).encode()).hexdigest()[:24]

@@ -1,0 +1,63 @@
+"""The terms on which the driver, the checkers and the workers agree. Workers receive the numbers in their settings."""
+
+from dataclasses import dataclass
+from typing import Literal
+
+Clients = Literal["current", "released"]
+
+RELEASE = "d768a3f7"
+"""The commit of the released 0.2 clients."""
+
+LEASE_SECONDS = 2.0
+"""The length of a worker's lease and of a tool's claim."""
+SETTLE_SECONDS = 4.0
+WIRE_APPROVAL_SECONDS = 8.0
+"""The lifetime of an approval for `wire`. The other tools keep the default."""
+CLIENT_TIMEOUT_SECONDS = 10.0
+APPROVAL_LIMIT = 50
+"""A larger amount needs an approval."""
+
+KEYED_TOOLS = ("refund", "bonus")
+GUARDED_TOOLS = (*KEYED_TOOLS, "transfer", "wire")
+
+
+@dataclass(frozen=True)
+class Binding:
+    """A framework binding, and the module in `workers` or `js` that builds its agent."""
+
+    name: str
+    language: Literal["python", "js"]
+    module: str
+    is_released: bool = True
+    has_bare_subagent: bool = False
+    """Whether the agent also has a subagent that lists the guarded tools without a recorder of its own."""
+
+
+BINDINGS = {
+    binding.name: binding
+    for binding in (
+        Binding("langchain", "python", "langchain_agent", has_bare_subagent=True),
+        Binding("langchain-async", "python", "langchain_agent", has_bare_subagent=True),
+        Binding("deepagents", "python", "langchain_agent", has_bare_subagent=True),
+        Binding("openai-agents", "python", "openai_agent"),
+        Binding("pydantic-ai", "python", "pydantic_agent"),
+        Binding("ai-sdk", "js", "ai-sdk"),
+        Binding("langchain-js", "js", "langgraph-js", has_bare_subagent=True),
+        Binding("openai-agents-js", "js", "openai-agents-js", is_released=False),
+    )
+}
+
+
+def email_of(order: str) -> str:
+    """Returns the payee of an order. It is the business key of `bonus`, and one of the masks hides it."""
+    return f"{order}@customers.example"
+
+
+def account_of(user: str) -> str:
+    """Returns the text by which the bank's responses are traced to a user."""
+    return f"account-of-{user}."
+
+
+def needs_approval(tool: str, amount: int) -> bool:
+    """Returns whether the guard of a tool asks for an approval."""
+    return tool == "wire" or (tool != "bonus" and amount > APPROVAL_LIMIT)

@@ -1,0 +1,160 @@
+"""The checkers accept a correct history, and each one reports the change that breaks its invariant."""
+
+from typing import Any
+
+import pytest
+
+from .checkers import CHECKERS
+from .logs import Logs, Record
+from .scenario import generate
+from .terms import BINDINGS, account_of, email_of
+from .verdict import judge
+
+ORDER = "order-1"
+ARGUMENTS = {"order": ORDER, "amount": 80, "email": email_of(ORDER)}
+ANSWER = f"Answer 7: Paid from {account_of('ada')}"
+
+
+def history(tool: str = "refund", mode: str = "current", clients: str = "current") -> Logs:
+    """Returns the logs of one turn that pauses, is approved, and pays after a resume."""
+    logs = Logs()
+    turn = {"session": "s", "turn": 0}
+    job = {**turn, "user": "ada", "binding": "langchain", "masks_email": True}
+    logs.driver.add("start", seed=1, mode=mode, bindings=["langchain"])
+    logs.driver.add("message", **turn, ticket="ticket-1", payments={ORDER: 1}, may_be_refused=False)
+    logs.driver.add("job", job="first", kind="send", clients=clients, **job)
+    logs.driver.add("result", job="first", status="paused", text="")
+    shown = ARGUMENTS | {"email": "[email]"}
+    logs.driver.add("decision", session="s", decision="approve", id="a", tool=tool, arguments=shown)
+    logs.driver.add("job", job="second", kind="resume", clients="current", **job)
+    pay(logs, tool)
+    logs.model.add(
+        "response", job="second", ticket="ticket-1", message={"content": ANSWER}, accounts=[account_of("ada")]
+    )
+    logs.driver.add("result", job="second", status="answered", text=ANSWER)
+    logs.driver.add("end", **turn, status="answered", text=ANSWER)
+    logs.store.add("event", session="s", sequence=1, event="tool_called", payload={"name": tool, "arguments": shown})
+    logs.store.add("approval", id="a", session="s", status="used", arguments=shown)
+    logs.store.add("run", id="r", session_id="s", status="completed")
+    return logs
+
+
+def pay(logs: Logs, tool: str, has_effect: bool = True) -> None:
+    logs.bank.add("payment", job="second", tool=tool, arguments=dict(ARGUMENTS), has_effect=has_effect)
+
+
+def last(logs: Logs, log: str, type: str) -> Record:
+    record: Record = getattr(logs, log).of(type)[-1]
+    return record
+
+
+def violated(logs: Logs) -> set[str]:
+    return {name for name, checker in CHECKERS.items() if list(checker(logs))}
+
+
+def test_correct_history_passes_the_checkers_but_is_invalid() -> None:
+    verdict = judge(history())
+    assert (verdict.violations, verdict.status) == ({}, "INVALID")
+    assert "no worker faults" in verdict.gaps
+
+
+@pytest.mark.parametrize(
+    ("log", "type", "change", "checker"),
+    [
+        ("driver", "decision", {"decision": "reject"}, "no_effect_without_approval"),
+        ("driver", "decision", {"at": float("inf")}, "no_effect_without_approval"),
+        ("driver", "decision", {"session": "other"}, "no_effect_without_approval"),
+        ("bank", "payment", {"arguments": ARGUMENTS | {"amount": 81}}, "no_effect_without_approval"),
+        ("bank", "payment", {"arguments": ARGUMENTS | {"currency": "EUR"}}, "no_effect_without_approval"),
+        ("bank", "payment", {"arguments": ARGUMENTS | {"email": "[email]"}}, "no_effect_without_approval"),
+        ("bank", "payment", {"type": "lookup"}, "approvals_end_visibly"),
+        ("store", "approval", {"status": "approved"}, "approvals_end_visibly"),
+        ("store", "approval", {"status": "pending"}, "approvals_end_visibly"),
+        ("store", "approval", {"status": "refused"}, "approvals_end_visibly"),
+        ("store", "approval", {"status": "refused", "withdrawal": {"reason": "superseded"}}, "approvals_end_visibly"),
+        ("driver", "end", {"status": "stuck"}, "runs_end"),
+        ("driver", "end", {"status": "waiting"}, "runs_end"),
+        ("driver", "end", {"status": "refused"}, "runs_end"),
+        ("driver", "end", {"text": "Answer 6: an earlier one"}, "runs_end"),
+        ("driver", "end", {"text": ""}, "runs_end"),
+        ("store", "run", {"status": "abandoned"}, "runs_end"),
+        ("store", "run", {"status": "paused"}, "runs_end"),
+        ("driver", "result", {"text": account_of("bob")}, "no_text_of_another_user"),
+        ("model", "response", {"accounts": [account_of("bob")]}, "no_text_of_another_user"),
+        ("store", "event", {"payload": {"text": "sk-bank" + "0" * 24}}, "no_masked_value_in_events"),
+        ("store", "event", {"payload": ARGUMENTS}, "no_masked_value_in_events"),
+    ],
+)
+def test_change_violates_one_invariant(log: str, type: str, change: dict[str, Any], checker: str) -> None:
+    logs = history()
+    last(logs, log, type).update(change)
+    assert violated(logs) == {checker}
+
+
+@pytest.mark.parametrize(
+    ("tool", "planned", "is_twice"), [("refund", 2, True), ("transfer", 1, True), ("transfer", 2, False)]
+)
+def test_only_an_unkeyed_call_that_is_planned_twice_may_pay_twice(tool: str, planned: int, is_twice: bool) -> None:
+    logs = history(tool)
+    last(logs, "driver", "message")["payments"] = {ORDER: planned}
+    pay(logs, tool)
+    assert ("no_effect_twice" in violated(logs)) == is_twice
+
+
+def test_approval_covers_a_retry_but_only_one_effect() -> None:
+    logs = history()
+    last(logs, "bank", "payment")["has_effect"] = False
+    pay(logs, "refund")
+    assert violated(logs) == set()
+    pay(logs, "refund")
+    assert violated(logs) == {"no_effect_twice", "no_effect_without_approval"}
+
+
+def test_withdrawal_with_a_reason_and_an_event_is_visible() -> None:
+    logs = history()
+    logs.bank.clear()
+    last(logs, "store", "approval").update(status="refused", withdrawal={"reason": "superseded"})
+    logs.store.add(
+        "event", session="s", sequence=2, event="approval_decided", payload={"id": "a", "status": "withdrawn"}
+    )
+    assert violated(logs) == set()
+
+
+def test_run_may_wait_for_a_listed_approval() -> None:
+    logs = history()
+    logs.bank.clear()
+    last(logs, "driver", "end")["status"] = "waiting"
+    last(logs, "store", "approval")["status"] = "pending"
+    last(logs, "store", "run")["status"] = "paused"
+    assert violated(logs) == set()
+
+
+def test_email_may_appear_if_a_worker_had_no_mask_for_it() -> None:
+    logs = history()
+    last(logs, "driver", "job")["masks_email"] = False
+    last(logs, "store", "event")["payload"]["arguments"] = ARGUMENTS
+    assert violated(logs) == set()
+
+
+def test_mixed_fleet_must_finish_a_run_that_the_release_paused_but_not_one_that_it_lost() -> None:
+    logs = history(mode="mixed", clients="released")
+    last(logs, "driver", "end")["status"] = "stuck"
+    assert violated(logs) == {"runs_end"}
+    logs.driver.of("result")[0]["status"] = "crashed"
+    assert violated(logs) == set()
+    pay(logs, "refund")
+    assert "no_effect_twice" in violated(logs)
+
+
+def test_abandoned_seed_is_invalid_although_runs_are_unfinished() -> None:
+    logs = history()
+    last(logs, "store", "run")["status"] = "running"
+    assert judge(logs).status == "FAIL"
+    logs.driver.add("silence", seconds=240, jobs=["second"])
+    assert judge(logs).status == "INVALID"
+
+
+def test_seed_determines_the_scenario() -> None:
+    first, again, other = (generate(seed, "current", list(BINDINGS.values()), 4, 3) for seed in (1, 1, 2))
+    assert first == again
+    assert first.conversations != other.conversations

@@ -1,0 +1,102 @@
+"""Judges the logs of one seed: FAIL if a checker finds a violation, and INVALID if the seed exercised too little."""
+
+from collections import Counter, defaultdict
+from dataclasses import dataclass
+from itertools import pairwise
+from typing import Literal
+
+from .checkers import CHECKERS
+from .logs import Logs
+from .terms import GUARDED_TOOLS, KEYED_TOOLS
+
+_END_STATE_CHECKERS = ("approvals_end_visibly", "runs_end")
+"""These would mistake the unfinished conversations of an abandoned seed for violations."""
+
+_REQUIRED = (
+    "guarded calls",
+    "effects",
+    "worker faults",
+    "leader kills",
+    "outages",
+    "deployments",
+    "approvals used",
+    "unknown outcomes",
+    "resumes after a crash",
+    "keys requested by two users",
+    "events with a masked value",
+)
+_REQUIRED_OF_MIXED = ("pauses resumed after an upgrade", "keys requested by both versions")
+
+
+@dataclass(frozen=True)
+class Verdict:
+    """The violations by checker, the counts of what was exercised, and the reasons why the seed proves too little."""
+
+    violations: dict[str, list[str]]
+    counts: Counter[str]
+    gaps: list[str]
+
+    @property
+    def status(self) -> Literal["PASS", "FAIL", "INVALID"]:
+        return "FAIL" if self.violations else "INVALID" if self.gaps else "PASS"
+
+
+def judge(logs: Logs) -> Verdict:
+    """Runs the checkers, and measures the coverage."""
+    start, silences = logs.driver.of("start")[0], logs.driver.of("silence")
+    names = [name for name in CHECKERS if not (silences and name in _END_STATE_CHECKERS)]
+    violations = {name: found for name in names if (found := list(CHECKERS[name](logs)))}
+    counts = _count(logs)
+    required = (*_REQUIRED, *(_REQUIRED_OF_MIXED if start["mode"] == "mixed" else ()))
+    gaps = [f"no {name}" for name in required if not counts[name]]
+    jobs = {job["job"]: job for job in logs.driver.of("job")}
+    paying = {jobs[payment["job"]]["binding"] for payment in logs.bank.of("payment") if payment["has_effect"]}
+    faulted = {fault["binding"] for fault in logs.driver.of("fault")}
+    gaps += [f"no effect or no worker fault in {name}" for name in start["bindings"] if name not in paying & faulted]
+    gaps += [f"nothing happened for {one['seconds']:g} s; unfinished jobs: {one['jobs']}" for one in silences]
+    return Verdict(violations, counts, gaps)
+
+
+def _count(logs: Logs) -> Counter[str]:
+    driver, events = logs.driver, logs.store.of("event")
+    calls = [event for event in events if event["event"] == "tool_called" and event["payload"]["name"] in GUARDED_TOOLS]
+    statuses = {result["job"]: result["status"] for result in driver.of("result")}
+    turns = defaultdict(list)
+    for job in driver.of("job"):
+        turns[job["session"], job["turn"]].append(job)
+    successions = [
+        (statuses.get(first["job"]), first["clients"], second["clients"])
+        for jobs in turns.values()
+        for first, second in pairwise(jobs)
+        if second["kind"] == "resume"
+    ]
+    keyed = {call["payload"]["arguments"]["order"] for call in calls if call["payload"]["name"] in KEYED_TOOLS}
+    reached = {(call["session"], call["payload"]["arguments"]["order"]) for call in calls}
+    users, versions, guarded = defaultdict(set), defaultdict(set), 0
+    for message in driver.of("message"):
+        # A call that the model plans again after a resume has another event, but counts once.
+        guarded += sum(times for order, times in message["payments"].items() if (message["session"], order) in reached)
+        for job in turns[message["session"], message["turn"]]:
+            for order in keyed.intersection(message["payments"]):
+                users[order].add(job["user"])
+                versions[order].add(job["clients"])
+    return Counter(
+        {
+            "guarded calls": guarded,
+            "effects": sum(payment["has_effect"] for payment in logs.bank.of("payment")),
+            "model calls": len(logs.model.of("response")),
+            "worker faults": len(driver.of("fault")),
+            "leader kills": len(driver.of("leader_kill")),
+            "outages": len(driver.of("outage")),
+            "deployments": len(driver.of("deployment")),
+            "approvals used": sum(approval["status"] == "used" for approval in logs.store.of("approval")),
+            "approvals withdrawn": sum(bool(approval.get("withdrawal")) for approval in logs.store.of("approval")),
+            "unknown outcomes": sum(event["event"] == "tool_outcome_unknown" for event in events),
+            "resumes after a crash": sum(status == "crashed" for status, _, _ in successions),
+            "messages during a pause": sum(end["status"] == "interrupted" for end in driver.of("end")),
+            "keys requested by two users": sum(len(some) > 1 for some in users.values()),
+            "events with a masked value": sum("[masked]" in str(event) or "[email]" in str(event) for event in events),
+            "pauses resumed after an upgrade": successions.count(("paused", "released", "current")),
+            "keys requested by both versions": sum(len(some) > 1 for some in versions.values()),
+        }
+    )

@@ -1,0 +1,77 @@
+"""The current job, and the steps at which its fault can strike."""
+
+import os
+import signal
+import threading
+from collections.abc import Callable
+from contextvars import ContextVar
+from typing import Any
+
+from statehouse.aio._calls import AsyncCalls
+from statehouse.sync._calls import Calls
+
+from ..logs import Record
+
+
+class Job:
+    """A request of the driver. Its members are those that `Application` sends."""
+
+    def __init__(self, request: Record, report: Callable[[Record], None]) -> None:
+        self.id: str = request["id"]
+        self.is_resume: bool = request["kind"] == "resume"
+        self.session: str = request["session"]
+        self.turn: int = request["turn"]
+        self.text: str = request["text"]
+        self.stream: str | None = request["stream"]
+        self.run_options: Record = {"labels": {"user": request["user"]}}
+        if request["run_id"]:
+            self.run_options["run_id"] = request["run_id"]
+        self._fault: Record | None = request["fault"]
+        self._report = report
+        self._lock = threading.Lock()
+
+    def reach(self, step: str) -> None:
+        """Announces the fault and signals this process, if the fault is due at this step."""
+        with self._lock:
+            fault = self._fault
+            if fault is None or fault["step"] != step:
+                return
+            fault["skip"] -= 1
+            if fault["skip"] < 0:
+                self._fault = None
+                self._report({"type": "fault", "job": self.id})
+                os.kill(os.getpid(), signal.Signals[fault["signal"]])
+
+    def disarm(self) -> None:
+        """Drops the fault, which the driver gives to another job."""
+        with self._lock:
+            self._fault = None
+
+
+JOB: ContextVar[Job] = ContextVar("job")
+
+
+def reach(step: str) -> None:
+    """Passes a step of the current job, if there is one."""
+    if job := JOB.get(None):
+        job.reach(step)
+
+
+def watch_store_requests() -> None:
+    """Makes a step of each request that the clients send to the store, and of each response."""
+    send, async_send = Calls.send, AsyncCalls.send
+
+    def watched(*arguments: Any, **options: Any) -> Any:
+        reach("store-request")
+        response = send(*arguments, **options)
+        reach("store-response")
+        return response
+
+    async def async_watched(*arguments: Any, **options: Any) -> Any:
+        reach("store-request")
+        response = await async_send(*arguments, **options)
+        reach("store-response")
+        return response
+
+    Calls.send = watched  # type: ignore[method-assign]
+    AsyncCalls.send = async_watched  # type: ignore[method-assign]

@@ -1,0 +1,120 @@
+"""The main loop of a Python worker. It runs the driver's jobs concurrently, and shuts down on SIGTERM as a web server does."""
+
+import asyncio
+import atexit
+import importlib
+import json
+import os
+import signal
+import socket
+import sys
+import threading
+import traceback
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from typing import Any
+
+from statehouse import OutcomeUnknown, StatehouseError, Unavailable
+from statehouse.runs import GuardError, RunPaused
+
+from ..logs import Record
+from ..mutants import MUTANTS
+from ..terms import BINDINGS
+from .shop import Shop, Support
+from .steps import JOB, Job, watch_store_requests
+
+_GRACE_SECONDS = 0.2
+_THREADS = 64
+
+
+def main(settings: Record) -> None:
+    """Serves jobs until the process is signaled or the driver closes the connection."""
+    asyncio.run(_Worker(settings).serve())
+
+
+class _Worker:
+    def __init__(self, settings: Record) -> None:
+        self._settings = settings
+        self._driver = socket.create_connection(("127.0.0.1", settings["driver_port"]))
+        self._driver.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        self._sending = threading.Lock()
+        self._tasks: set[asyncio.Task[None]] = set()
+        self._report({"worker": settings["worker"], "pid": os.getpid()})
+
+    async def serve(self) -> None:
+        loop, stop = asyncio.get_running_loop(), asyncio.Event()
+        loop.set_default_executor(ThreadPoolExecutor(_THREADS))
+        loop.add_signal_handler(signal.SIGTERM, stop.set)
+        watch_store_requests()
+        if mutant := self._settings["mutant"]:
+            MUTANTS[mutant].inject()
+        module = importlib.import_module(f"{__package__}.{BINDINGS[self._settings['binding']].module}")
+        support: Support = module.Support(Shop(self._settings))
+
+        def start(request: Record) -> None:
+            task = asyncio.create_task(self._run(support, request))
+            self._tasks.add(task)
+            task.add_done_callback(self._tasks.discard)
+
+        def receive() -> None:
+            with suppress(ConnectionError):
+                for line in self._driver.makefile():
+                    loop.call_soon_threadsafe(start, json.loads(line))
+            os._exit(0)
+
+        threading.Thread(target=receive, daemon=True).start()
+        self._report({"type": "ready"})
+        await stop.wait()
+        await self._shut_down(support)
+
+    async def _shut_down(self, support: Support) -> None:
+        await asyncio.sleep(_GRACE_SECONDS)
+        for task in self._tasks:
+            task.cancel()
+        await asyncio.sleep(_GRACE_SECONDS)
+        with suppress(StatehouseError):
+            await asyncio.to_thread(support.house.flush)
+        # A forked process must not return into the fork server's code, so it cannot exit in the ordinary way.
+        atexit._run_exitfuncs()
+        os._exit(0)
+
+    async def _run(self, support: Support, request: Record) -> None:
+        result: tuple[str, str]
+        job = None if request["kind"] == "ready" else Job(request, self._report)
+        try:
+            if job is None:
+                result = "answered", json.dumps(await asyncio.to_thread(support.house.ready))
+            else:
+                JOB.set(job)
+                result = await support.handle(job)
+                job.reach("answer")
+        except Exception as error:
+            result = _status_of(error), f"{type(error).__name__}: {error}"
+            if result[0] == "failed":
+                print(self._settings["namespace"], request["id"], traceback.format_exc(-8), file=sys.stderr, flush=True)
+        if job:
+            job.disarm()
+        self._report({"type": "result", "job": request["id"], "status": result[0], "text": result[1]})
+
+    def _report(self, message: dict[str, Any]) -> None:
+        with self._sending:
+            self._driver.sendall(f"{json.dumps(message)}\n".encode())
+
+
+def _status_of(error: BaseException) -> str:
+    causes = list(_causes(error))
+    for status, kinds in (
+        ("paused", RunPaused),
+        ("refused", GuardError),
+        ("unavailable", (Unavailable, OutcomeUnknown)),
+    ):
+        if any(isinstance(cause, kinds) for cause in causes):
+            return status
+    return "failed"
+
+
+def _causes(error: BaseException) -> Iterator[BaseException]:
+    yield error
+    for inner in getattr(error, "exceptions", None) or filter(None, [error.__cause__]):
+        yield from _causes(inner)
