@@ -8,6 +8,7 @@ import subprocess
 import sys
 import time
 import venv
+from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -18,7 +19,8 @@ CLIENT = Path("clients/python")
 PACKAGES = [CLIENT, *sorted(made.parent.relative_to(ROOT) for made in ROOT.glob("integrations/*/pyproject.toml"))]
 TESTING = Path("integrations/testing")
 SOAK = Path("cluster-tests/soak")
-SCRIPTS = ["scripts/set-version", "compatibility/record", "packaging", str(SOAK)]
+SHARDS = Path("cluster-tests/shards")
+SCRIPTS = ["scripts/set-version", "compatibility/record", "packaging", str(SOAK), str(SHARDS)]
 BROWSER_SCRIPTS = "cluster-tests/src/test/python"
 CLIENT_MYPY = ("mypy", "--strict", f"--cache-dir={sys.prefix}/mypy-whole")
 FRAMEWORK_MYPY = (
@@ -124,7 +126,8 @@ class Checks:
         if (ROOT / ".git").exists():
             self.run("versions", "python", "scripts/set-version", "--check")
 
-    def tests(self, packages: list[Path], arguments: list[str]) -> None:
+    def tests(self, packages: list[Path], arguments: list[str], files: Sequence[Path] = ()) -> None:
+        """Runs the tests of the packages. If some of `files` are in a package, only those run there."""
         from nodes import shared_nodes  # needs the client, so the environment
 
         # The two largest suites start first, so that neither is left to run alone at the end.
@@ -140,18 +143,25 @@ class Checks:
                 # Calls may take long on a busy machine; a test that is about their time names it.
                 around = {**addresses, "STATEHOUSE_TIMEOUT": "60"}
                 # LangGraph installs LangSmith's plugin, which no test uses and which is slow to import.
-                pytest = ("pytest", "-p", "no:langsmith_plugin", *reported, *arguments)
+                own = [str(file.relative_to(package)) for file in files if file.is_relative_to(package)]
+                pytest = ("pytest", "-p", "no:langsmith_plugin", *reported, *arguments, *own)
                 self.run(f"tests of {package}", *pytest, folder=package, is_alone=at_once == 1, **around)
 
             list(pool.map(test, packages))
 
+    def shards(self) -> None:
+        """Tests the shard runner, and that every test belongs to a shard."""
+        report = ROOT / "target" / "surefire-reports" / "TEST-shards.xml"
+        reported = ("--junit-xml", str(report), "--junit-prefix", str(SHARDS))
+        self.run(f"tests of {SHARDS}", "pytest", "-q", "-p", "no:langsmith_plugin", *reported, folder=SHARDS)
 
-def package(name: str) -> Path:
-    """A folder that was named, from the root of the repository."""
-    folder = Path(name).resolve()
-    if not folder.is_relative_to(ROOT) or folder.relative_to(ROOT) not in PACKAGES:
-        raise argparse.ArgumentTypeError(f"{name} is no folder of a Python package; name one like {CLIENT}")
-    return folder.relative_to(ROOT)
+
+def package_or_file(name: str) -> Path:
+    """Returns a package folder, or a file in one, relative to the root of the repository."""
+    path = Path(name).resolve()
+    if not any(path == ROOT / one or (path.is_file() and path.is_relative_to(ROOT / one)) for one in PACKAGES):
+        raise argparse.ArgumentTypeError(f"{name} is neither a Python package, such as {CLIENT}, nor a file in one")
+    return path.relative_to(ROOT)
 
 
 def main() -> None:
@@ -160,7 +170,7 @@ def main() -> None:
     only = parser.add_mutually_exclusive_group()
     for name in ("--static", "--tests", "--oldest", "--newest", "--bench", "--soak", "--run", "--pin"):
         only.add_argument(name, action="store_true")
-    parser.add_argument("packages", nargs="*", type=str if "--bench" in sys.argv else package)
+    parser.add_argument("packages", nargs="*", type=str if "--bench" in sys.argv else package_or_file)
     chosen, for_pytest = parser.parse_args(sys.argv[1:own]), sys.argv[own + 1 :]
 
     home = ROOT / "target" / "python{}.{}".format(*sys.version_info)
@@ -186,13 +196,16 @@ def main() -> None:
             home = ROOT / "integrations" / "langgraph"
             os.environ["PYTHONPATH"] = f"{home / 'tests'}{os.pathsep}{ROOT / CLIENT / 'tests'}"
             os.execv(sys.executable, ["python", str(home / "bench.py"), *chosen.packages, *for_pytest])
-        packages = [one for one in chosen.packages or PACKAGES if one in fitting]
-        for left_out in set(chosen.packages or PACKAGES) - set(packages):
+        named = [one for one in PACKAGES if any(path.is_relative_to(one) for path in chosen.packages)] or PACKAGES
+        packages = [one for one in named if one in fitting]
+        for left_out in set(named) - set(packages):
             print(f"left out, for its framework does not run on this Python: {left_out}")
         if not chosen.tests:
             checks.static(packages)
+            if not chosen.packages:
+                checks.shards()
         if not chosen.static:
-            checks.tests(packages, for_pytest)
+            checks.tests(packages, for_pytest, [path for path in chosen.packages if path not in PACKAGES])
     if checks.failed:
         sys.exit(f"failed: {', '.join(checks.failed)}")
 

@@ -1,7 +1,7 @@
 // Runs the checks and tests of this package. scripts/check-typescript calls it and documents its options.
 import { spawnSync } from "node:child_process";
-import { mkdirSync, readdirSync, rmSync } from "node:fs";
-import { basename, join } from "node:path";
+import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const HOME = fileURLToPath(new URL("..", import.meta.url));
@@ -13,6 +13,8 @@ const RUN_TESTS = join(HOME, "../../integrations/testing/runs");
 const TARGET = join(HOME, "../../target");
 const REPORTS = join(TARGET, "surefire-reports");
 const failed = [];
+/** The test files that were passed to a test runner. */
+const started = [];
 
 /** Runs a command and records a failure, so that the remaining checks still run. */
 function run(what, command, args, environment = {}, cwd = HOME) {
@@ -71,24 +73,33 @@ function checkPackage(folder, profile) {
 /** Tests the adapters. Only the long test layers do this: they install frameworks, and one has hundreds of cases. */
 function testAdapters(names, environment) {
   run("build the client", process.execPath, ["tools/build.js"]);
-  for (const folder of OTHERS) {
+  for (const folder of [...OTHERS, LANGGRAPH, AI_SDK].filter((one) => hasChosenFiles(one))) {
     install(folder);
     // Packing also builds the package.
     checkPackage(folder, "esm-only");
-    if (compile(folder)) {
+    if (folder === LANGGRAPH) {
+      run("types of langgraph-js", "tsc", ["--noEmit"], {}, LANGGRAPH);
+      const files = chosenFiles.filter((file) => dirname(file) === join(LANGGRAPH, "test"));
+      if (chosenFiles.length === 0 || files.length > 0) {
+        started.push(...files);
+        testLangGraph([...files, ...(names.length === 0 ? [] : ["-t", names.map(literal).join("|")])], environment);
+      }
+    } else if (compile(folder)) {
       testFolder(folder, () => true, names, environment);
     }
-  }
-  install(LANGGRAPH);
-  checkPackage(LANGGRAPH, "esm-only");
-  run("types of langgraph-js", "tsc", ["--noEmit"], {}, LANGGRAPH);
-  testLangGraph(names.length === 0 ? [] : ["-t", names.map(literal).join("|")], environment);
-  install(AI_SDK);
-  checkPackage(AI_SDK, "esm-only");
-  compile(AI_SDK);
-  for (const folder of [AI_SDK, LANGGRAPH]) {
     testFolder(folder, () => true, names, environment, "test/runs");
   }
+}
+
+/** Returns whether `--files` names a file in the folder, or was not given. */
+function hasChosenFiles(folder) {
+  return chosenFiles.length === 0 || chosenFiles.some((file) => file.startsWith(`${folder}/`));
+}
+
+/** Returns whether `--files` names the source of a test file, or was not given. */
+function isChosenFile(folder, directory, file) {
+  const source = directory === "build/test" ? join("test", file.replace(/\.js$/, ".ts")) : join(directory, file);
+  return chosenFiles.length === 0 || chosenFiles.includes(join(folder, source));
 }
 
 function testLangGraph(patterns, environment) {
@@ -121,7 +132,12 @@ function compile(folder) {
 
 /** Runs the tests in a directory of a package, by default the compiled ones. */
 function testFolder(folder, isChosen, names, environment, directory = "build/test") {
-  const files = readdirSync(join(folder, directory)).filter((file) => file.endsWith(".test.js") && isChosen(file));
+  const all = existsSync(join(folder, directory)) ? readdirSync(join(folder, directory)) : [];
+  const files = all.filter((file) => file.endsWith(".test.js") && isChosen(file) && isChosenFile(folder, directory, file));
+  if (files.length === 0) {
+    return;
+  }
+  started.push(...files);
   const report = join(REPORTS, `TEST-${basename(folder)}-${basename(directory)}.xml`);
   mkdirSync(REPORTS, { recursive: true });
   const reporters = ["spec", "stdout", join(HOME, "tools/reporter.js"), report].map((value, index) =>
@@ -152,20 +168,26 @@ async function test(isChosen, isLong, names) {
 }
 
 const flags = new Set(process.argv.slice(2).filter((one) => one.startsWith("--")));
-const names = process.argv.slice(2).filter((one) => !one.startsWith("--"));
-const unknown = [...flags].find((flag) => !["--static", "--tests", "--long", "--all"].includes(flag));
+const words = process.argv.slice(2).filter((one) => !one.startsWith("--"));
+const names = flags.has("--files") ? [] : words;
+const chosenFiles = flags.has("--files") ? words.map((file) => resolve(file)) : [];
+const unknown = [...flags].find((flag) => !["--static", "--tests", "--long", "--all", "--files"].includes(flag));
 if (unknown !== undefined) {
   console.error(`check-typescript: unknown argument '${unknown}'; see ./scripts/check-typescript --help`);
   process.exit(64);
 }
 install(HOME);
-const areTestsAlone = flags.has("--tests") || flags.has("--long") || flags.has("--all");
+const isAll = flags.has("--all") || flags.has("--files");
+const areTestsAlone = flags.has("--tests") || flags.has("--long") || isAll;
 if (!areTestsAlone) {
   checkStatically();
 }
 if (!flags.has("--static")) {
-  const isLong = flags.has("--long") || flags.has("--all");
-  await test((file) => flags.has("--all") || file.endsWith(".long.test.js") === isLong, isLong, names);
+  const isLong = flags.has("--long") || isAll;
+  await test((file) => isAll || file.endsWith(".long.test.js") === isLong, isLong, names);
+}
+if (started.length < chosenFiles.length) {
+  failed.push(`only ${started.length} of the ${chosenFiles.length} named test files ran`);
 }
 if (failed.length > 0) {
   console.error(`failed: ${failed.join(", ")}`);
