@@ -45,6 +45,10 @@ final class CaseRun {
     private static final Duration RECOVERY_MAX = Duration.ofSeconds(10);
     private static final Duration LOOK_EVERY = Duration.ofMillis(50);
     private static final double RECOVERED_SHARE = 0.95;
+
+    /** More than one, because a commit that was acknowledged before the recovery phase may be counted in it. */
+    private static final long RECOVERED_COMMITS_MIN = 20;
+
     private static final long FACTS_MIN = 10;
 
     /** Random streams other than those of the processes, which use small numbers. */
@@ -145,9 +149,12 @@ final class CaseRun {
             subject.plan().run(scene);
             stage.cluster().awaitReady();
             stage.marks().phase(Phase.RECOVERY);
+            long healed = tally.commits();
             progress.phase("recovering", stage, RECOVERY_MAX);
             awaitEnough(WINDOW, () -> stage.marks().sinceHealed().compareTo(WINDOW) >= 0);
-            awaitEnough(PATIENCE, () -> tally.commits() >= before + options.trafficMin());
+            // The judge fails a run without commits in this phase, so a loaded machine gets the full timeout.
+            long enough = Math.max(before + options.trafficMin(), healed + RECOVERED_COMMITS_MIN);
+            awaitEnough(PATIENCE, () -> tally.commits() >= enough);
             awaitEnough(RECOVERY_MAX, () -> tally.commitsWithin(WINDOW) >= usual * RECOVERED_SHARE);
             // Mark this immediately, because the judge measures backward from here.
             stage.marks().phase(Phase.AUDIT);

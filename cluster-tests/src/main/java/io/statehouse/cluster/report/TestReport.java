@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Prints the summary of {@code scripts/test}: the slowest classes, the skipped tests and, for each failure, the
- * assertion, the seed and the warnings logged during the test.
+ * Prints the summary of {@code scripts/test}: the slowest classes, slow chaos cases, the skipped tests and, for each
+ * failure, the assertion, the seed and the warnings logged during the test.
  */
 public final class TestReport {
     private static final int SLOWEST_SHOWN = 15;
@@ -26,6 +26,9 @@ public final class TestReport {
     private static final int LINE_CHARS_MAX = 300;
     private static final Pattern SEED = Pattern.compile("-Dstatehouse\\.seed=-?\\d+");
     private static final Pattern REMARKABLE = Pattern.compile("\\b(WARN|ERROR)\\b");
+
+    /** Matches the verdict of a chaos case and each of its rulings, if they are SLOW. */
+    private static final Pattern SLOW_VERDICT = Pattern.compile("(F\\d+ +)?SLOW ");
 
     private final List<TestResult> results;
     private final PrintStream out;
@@ -60,6 +63,7 @@ public final class TestReport {
 
     private boolean print() {
         printSlowest();
+        printMissedTimeBounds();
         printSkipped();
         of(Outcome.FAILED).forEach(this::printFailure);
         out.println();
@@ -87,6 +91,18 @@ public final class TestReport {
                 .forEach(suite -> out.printf(Locale.ROOT, "%8.1f  %s%n", suite.getValue(), suite.getKey()));
     }
 
+    private void printMissedTimeBounds() {
+        List<String> slow = of(Outcome.PASSED).stream()
+                .flatMap(result -> lines(result.output()))
+                .filter(line -> SLOW_VERDICT.matcher(line).lookingAt())
+                .toList();
+        if (!slow.isEmpty()) {
+            out.println();
+            out.println("Chaos cases that missed a time bound, which does not fail the run:");
+            slow.forEach(line -> out.println("  " + line));
+        }
+    }
+
     private void printSkipped() {
         List<TestResult> skipped = of(Outcome.SKIPPED);
         if (!skipped.isEmpty()) {
@@ -111,6 +127,9 @@ public final class TestReport {
         String suite = failure.suite();
         if (suite.startsWith("clients/typescript") || suite.endsWith(".ts")) {
             return "./scripts/check-typescript --all '" + failure.name() + "'";
+        }
+        if (suite.startsWith("cluster-tests/shards")) {
+            return "./scripts/check-python --run -- -m pytest cluster-tests/shards";
         }
         if (suite.contains("/")) {
             // A Python test's suite is its package folder and module, and its parameters follow its name.

@@ -49,6 +49,21 @@ class TestReportTest {
     }
 
     @Test
+    void slowChaosCaseIsReportedAndPasses() throws IOException {
+        assertThat(report("""
+                        <testcase name="survives" classname="io.ChaosSuitesTest" time="40">
+                          <system-out>F01  SLOW     40 s  kill the leader
+                        SLOW     writes resume  gap p50 3000 ms
+                        PASS     traffic recovers
+                        </system-out>
+                        </testcase>""")).isTrue();
+
+        assertThat(text())
+                .contains("  F01  SLOW     40 s  kill the leader\n  SLOW     writes resume  gap p50 3000 ms\n")
+                .doesNotContain("traffic recovers");
+    }
+
+    @Test
     void aFailureIsToldWithItsAssertionItsSeedAndWhatNodesComplainedOf() throws IOException {
         assertThat(report(PASSED, FAILED)).isFalse();
 

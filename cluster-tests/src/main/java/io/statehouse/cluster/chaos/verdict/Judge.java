@@ -157,7 +157,18 @@ public final class Judge {
                 : Ruling.timely("calls end in time", false, worstBy + " ms late: " + CallText.of(worst));
     }
 
+    /** Low throughput after healing is only slow, but a cluster that commits nothing has failed. */
     private static Ruling recovery(Facts facts) {
+        long healed = facts.timeline().begin(Phase.RECOVERY);
+        long audit = facts.timeline().begin(Phase.AUDIT);
+        // An aborted run has no audit phase, and already fails.
+        if (audit != Long.MAX_VALUE && facts.acknowledgedBetween(healed, audit) == 0) {
+            return Ruling.of(
+                    "traffic recovers",
+                    false,
+                    "no commit was acknowledged in the " + (audit - healed) / NANOS_PER_MILLI
+                            + " ms after all faults were healed");
+        }
         double before = facts.baseline();
         double after = facts.rateBefore(Phase.AUDIT);
         return Ruling.timely(

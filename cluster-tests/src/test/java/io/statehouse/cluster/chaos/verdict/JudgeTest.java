@@ -212,6 +212,14 @@ class JudgeTest {
     }
 
     @Test
+    void clusterThatCommitsNothingAfterHealingFails() {
+        calls.removeIf(call -> call.callNanos() >= 10 * SECOND);
+
+        assertThat(judge().text())
+                .containsPattern("FAIL +traffic recovers +no commit was acknowledged in the 10000 ms");
+    }
+
+    @Test
     void theDemandsOfACaseBite() {
         calls.removeIf(call -> call.callNanos() > 6 * SECOND && call.callNanos() < 9 * SECOND);
         marks.add(mark(5, RunTimeline.LEADS, "n1", "1"));
