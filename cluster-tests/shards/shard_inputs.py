@@ -38,7 +38,7 @@ class Inputs:
             return files
         roots = {CHAOS_TEST if test.startswith(CHAOS_PREFIX) else test for test in tests}
         roots.update(script for script in select(files, "scripts/*") if any(script in one for one in shard.commands))
-        runs_clients = any(not root.endswith(".java") for root in roots)
+        runs_clients = bool(shard.commands) or any(not root.endswith(".java") for root in roots)
         modules = {self._module(root) for root in roots if root.endswith(".java")}
         # JUnit loads extensions from service files, and Logback loads appenders from its configuration.
         roots.update(select(files, *(f"{module}/src/test/resources/{{META-INF/*,logback*}}" for module in modules)))
@@ -60,7 +60,9 @@ class Inputs:
             excluded.update(select(files, "compatibility/*"))
         for page in select(files, "*.md", "docs/*"):
             is_shipped = re.search(r"/src/(main|dist)/", page) or (reads_manual and page.startswith("docs/"))
-            if not is_shipped and page.rpartition("/")[2] not in text:
+            # The README of a Maven module or of the scripts is in no package, so a test has to name its path.
+            is_internal = re.fullmatch(r"(cluster-tests|proto|scripts|statehouse-\w+)/README\.md", page)
+            if not is_shipped and (page if is_internal else page.rpartition("/")[2]) not in text:
                 excluded.add(page)
         return [file for file in files if file in used or file not in excluded]
 

@@ -19,7 +19,7 @@ class Shard:
     commands: tuple[str, ...] = ()
     """Shell commands that run in the repository root after the tests. Each counts as one test."""
     tools: tuple[str, ...] = ()
-    """Tools that `.ci/install` adds to those of the default layer."""
+    """Tools that `.ci/run` installs in addition to those of the default layer."""
     in_ci: bool = False
     """Whether `.ci/run` runs it."""
     reads_everything: bool = False
@@ -36,7 +36,7 @@ SHARDS = (
         (
             "*/src/test/java/*/runs/*",
             "integrations/spring-ai/*/{*Run,*Guard,KilledWorker}*.java",
-            "*/test_{run,guard}*.py",
+            "*/test_{run,guard,released_run}*.py",
             "*/test/{run,guard}*.test.{ts,js}",
         ),
         in_ci=True,
@@ -67,9 +67,10 @@ SHARDS = (
             "*/test_release*.py",
             "*/test/release*.test.ts",
         ),
+        tools=("git",),
     ),
     Shard("security", ("*/src/test/java/*/security/*", "proto/*/tls/*")),
-    Shard("node", ("statehouse-node/*",), tools=("prometheus",)),
+    Shard("node", ("statehouse-node/*",), tools=("promtool",)),
     Shard("java-client", ("statehouse-client/*", "integrations/*.java")),
     Shard("browser", ("cluster-tests/*/browser/*",), tools=("chromium", "nginx")),
     Shard(

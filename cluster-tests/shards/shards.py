@@ -226,9 +226,10 @@ class Runner:
         return Counts(*map(int, totals.groups())) if totals else Counts(failed=1)
 
     def _call(self, *command: str) -> bool:
-        environment = {**os.environ, "STATEHOUSE_DIST": str(self._root / "cluster-tests/target/dist")}
-        if command[0] == "scripts/test":
-            environment = dict(os.environ)
+        environment = dict(os.environ)
+        # The default layer sets this itself, once it has built the jars.
+        if command[0] != "scripts/test":
+            environment["STATEHOUSE_DIST"] = str(self._root / "cluster-tests/target/dist")
         return subprocess.run(command, cwd=self._root, env=environment).returncode == 0
 
     def _commit(self) -> str:
@@ -267,7 +268,7 @@ def main(arguments: list[str]) -> bool:
     action = parser.add_mutually_exclusive_group(required=True)
     for name in ("--shard", "--list", "--inputs", "--tools"):
         action.add_argument(name, type=_named)
-    for name in ("--cluster", "--status", "--names", "--ci-names"):
+    for name in ("--cluster", "--status", "--matrix", "--ci-names"):
         action.add_argument(name, action="store_true")
     chosen, rest = parser.parse_known_args(arguments)
     for argument in rest:
@@ -280,8 +281,10 @@ def main(arguments: list[str]) -> bool:
         return runner.status()
     if chosen.shard or chosen.cluster:
         return runner.run(chosen.shard or list(SHARDS), chosen.cluster, tuple(rest))
-    if chosen.names or chosen.ci_names:
-        print(",".join(shard.name for shard in SHARDS if chosen.names or shard.in_ci))
+    if chosen.matrix:
+        print(json.dumps({"include": [{"shard": shard.name, "tools": shard.tools} for shard in SHARDS]}))
+    elif chosen.ci_names:
+        print(",".join(shard.name for shard in SHARDS if shard.in_ci))
     elif chosen.tools:
         print(*sorted({tool for shard in chosen.tools for tool in shard.tools}))
     else:

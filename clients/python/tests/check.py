@@ -153,7 +153,7 @@ class Checks:
         """Tests the shard runner, and that every test belongs to a shard."""
         report = ROOT / "target" / "surefire-reports" / "TEST-shards.xml"
         reported = ("--junit-xml", str(report), "--junit-prefix", str(SHARDS))
-        self.run(f"tests of {SHARDS}", "pytest", "-q", "-p", "no:langsmith_plugin", *reported, folder=SHARDS)
+        self.run(f"tests of {SHARDS}", "pytest", "-q", *reported, folder=SHARDS, PYTEST_DISABLE_PLUGIN_AUTOLOAD="1")
 
 
 def package_or_file(name: str) -> Path:

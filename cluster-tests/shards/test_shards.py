@@ -1,0 +1,240 @@
+"""Tests the shard table against this repository, and the runner against a small one."""
+
+import re
+from collections.abc import Callable
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from shard_steps import Step
+from shard_table import SHARDS, Shard
+from shard_tree import CHAOS_SUITES, CHAOS_TEST, Tree, assign
+from shards import ROOT, Counts, Results, Runner, Sources
+
+CORE = Shard("core", ("core/*",))
+SERVER = Shard("server", ("server/*",))
+PYTHON = Shard("python", ("clients/*/test_a.py",))
+OTHER = Shard("other", ("*",))
+TABLE = (CORE, SERVER, PYTHON, OTHER)
+
+CORE_TEST = "core/src/test/java/io/core/CoreTest.java"
+SERVER_TEST = "server/src/test/java/io/server/ServerTest.java"
+FILES = {
+    "pom.xml": "<module>core</module><module>server</module>",
+    "core/pom.xml": "</parent><artifactId>core</artifactId>",
+    "core/src/main/java/io/core/Core.java": "class Core {}",
+    CORE_TEST: '@Tag("cluster")\nclass CoreTest { Rig rig; }',
+    "core/src/test/java/io/core/Rig.java": "import io.core.disk.Disk;\nclass Rig {}",
+    "core/src/test/java/io/core/disk/Disk.java": "class Disk {}",
+    "core/src/test/java/io/core/QuickTest.java": "class QuickTest {}",
+    "server/pom.xml": "</parent><artifactId>server</artifactId><artifactId>core</artifactId>",
+    "server/src/main/java/io/server/Server.java": "class Server {}",
+    SERVER_TEST: 'class ServerTest { @Tag("cluster") void reads() { read("compatibility", "docs/guide.md"); } }',
+    "clients/python/src/client.py": "",
+    "clients/python/tests/conftest.py": "",
+    "clients/python/tests/test_a.py": "from test_b import helper",
+    "clients/python/tests/test_b.py": "",
+    "clients/python/tests/test_c.py": "",
+    "compatibility/data": "",
+    "docs/guide.md": "",
+    "docs/other.md": "",
+    "scripts/lib.sh": "",
+    "scripts/mutants": "",
+    CHAOS_SUITES: 'PR = List.of("F01", "F02");',
+    CHAOS_TEST: '@Tag("cluster")\nclass ChaosSuitesTest {}',
+}
+
+
+class ScriptedRunner(Runner):
+    """Replaces the build and the test processes."""
+
+    def __init__(self, root: Path, results: Path) -> None:
+        super().__init__(root, TABLE, Results(results))
+        self.ran: list[str] = []
+        self.during: Callable[[Shard], None] = lambda shard: None
+        self.counts: dict[str, Counts] = {}
+        self.exits_with_zero = True
+        self.reported = [
+            "io.core.CoreTest",
+            "io.server.ServerTest$Nested",
+            "io.statehouse.cluster.chaos.ChaosSuitesTest",
+        ]
+
+    def _build(self, key: str) -> bool:
+        return True
+
+    def _test(self, shard: Shard, planned: list[Step]) -> Counts:
+        self.during(shard)
+        self.ran.append(shard.name)
+        return super()._test(shard, planned)
+
+    def _call(self, *command: str) -> bool:
+        for name in self.reported:
+            write(self._root, f"target/surefire-reports/TEST-{name}.xml", "")
+        return self.exits_with_zero
+
+    def _summarize(self, is_printed: bool) -> Counts:
+        return self.counts.get(self.ran[-1], Counts(passed=2))
+
+
+def write(root: Path, file: str, text: str) -> None:
+    (root / file).parent.mkdir(parents=True, exist_ok=True)
+    (root / file).write_text(text)
+
+
+def fingerprints(root: Path) -> dict[str, str]:
+    sources = Sources(root, TABLE)
+    return {shard.name: sources.fingerprint(shard) for shard in (CORE, SERVER, PYTHON)}
+
+
+def statuses(runner: Runner, capsys: pytest.CaptureFixture[str]) -> dict[str, str]:
+    capsys.readouterr()
+    runner.status()
+    return dict(re.findall(r"(?m)^(\S+) +(passed|failed|not run)", capsys.readouterr().out))
+
+
+@pytest.fixture
+def root(tmp_path: Path) -> Path:
+    for file, text in FILES.items():
+        write(tmp_path / "clone", file, text)
+    return tmp_path / "clone"
+
+
+@pytest.fixture
+def runner(root: Path, tmp_path: Path) -> ScriptedRunner:
+    return ScriptedRunner(root, tmp_path / "results")
+
+
+def test_every_test_has_a_shard_and_every_pattern_has_a_test() -> None:
+    assert Sources(ROOT, SHARDS).problems == []
+
+
+def test_manual_lists_every_shard_and_ci_installs_its_tools() -> None:
+    manual = (ROOT / "docs/testing.md").read_text()
+    installable = re.findall(r"(?m)^    ([\w |]+)\)", (ROOT / ".ci/run").read_text())
+    assert len({shard.name for shard in SHARDS}) == len(SHARDS)
+    for shard in SHARDS:
+        assert f"| `{re.sub(r'-[0-9]+$', '-1', shard.name)}`" in manual
+        assert set(shard.tools) <= set(" | ".join(installable).split(" | "))
+
+
+@pytest.mark.parametrize(
+    "test",
+    [
+        "clients/python/tests/test_guard_bank.py",
+        "integrations/langgraph/tests/test_run_limits.py",
+        "integrations/ai-sdk/test/runs/guard.test.js",
+        "integrations/spring-ai/src/test/java/io/statehouse/springai/runs/ReplayTest.java",
+        "cluster-tests/src/test/java/io/statehouse/cluster/runs/BankCase.java",
+    ],
+)
+def test_new_run_test_joins_the_runs_shard(test: str) -> None:
+    assert assign(SHARDS, [test])[0]["runs"] == [test]
+
+
+def test_unassigned_test_and_unused_pattern_are_reported() -> None:
+    tests, problems = assign([Shard("a", ("x/{A,B}*",)), Shard("b", ("x/A*",))], ["x/A1", "x/B1", "y/C1"])
+    assert tests == {"a": ["x/A1", "x/B1"], "b": []}
+    assert [problem.partition(";")[0] for problem in problems] == [
+        "pattern x/A* of shard b matches no test",
+        "y/C1 belongs to no shard",
+    ]
+
+
+def test_inventory_follows_inherited_tags_and_omits_release_tests(root: Path) -> None:
+    folder = "core/src/test/java/io/core"
+    write(root, f"{folder}/Base.java", '@Tag("cluster")\nabstract class Base {}')
+    write(root, f"{folder}/Middle.java", "abstract class Middle extends Base {}")
+    write(root, f"{folder}/LeafTest.java", "class LeafTest extends Middle {}")
+    write(root, f"{folder}/HugeTest.java", '@Tag("cluster")\n@Tag("release")\nclass HugeTest {}')
+    tests = [test for test in Tree(root).tests if not test.endswith(".py")]
+    assert tests == [CORE_TEST, f"{folder}/LeafTest.java", SERVER_TEST, "chaos/F01", "chaos/F02"]
+
+
+@pytest.mark.parametrize(
+    ("file", "discarded"),
+    [
+        ("pom.xml", "core server python"),
+        ("scripts/lib.sh", "core server python"),
+        ("a-new-file", "core server python"),
+        ("core/src/main/java/io/core/Core.java", "core server python"),
+        ("server/src/main/java/io/server/Server.java", "server python"),
+        (CORE_TEST, "core"),
+        ("core/src/test/java/io/core/disk/Disk.java", "core"),
+        ("core/src/test/java/io/core/QuickTest.java", ""),
+        ("clients/python/src/client.py", "python"),
+        ("clients/python/tests/conftest.py", "python"),
+        ("clients/python/tests/test_b.py", "python"),
+        ("clients/python/tests/test_c.py", ""),
+        ("compatibility/data", "server"),
+        ("docs/guide.md", "server"),
+        ("docs/other.md", ""),
+        ("scripts/mutants", ""),
+        ("core/target/output", ""),
+    ],
+)
+def test_change_discards_only_results_that_depend_on_it(root: Path, file: str, discarded: str) -> None:
+    before = fingerprints(root)
+    write(root, file, FILES.get(file, "") + "\n")
+    assert [name for name, after in fingerprints(root).items() if after != before[name]] == discarded.split()
+
+
+def test_command_and_its_script_are_part_of_the_fingerprint(root: Path) -> None:
+    with_command = replace(CORE, commands=("./scripts/mutants run all",))
+    sources = Sources(root, TABLE)
+    assert sources.fingerprint(with_command) != sources.fingerprint(CORE)
+    assert {"scripts/mutants", "clients/python/src/client.py"} <= sources.inputs(with_command).keys()
+
+
+def test_result_returns_when_a_change_is_reverted(
+    root: Path, runner: ScriptedRunner, capsys: pytest.CaptureFixture[str]
+) -> None:
+    runner.counts["server"] = Counts(passed=1, skipped=1)
+    assert not runner.run([CORE, SERVER])
+    assert capsys.readouterr().out.endswith("\n3 passed, 0 failed, 1 skipped\n")
+    write(root, CORE_TEST, FILES[CORE_TEST] + "\n")
+    assert statuses(runner, capsys)["core"] == "not run"
+    write(root, CORE_TEST, FILES[CORE_TEST])
+    assert statuses(runner, capsys) == {"core": "passed", "server": "failed", "python": "not run", "other": "not run"}
+    assert not runner.status()
+
+
+def test_interrupted_run_continues_with_the_shards_that_have_not_passed(runner: ScriptedRunner) -> None:
+    def interrupt(shard: Shard) -> None:
+        if shard == PYTHON:
+            raise KeyboardInterrupt
+
+    runner.during, runner.counts = interrupt, {"server": Counts(failed=1)}
+    with pytest.raises(KeyboardInterrupt):
+        runner.run(list(TABLE), skips_passed=True)
+    runner.during, runner.counts, runner.ran = lambda shard: None, {}, []
+    assert runner.run(list(TABLE), skips_passed=True)
+    assert runner.ran == ["server", "python", "other"]
+    assert runner.status()
+
+
+def test_result_is_not_recorded_if_inputs_change_during_the_run(
+    root: Path, runner: ScriptedRunner, capsys: pytest.CaptureFixture[str]
+) -> None:
+    runner.during = lambda shard: write(root, CORE_TEST, FILES[CORE_TEST] + "\n")
+    runner.run([CORE])
+    write(root, CORE_TEST, FILES[CORE_TEST])
+    assert statuses(runner, capsys)["core"] == "not run"
+
+
+def test_result_is_not_recorded_with_extra_arguments(
+    runner: ScriptedRunner, capsys: pytest.CaptureFixture[str]
+) -> None:
+    assert runner.run([CORE], maven_arguments=("-Dstatehouse.seed=1",))
+    assert statuses(runner, capsys)["core"] == "not run"
+
+
+def test_crashed_test_process_fails_the_shard(runner: ScriptedRunner) -> None:
+    runner.exits_with_zero = False
+    assert not runner.run([PYTHON])
+
+
+def test_class_without_a_report_fails_the_shard(root: Path, runner: ScriptedRunner) -> None:
+    write(root, "target/surefire-reports/TEST-io.core.CoreTest.xml", "from an earlier run")
+    runner.reported = []
+    assert not runner.run([CORE])
