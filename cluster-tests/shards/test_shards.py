@@ -182,7 +182,7 @@ def test_change_discards_only_results_that_depend_on_it(root: Path, file: str, d
 def test_command_and_its_script_are_part_of_the_fingerprint(root: Path) -> None:
     with_command = replace(CORE, commands=("./scripts/mutants run all",))
     sources = Sources(root, TABLE)
-    assert sources.fingerprint(with_command) != sources.fingerprint(CORE)
+    assert sources.fingerprint(with_command) != sources.fingerprint(replace(CORE, commands=("./scripts/mutants list",)))
     assert {"scripts/mutants", "clients/python/src/client.py"} <= sources.inputs(with_command).keys()
 
 
