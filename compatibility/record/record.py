@@ -1,10 +1,13 @@
 """Records what a release promises: its public API, its stored data and its responses.
 
-Needs Python 3.12 (the only version that all adapters support), Node, a JDK, and compiled tests (./scripts/dev).
+Needs Python 3.12 (the only version that all adapters support), Node, a JDK, libfaketime, and compiled
+tests (./scripts/dev).
 """
 
 import argparse
 import json
+import os
+import secrets
 import shutil
 import socket
 import subprocess
@@ -14,12 +17,13 @@ import tempfile
 import time
 import urllib.request
 import zipfile
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
 import agent_methods
+import erasures
 import key_values
 from transcript import Transcript
 
@@ -28,10 +32,15 @@ ROOT = HERE.parents[1]
 JAVA_ADAPTERS = ("integrations/langchain4j", "integrations/langgraph4j", "integrations/spring-ai")
 NPM_PACKAGES = (
     "clients/typescript",
+    "integrations/ai-sdk",
     "integrations/langgraph-js",
     "integrations/openai-agents-js",
     "integrations/openclaw",
 )
+PYTHON_BINDINGS = ("langgraph", "openai-agents", "pydantic-ai")
+SPRING_AGENT = ROOT / "integrations/spring-ai/src/test/java/io/statehouse/springai/ReleasedAgent.java"
+RUNS_TIME = "2026-01-01 00:00:00"
+"""The node's time, in UTC, while runs are recorded. Approvals expire, so the tests set their clock to an hour later."""
 READY_SECONDS = 120
 
 
@@ -60,6 +69,9 @@ def main() -> None:
         build_reducer(release, Path(scratch, "classes"), recorded / "reducers")
         record_agent_methods(release, Path(scratch, "empty"), recorded)
         record_data(release, Path(scratch), recorded)
+        record_unfinished_erasure(release, Path(scratch, "erasing"), recorded)
+        record_local_mode(release, Path(scratch, "local"), recorded)
+        record_runs(release, Path(scratch), recorded)
         record_api(release)
         shutil.copytree(recorded, output)
     (HERE.parent / "last-release").write_text(f"{release.name}\n")
@@ -76,14 +88,8 @@ def build_adapters(release: Path) -> None:
     for package in NPM_PACKAGES:
         run("node", release / "clients/typescript/tools/install.js", release / package)
         run("npm", "--prefix", release / package, "run", "prepack")
-    # The quickest check that installs the release's Python environment.
-    run(
-        "env",
-        f"PYTHON={sys.executable}",
-        release / "scripts/check-python",
-        "--static",
-        release / "integrations/rustic-ai",
-    )
+    # Running an empty program installs the release's Python environment.
+    run("env", f"PYTHON={sys.executable}", release / "scripts/check-python", "--run", "--", "-c", "")
 
 
 def build_reducer(release: Path, classes: Path, output: Path) -> None:
@@ -104,10 +110,17 @@ def record_agent_methods(release: Path, data: Path, output: Path) -> None:
 
 
 def record_data(release: Path, scratch: Path, output: Path) -> None:
-    data, backup = scratch / "data", scratch / "backup"
-    with running(release, data, output) as node:
+    data, backup, archive = scratch / "data", scratch / "backup", scratch / "archive"
+    archive.mkdir()
+    (output / "archive.key").write_text(f"{secrets.token_hex(32)}\n")
+    archiving = {"STATEHOUSE_ARCHIVE_URL": str(archive), "STATEHOUSE_ARCHIVE_KEY_FILE": str(output / "archive.key")}
+    with running(release, data, output, archiving) as node:
         ctl = (release / "scripts/statehousectl", "--address", node.api)
         writes, reads = Transcript(node.http, "agents"), Transcript(node.http, "agents")
+        # This comes first, because the cleanup purges the Raft log, from which the killed node must recover.
+        unerased = erasures.write(writes)
+        run(*ctl, "archive", "sync")
+        erase(release, node, "archived")
         timelines = key_values.write(writes)
         write_through_adapters(release, node)
         tokens = {name: run(*ctl, "token", "create", name, "--grant", "admin:*") for name in ("admin", "revoked")}
@@ -119,7 +132,9 @@ def record_data(release: Path, scratch: Path, output: Path) -> None:
         agent_methods.read_permanent(reads, work)
         reads.save(output / "reads.jsonl")
         run(*ctl, "backup", backup)
+        run(*ctl, "archive", "sync")
         node.process.kill()
+    pack(archive, output / "archive.tar.gz")
     pack(backup, output / "backup.tar.gz")
     pack(data, output / "killed.tar.gz")
     with running(release, data, output):
@@ -129,20 +144,72 @@ def record_data(release: Path, scratch: Path, output: Path) -> None:
         resumed = Transcript(node.http, "agents")
         key_values.resume(resumed, timelines)
         agent_methods.resume(resumed, work)
+        erase(release, node, "exported")
+        exported = run(release / "scripts/statehousectl", "--address", node.api, "erasure", "export")
+    (output / "erasures.jsonl").write_text(f"{exported}\n")
     resumed.mask(stored="\n".join(writes.steps + reads.steps))
     resumed.save(output / "resume.jsonl")
-    facts = {"last.commit": last["commitTs"], "last.millis": last["wallTimeMs"]}
+    facts = {"last.commit": last["commitTs"], "last.millis": last["wallTimeMs"], "unerased.commit": unerased}
     facts |= {f"token.{name}": secret for name, secret in tokens.items()}
     (output / "recorded.properties").write_text("".join(f"{name}={value}\n" for name, value in facts.items()))
+
+
+def erase(release: Path, node: Node, agent: str) -> None:
+    """Erases an agent with its names, and waits until the disk is clean."""
+    scope = ("--namespace", erasures.NAMESPACE, agent, "--all", "--names")
+    run(release / "scripts/statehousectl", "--address", node.api, "erase", *scope, "--reason=test", "--yes", "--now")
 
 
 def write_through_adapters(release: Path, node: Node) -> None:
     run(python_of(release), "-B", HERE / "python_adapters.py", node.api)
     run("node", HERE / "typescript-adapters.mjs", release, node.http)
+    run(java(), "-cp", adapters_class_path(release), HERE / "JavaAdapters.java", node.api)
+
+
+def record_unfinished_erasure(release: Path, data: Path, output: Path) -> None:
+    with running(release, data, output) as node:
+        erasures.begin_long_erasure(Transcript(node.http, erasures.NAMESPACE))
+    pack(data, output / "erasing.tar.gz")
+
+
+def record_local_mode(release: Path, data: Path, output: Path) -> None:
+    run("env", f"STATEHOUSE_DIST={release / 'dist'}", python_of(release), "-B", HERE / "local_mode.py", data)
+    pack(data, output / "local.tar.gz")
+
+
+def record_runs(release: Path, scratch: Path, output: Path) -> None:
+    """Runs the agents of this checkout's tests with the release's bindings."""
+    data, classes, runs = scratch / "runs", scratch / "spring", output / "runs"
+    runs.mkdir()
+    class_path = adapters_class_path(release)
+    run(java().with_name("javac"), "-parameters", "-proc:none", "-cp", class_path, "-d", classes, SPRING_AGENT)
+    with running(release, data, output, clock_at(RUNS_TIME)) as node:
+        for binding in PYTHON_BINDINGS:
+            agent = ROOT / "integrations" / binding / "tests/released_agent.py"
+            run("env", f"PYTHONPATH={ROOT / 'clients/python/tests'}", python_of(release), "-B", agent, node.api, runs)
+        run("node", HERE / "typescript-runs.mjs", release, node.http, runs)
+        run(java(), "-cp", f"{classes}:{class_path}", "io.statehouse.springai.ReleasedAgent", node.api, runs)
+    pack(data, runs / "data.tar.gz")
+
+
+def clock_at(start: str) -> dict[str, str]:
+    """Returns the environment that starts a process's wall clock at a time in UTC."""
+    libraries = sorted(Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"))
+    if not libraries:
+        sys.exit("libfaketime is missing: apt-get install faketime")
+    return {
+        "LD_PRELOAD": str(libraries[0]),
+        "FAKETIME": f"@{start}",
+        "FAKETIME_DONT_FAKE_MONOTONIC": "1",
+        "FAKETIME_FORCE_MONOTONIC_FIX": "0",
+        "TZ": "UTC",
+    }
+
+
+def adapters_class_path(release: Path) -> str:
     built = [release / adapter / "target" for adapter in JAVA_ADAPTERS]
-    class_path = ":".join(f"{target}/classes:{(target / 'compile.classpath').read_text()}" for target in built)
-    client = library(release, "class_path", "statehousectl")
-    run(java(), "-cp", f"{client}:{class_path}", HERE / "JavaAdapters.java", node.api)
+    adapters = ":".join(f"{target}/classes:{(target / 'compile.classpath').read_text()}" for target in built)
+    return f"{library(release, 'class_path', 'statehousectl')}:{adapters}"
 
 
 def record_api(release: Path) -> None:
@@ -154,14 +221,15 @@ def record_api(release: Path) -> None:
 
 
 @contextmanager
-def running(release: Path, data: Path, output: Path) -> Iterator[Node]:
+def running(release: Path, data: Path, output: Path, environment: Mapping[str, str] | None = None) -> Iterator[Node]:
     """Runs a single node of the release, and stops it gracefully."""
     with ExitStack() as sockets:
         listeners = [sockets.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(3)]
         api, raft, http = (f"127.0.0.1:{listener.getsockname()[1]}" for listener in listeners)
     flags = ["--init", "--data-dir", str(data), "--addr", api, "--raft-addr", raft, "--http-addr", http]
     flags += ["--agent-reducers-dir", str(output / "reducers")]
-    with subprocess.Popen([release / "scripts/statehoused", *flags], stdout=subprocess.DEVNULL) as process:
+    command = [str(release / "scripts/statehoused"), *flags]
+    with subprocess.Popen(command, env={**os.environ, **(environment or {})}, stdout=subprocess.DEVNULL) as process:
         try:
             deadline = time.monotonic() + READY_SECONDS
             while not is_ready(http):
@@ -186,7 +254,7 @@ def pack(directory: Path, archive: Path) -> None:
 
     def anonymized(entry: tarfile.TarInfo) -> tarfile.TarInfo | None:
         entry.uid, entry.gid, entry.uname, entry.gname = 0, 0, "", ""
-        return None if Path(entry.name).name.startswith(("LOG", "in_use.lock", "ballast")) else entry
+        return None if Path(entry.name).name.startswith(("LOG", "in_use.lock", "ballast", "node.log")) else entry
 
     with tarfile.open(archive, "w:gz") as tar:
         tar.add(directory, ".", filter=anonymized)

@@ -22,6 +22,7 @@ WILDCARDS = {
     "quotedMillis": r'"1\d{12}"',
 }
 TIME_OF_READ = r'(?<="fetch_timestamp":)\d+'
+ELAPSED = r'(?<="ambiguous_ms":)\d+'
 
 _transactions = itertools.count(1)
 
@@ -78,7 +79,8 @@ class Transcript:
 
     def save(self, file: Path) -> None:
         text = "".join(f"{step}\n" for step in self.steps)
-        file.write_text(re.sub(TIME_OF_READ, '"$millis"', text), encoding="utf-8")
+        text = re.sub(ELAPSED, '"$elapsed"', re.sub(TIME_OF_READ, '"$millis"', text))
+        file.write_text(text, encoding="utf-8")
 
 
 def _new_values(pattern: str, text: str, stored: str) -> list[str]:

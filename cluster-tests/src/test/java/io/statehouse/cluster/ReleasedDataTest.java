@@ -110,7 +110,7 @@ class ReleasedDataTest {
         try (var node = EmbeddedStatehouse.at(directory);
                 var client = StatehouseClient.connect(
                         ClientOptions.of(node.address()).namespace(NAMESPACE))) {
-            ReleasedErasure.eraseAgent(client, node.address(), COUNTER.agentId());
+            ReleasedErasure.eraseAgent(client, node.address(), COUNTER.agentId(), true);
         }
 
         assertThat(OfflineRebuild.run(directory).difference()).isNull();

@@ -20,24 +20,29 @@ public final class ReleasedErasure {
 
     private ReleasedErasure() {}
 
-    public static void eraseAgent(StatehouseClient client, String address, String agent) {
+    /**
+     * Erases an agent with its names, and returns the receipt.
+     *
+     * @param isLegacy whether the release wrote its commits before feature level 11
+     */
+    public static Erasure eraseAgent(StatehouseClient client, String address, String agent, boolean isLegacy) {
         await().atMost(TIMEOUT).until(() -> client.admin().clusterStatus().featureLevel() >= FeatureLevel.ERASURE);
         assertThat(versionsOf(client, agent)).isNotEmpty();
 
         Erasure erasure = client.erasures().erase("test", List.of(ErasureTarget.agent(agent)), true);
 
-        assertThat(erasure.legacyCommits()).isPositive();
+        assertCountsLegacyCommits(erasure, isLegacy);
         assertErased(client, address, agent);
+        return erasure;
     }
 
     /** Erases the text of a tool call's key by searching for it, and checks that the call stays recorded. */
-    public static void eraseToolCallKey(StatehouseClient client, String key) {
+    public static void eraseToolCallKey(StatehouseClient client, String key, boolean isLegacy) {
         List<ErasureTarget> targets = matchesIn(client, ReservedKeys.TOOLS, key).stream()
                 .map(TextMatch::target)
                 .toList();
 
-        assertThat(client.erasures().erase("test", targets, false).legacyCommits())
-                .isPositive();
+        assertCountsLegacyCommits(client.erasures().erase("test", targets, false), isLegacy);
 
         assertThat(matchesIn(client, ReservedKeys.TOOLS, key)).isEmpty();
         assertThat(client.agentLayer().tools("test").get(key).text()).contains("@erased:");
@@ -48,6 +53,13 @@ public final class ReleasedErasure {
         VerifyResult verified = client.admin().verify(address, 0, (done, all) -> {});
         assertThat(verified.intact()).as(verified.reason()).isTrue();
         assertThat(verified.rewritten()).isPositive();
+    }
+
+    private static void assertCountsLegacyCommits(Erasure erasure, boolean isLegacy) {
+        assertThat(erasure.commits()).isPositive();
+        assertThat(erasure.legacyCommits() > 0)
+                .as("legacy commits in %s", erasure)
+                .isEqualTo(isLegacy);
     }
 
     private static List<TextMatch> versionsOf(StatehouseClient client, String agent) {

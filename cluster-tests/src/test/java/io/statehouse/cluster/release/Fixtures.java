@@ -23,6 +23,11 @@ record Fixtures(Path directory) {
         }
     }
 
+    /** Returns whether the release wrote its commits before feature level 11, which added erasure. */
+    boolean predatesErasure() {
+        return directory.endsWith("format-2");
+    }
+
     Path file(String name) {
         return directory.resolve(name);
     }

@@ -23,6 +23,7 @@ final class RecordedJson {
     private static final Map<String, String> WILDCARDS = Map.of(
             "$time", "\"\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z\"",
             "$day", "\"\\d{4}-\\d\\d(-\\d\\d)?\"",
+            "$elapsed", "\\d+",
             "$millis", "\\d{13}",
             "$quotedMillis", "\"\\d{13}\"");
 

@@ -71,13 +71,13 @@ class ReleasedFixturesTest {
     @Test
     @Tag("cluster")
     void stoppedNodeOpensWithAllData() throws Exception {
-        assertOpensWithAllData(release.unpack("stopped", directory));
+        assertOpensWithAllData(release, release.unpack("stopped", directory));
     }
 
     /** The state of a killed node is behind its Raft log, so this build applies the release's entries. */
     @Test
     void killedNodeRecoversAllData() throws Exception {
-        assertOpensWithAllData(release.unpack("killed", directory));
+        assertOpensWithAllData(release, release.unpack("killed", directory));
     }
 
     @Test
@@ -86,7 +86,7 @@ class ReleasedFixturesTest {
         Path data = directory.resolve("data");
         var unused = Restore.run(release.unpack("backup", directory.resolve("backup")), data, "n1");
 
-        assertOpensWithAllData(data);
+        assertOpensWithAllData(release, data);
     }
 
     @Test
@@ -97,12 +97,13 @@ class ReleasedFixturesTest {
         List<String> exported = new ArrayList<>();
         try (var node = EmbeddedStatehouse.at(directory.resolve("first"));
                 var client = StatehouseClient.connect(largeValues(node.address()))) {
-            ReleasedErasure.eraseAgent(client, node.address(), "ada");
-            assertThat(client.erasures().awaitClean(1, TIMEOUT).clean()).isTrue();
+            var erasure = ReleasedErasure.eraseAgent(client, node.address(), "ada", release.predatesErasure());
+            assertThat(client.erasures().awaitClean(erasure.number(), TIMEOUT).clean())
+                    .isTrue();
             assertThat(client.erasures().export(exported::add)).isTrue();
             try (var agents =
                     StatehouseClient.connect(ClientOptions.of(node.address()).namespace("agents"))) {
-                ReleasedErasure.eraseToolCallKey(agents, "bounced");
+                ReleasedErasure.eraseToolCallKey(agents, "bounced", release.predatesErasure());
             }
         }
         var list = ErasureList.read(Files.write(directory.resolve("erasures"), exported));
@@ -114,7 +115,8 @@ class ReleasedFixturesTest {
         try (var node = EmbeddedStatehouse.at(directory.resolve("second"));
                 var client = StatehouseClient.connect(largeValues(node.address()))) {
             ReleasedErasure.assertErased(client, node.address(), "ada");
-            assertThat(client.erasures().awaitClean(1, TIMEOUT).clean()).isTrue();
+            long number = client.erasures().list().getLast().number();
+            assertThat(client.erasures().awaitClean(number, TIMEOUT).clean()).isTrue();
         }
     }
 
@@ -159,7 +161,7 @@ class ReleasedFixturesTest {
         }
     }
 
-    private void assertOpensWithAllData(Path data) throws Exception {
+    static void assertOpensWithAllData(Fixtures release, Path data) throws Exception {
         try (var node = EmbeddedStatehouse.at(data);
                 var client = StatehouseClient.connect(largeValues(node.address()))) {
             assertThat(client.put("ada", "new", Json.of(1)).commitTs())
