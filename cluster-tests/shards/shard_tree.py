@@ -14,7 +14,7 @@ CHAOS_PREFIX = "chaos/"
 CHAOS_TEST = "cluster-tests/src/test/java/io/statehouse/cluster/chaos/ChaosSuitesTest.java"
 CHAOS_SUITES = "cluster-tests/src/main/java/io/statehouse/cluster/chaos/cases/Suites.java"
 
-_GENERATED = {".git", "target", "dist", "node_modules", "__pycache__", ".statehouse"}
+_GENERATED = {".git", "target", "dist", "node_modules", ".statehouse"}
 _GENERATED |= {".mypy_cache", ".pytest_cache", ".ruff_cache", ".hypothesis"}
 _CLUSTER_TAG = re.compile(r'@[\w.]*Tag\((value *= *)?"cluster"\)')
 
@@ -39,9 +39,9 @@ class Tree:
                 here = Path(folder).relative_to(self.root)
                 if "src" not in here.parts:
                     folders[:] = set(folders) - _GENERATED - {"build"}
-                folders[:] = set(folders) - {"__pycache__"}
                 names += [(here / file).as_posix() for file in files]
-        return sorted({name for name in names if os.path.isfile(f"{self.root}/{name}")})
+        # Python writes its bytecode beside any module that a test imports.
+        return sorted({name for name in names if "__pycache__/" not in name and os.path.isfile(f"{self.root}/{name}")})
 
     def text(self, file: str) -> str:
         if file not in self._texts:

@@ -171,6 +171,7 @@ def test_inventory_follows_inherited_tags_and_omits_release_tests(root: Path) ->
         ("docs/other.md", ""),
         ("scripts/mutants", ""),
         ("core/target/output", ""),
+        ("core/src/test/python/__pycache__/helper.pyc", ""),
     ],
 )
 def test_change_discards_only_results_that_depend_on_it(root: Path, file: str, discarded: str) -> None:
