@@ -17,6 +17,7 @@ export const LEASE_TOKEN = "token/";
 export const PAUSES = "@pauses";
 export const RESULT_NOT_STORED = "result not stored: ";
 export const RESULT_REFERENCE = "@result";
+export const RUNS = "@runs";
 export const SESSION = "@events:";
 export const SESSION_CATALOG = "@event-sessions";
 export const SESSION_EVENTS = "events";
@@ -25,6 +26,7 @@ export const TIMELINE_MARKS = "@timeline";
 export const TOOLS = "@tools";
 export const TOOL_CLAIMS = "@tool-claims";
 export const TOOL_RESULTS = "tool-results";
+export const WORKERS = "@workers";
 
 /** Names an approval together with the action and the arguments that it must be for. */
 export type UseApproval = {
@@ -48,6 +50,13 @@ export type DecisionInfo = {
   readonly at: string;
 };
 
+/** The reason why the server withdrew an unused approval, and who had approved it before. */
+export type WithdrawalInfo = {
+  readonly reason: string;
+  readonly at: string;
+  readonly approved_by?: string;
+};
+
 /** The key that exists while an approval can be used. */
 export type GrantKey = {
   readonly agent_id: string;
@@ -69,6 +78,9 @@ export type UsableApproval = {
   readonly expires_at: string;
   readonly decision: DecisionInfo | null;
   readonly used_at: string | null;
+  readonly run?: string;
+  readonly labels?: Record<string, string>;
+  readonly withdrawal?: WithdrawalInfo;
   readonly grant: GrantKey;
 };
 
@@ -82,7 +94,7 @@ export type DecideApproval = {
   readonly if_pending?: boolean | undefined;
 };
 
-/** An approval. `digest` is a hash of the action and its arguments. */
+/** An approval. `digest` is a hash of the action and its arguments. One that a guard requested names its `run` and has that run's `labels`. One with a `withdrawal` has the status `refused`. */
 export type ApprovalInfo = {
   readonly id: string;
   readonly status: ApprovalStatus;
@@ -97,6 +109,9 @@ export type ApprovalInfo = {
   readonly expires_at: string;
   readonly decision: DecisionInfo | null;
   readonly used_at: string | null;
+  readonly run?: string;
+  readonly labels?: Record<string, string>;
+  readonly withdrawal?: WithdrawalInfo;
 };
 
 /** Reads an approval, waiting up to `wait_ms` while it is pending. */
@@ -170,7 +185,36 @@ export type Fence = {
   readonly token: number;
 };
 
-/** Appends the events whose keys the session has not seen, in one commit with `reads` as its read set. The same commit creates the session if needed, and adds or removes pauses. */
+/** The runs that a new run supersedes: those of its agent, or all in its session. */
+export type SupersedeScope = "agent" | "session";
+
+/** The effect of a new message on a paused run. */
+export type OnMessage = "supersede" | "refuse";
+
+/** A new run. With `force`, it starts even if an unfinished run should be continued instead. */
+export type RunStart = {
+  readonly agent?: string | undefined;
+  readonly labels?: Record<string, string> | undefined;
+  readonly context?: unknown | undefined;
+  readonly version?: string | undefined;
+  readonly input?: string | undefined;
+  readonly history?: string | undefined;
+  readonly instructions?: string | undefined;
+  readonly supersede?: SupersedeScope | undefined;
+  readonly on_message?: OnMessage | undefined;
+  readonly worker: string;
+  readonly lease_ms: number;
+  readonly force?: boolean | undefined;
+};
+
+/** The run on whose behalf events are recorded. With `start`, their commit creates it; otherwise it is a fence. */
+export type RecordingRun = {
+  readonly id: string;
+  readonly invocation: string;
+  readonly start?: RunStart | undefined;
+};
+
+/** Appends the events whose keys the session has not seen, in one commit with `reads` as its read set. The same commit creates the session if needed, and adds or removes pauses. Only `events.record` and `budget.reserve` accept a `run`. With `first_sequence`, the request fails if the session has been purged since it began with that number. */
 export type RecordEvents = {
   readonly session_id: string;
   readonly events?: ReadonlyArray<KeyedEvent> | undefined;
@@ -180,6 +224,8 @@ export type RecordEvents = {
   readonly unpause?: ReadonlyArray<string> | undefined;
   readonly expected_sequence?: number | undefined;
   readonly fences?: ReadonlyArray<Fence> | undefined;
+  readonly run?: RecordingRun | undefined;
+  readonly first_sequence?: number | undefined;
 };
 
 /** Requests an approval, or returns the existing request with this id. */
@@ -194,10 +240,11 @@ export type RequestApproval = {
   readonly record?: RecordEvents | undefined;
 };
 
-/** The sequence number of each event, or null if its key was known, and the length of the session. */
+/** The sequence number of each event, or null if its key was known, and the session's last sequence number. A session that started again after a purge has a `first_sequence`. */
 export type Recorded = {
   readonly sequences: Array<number | null>;
   readonly event_count: number;
+  readonly first_sequence?: number;
 };
 
 /** The response to a request. */
@@ -215,6 +262,9 @@ export type RequestedApproval = {
   readonly expires_at: string;
   readonly decision: DecisionInfo | null;
   readonly used_at: string | null;
+  readonly run?: string;
+  readonly labels?: Record<string, string>;
+  readonly withdrawal?: WithdrawalInfo;
   readonly recorded?: Recorded;
 };
 
@@ -442,7 +492,7 @@ export type CreateSession = {
   readonly writers?: WriterPolicy | undefined;
 };
 
-/** Whether a session has an open pause, ends with an `error` event, or neither. */
+/** Whether a session has an open pause, has an abandoned run or ends with an `error` event, or neither. */
 export type SessionStatus = "paused" | "failed" | "ok";
 
 /** The sums over `llm_request` and `llm_response` events. */
@@ -462,7 +512,7 @@ export type SessionSummary = {
   readonly errors: number;
 };
 
-/** An event session. It has a `summary` only on request. */
+/** An event session. It has a `summary` only on request. If it started again after a purge, its events are those from `first_sequence` to `event_count`. */
 export type SessionInfo = {
   readonly id: string;
   readonly name?: string;
@@ -472,6 +522,7 @@ export type SessionInfo = {
   readonly labels?: Record<string, string>;
   readonly writers: WriterPolicy;
   readonly summary?: SessionSummary;
+  readonly first_sequence?: number;
 };
 
 /** Hides a session, or with `purge` deletes its events too. */
@@ -550,6 +601,7 @@ export type PauseInfo = {
   readonly paused_at: string;
   readonly status: string;
   readonly ready: boolean;
+  readonly run?: string;
 };
 
 /** A page of pauses. */
@@ -676,6 +728,125 @@ export type EventTotals = {
   readonly types?: Record<string, number>;
 };
 
+/** One attempt of a run. */
+export type RunFence = {
+  readonly id: string;
+  readonly invocation: string;
+};
+
+/** A business key. `name` is its masked ledger key, and `sha256` the hash of the unmasked one. */
+export type BusinessKey = {
+  readonly name: string;
+  readonly sha256: string;
+};
+
+/** A validated argument that the model did not send. `path` is an array of member names and indices. */
+export type DefaultArgument = {
+  readonly path: unknown;
+  readonly value: unknown;
+};
+
+/** The answer of an application's `reconcile` function. */
+export type FindingOutcome = "succeeded" | "not_done" | "unknown";
+
+/** The result of reconciling a claim. `claim` and `asked_at_ms` repeat those of the verdict. */
+export type GuardFinding = {
+  readonly claim: number;
+  readonly asked_at_ms: number;
+  readonly outcome: FindingOutcome;
+  readonly output?: unknown | undefined;
+};
+
+/** Decides a guarded call. `plan` is the event key of the response that planned it, and `displaced` has the run's steps whose plans were replaced. With `check_only`, it never claims, waits or asks for a reconciliation. */
+export type BeginGuard = {
+  readonly session_id: string;
+  readonly run: RunFence;
+  readonly agent: string;
+  readonly parent?: string | undefined;
+  readonly step: string;
+  readonly call_id: string;
+  readonly plan?: string | undefined;
+  readonly tool: string;
+  readonly holder: string;
+  readonly id: string;
+  readonly key?: BusinessKey | undefined;
+  readonly input: unknown;
+  readonly digest: string;
+  readonly given: string;
+  readonly defaults?: ReadonlyArray<DefaultArgument> | undefined;
+  readonly displaced?: ReadonlyArray<string> | undefined;
+  readonly approval: boolean;
+  readonly approval_ttl_ms: number;
+  readonly claim_ms: number;
+  readonly keep_ms: number;
+  readonly settle_after_ms: number;
+  readonly can_reconcile: boolean;
+  readonly finding?: GuardFinding | undefined;
+  readonly reason?: string | undefined;
+  readonly check_only?: boolean | undefined;
+  readonly wait_ms?: number | undefined;
+  readonly record?: RecordEvents | undefined;
+};
+
+/** The next action of the caller of `guard.begin`. After the last three, it repeats the request. */
+export type GuardVerdict = "execute" | "reuse" | "refuse" | "pause" | "wait" | "reconcile" | "revise";
+
+/** The status of the tool result that reports a refusal to the model. */
+export type RefusalStatus = "rejected" | "conflict" | "error";
+
+/** The reason why a guarded call pauses. */
+export type GuardPauseKind = "approval" | "outcome_unknown";
+
+/** An event that the server added to the session. */
+export type AddedEvent = {
+  readonly type: string;
+  readonly payload: Json;
+  readonly sequence: number;
+};
+
+/** The response to `guard.begin`, with the call's ledger `key`. The verdict `execute` has a `claim`; `reuse` an `output`; `refuse` a `status` and a `text`; `pause` a `kind` and an `id`; `reconcile` a `claim` and `asked_at_ms`; and `revise` the `defaults` to use or a `reason` to mask. */
+export type GuardDecision = {
+  readonly verdict: GuardVerdict;
+  readonly key: string;
+  readonly claim?: number;
+  readonly output?: Json;
+  readonly status?: RefusalStatus;
+  readonly text?: string;
+  readonly kind?: GuardPauseKind;
+  readonly id?: string;
+  readonly asked_at_ms?: number;
+  readonly defaults?: Array<DefaultArgument>;
+  readonly reason?: string;
+  readonly recorded?: Recorded;
+  readonly events?: Array<AddedEvent>;
+};
+
+/** The outcome that the holder of a claim reports. `unknown` makes the call ambiguous. */
+export type ToolOutcome = "succeeded" | "failed" | "unknown";
+
+/** Records the end of a guarded call, with the `outcome` of its `claim` if it has one. It is never fenced. */
+export type FinishGuard = {
+  readonly session_id: string;
+  readonly run: RunFence;
+  readonly agent: string;
+  readonly parent?: string | undefined;
+  readonly step: string;
+  readonly call_id: string;
+  readonly key: string;
+  readonly claim?: number | undefined;
+  readonly outcome?: ToolOutcome | undefined;
+  readonly output?: unknown | undefined;
+  readonly error?: string | undefined;
+  readonly is_error_result?: boolean | undefined;
+  readonly record?: RecordEvents | undefined;
+};
+
+/** The response to `guard.finish`. */
+export type GuardFinished = {
+  readonly recorded?: Recorded;
+  readonly events?: Array<AddedEvent>;
+};
+
 /** Names a checkpoint of all documents of a guild. */
 export type CheckpointRef = {
   readonly guild_id: string;
@@ -728,6 +899,116 @@ export type RenewLease = {
   readonly fences: ReadonlyArray<Fence>;
   readonly holder: string;
   readonly ttl_ms?: number | undefined;
+};
+
+/** The kind of an invocation: a new message, a continuation by the framework, or an explicit resume. */
+export type AcquireMode = "new" | "continue" | "resume";
+
+/** Takes over the run that an invocation continues, or starts one. With `is_named`, only `id` selects it. */
+export type AcquireRun = {
+  readonly session_id: string;
+  readonly id: string;
+  readonly is_named?: boolean | undefined;
+  readonly mode: AcquireMode;
+  readonly agent?: string | undefined;
+  readonly labels?: Record<string, string> | undefined;
+  readonly context?: unknown | undefined;
+  readonly version?: string | undefined;
+  readonly input?: string | undefined;
+  readonly history?: string | undefined;
+  readonly instructions?: string | undefined;
+  readonly supersede?: SupersedeScope | undefined;
+  readonly on_message?: OnMessage | undefined;
+  readonly worker: string;
+  readonly invocation: string;
+  readonly lease_ms: number;
+  readonly create?: SessionSeed | undefined;
+  readonly wait_ms?: number | undefined;
+};
+
+/** The answer to `runs.acquire`. The caller owns the run only if it is `started` or `acquired`. */
+export type AcquireVerdict = "started" | "acquired" | "wait" | "paused" | "superseded";
+
+/** The state of a run. An abandoned run's owner has no lease, and a ready run has a pause that is over. */
+export type RunStatus = "running" | "paused" | "ready" | "abandoned" | "completed" | "failed" | "superseded";
+
+/** A run. `owner` is the worker of a running run. Only `runs.get` returns the user messages in `input`. */
+export type RunInfo = {
+  readonly id: string;
+  readonly session_id: string;
+  readonly agent: string;
+  readonly status: RunStatus;
+  readonly labels: Record<string, string>;
+  readonly context: Json;
+  readonly version: string | null;
+  readonly attempt: number;
+  readonly owner: string | null;
+  readonly started_at: string;
+  readonly updated_at: string;
+  readonly error: string | null;
+  readonly input?: Array<Json>;
+};
+
+/** The tool call at which a run waits. `ref` is the id of the approval or the key of the tool call. */
+export type PausedCall = {
+  readonly kind: PauseKind;
+  readonly ref: string;
+  readonly tool: string;
+  readonly arguments: Json;
+};
+
+/** The response to `runs.acquire`. `previous` is the status that an acquired run had before. */
+export type RunAcquisition = {
+  readonly verdict: AcquireVerdict;
+  readonly run?: RunInfo;
+  readonly previous?: RunStatus;
+  readonly pause?: PausedCall;
+};
+
+/** Reads a run with its input. */
+export type GetRun = {
+  readonly session_id: string;
+  readonly id: string;
+};
+
+/** Renews the lease under which a worker owns all its runs. */
+export type RenewWorker = {
+  readonly worker: string;
+  readonly lease_ms: number;
+};
+
+/** Lists the runs of a session, oldest first, or the unfinished runs of the namespace in no particular order. A page may be empty before `next` is null. */
+export type ListRuns = {
+  readonly session_id?: string | undefined;
+  readonly agent?: string | undefined;
+  readonly status?: RunStatus | undefined;
+  readonly limit?: number | undefined;
+  readonly after?: string | undefined;
+};
+
+/** A page of runs. */
+export type RunPage = {
+  readonly runs: Array<RunInfo>;
+  readonly next: string | null;
+};
+
+/** The status in which an attempt leaves its run. */
+export type ReleaseStatus = "completed" | "failed" | "paused";
+
+/** Ends an attempt. `record` is written even if the attempt no longer owns the run. */
+export type ReleaseRun = {
+  readonly session_id: string;
+  readonly id: string;
+  readonly invocation: string;
+  readonly status: ReleaseStatus;
+  readonly error?: string | undefined;
+  readonly record?: RecordEvents | undefined;
+};
+
+/** The response to `runs.release`. `released` is false if the attempt no longer owned the run. */
+export type RunRelease = {
+  readonly released: boolean;
+  readonly recorded?: Recorded;
 };
 
 /** The kind of owner of a document. */
@@ -835,9 +1116,6 @@ export type ToolClaim = {
   readonly token?: number;
   readonly recorded?: Recorded;
 };
-
-/** The outcome that the holder of a claim reports. `unknown` makes the call ambiguous. */
-export type ToolOutcome = "succeeded" | "failed" | "unknown";
 
 /** Records the outcome of a claimed call. */
 export type FinishTool = {
@@ -958,6 +1236,8 @@ export interface Reads {
   "events.totals": [GetTotals, EventTotals | Record<string, EventTotals>];
   "guild.documents": [GuildRef, Array<string>];
   "lease.get": [GetLease, LeaseInfo];
+  "runs.get": [GetRun, RunInfo];
+  "runs.list": [ListRuns, RunPage];
   "state.fetch": [FetchDocument, FetchedDocument];
   "tools.get": [GetTool, ToolInfo];
   "tools.list": [ListTools, ToolPage];
@@ -980,6 +1260,8 @@ export interface Writes {
   "events.open_writer": [OpenWriter, LeaseGrant];
   "events.prune_sessions": [PruneSessions, SessionIdPage];
   "events.record": [RecordEvents, Recorded];
+  "guard.begin": [BeginGuard, GuardDecision];
+  "guard.finish": [FinishGuard, GuardFinished];
   "guild.checkpoint": [CheckpointRef, CheckpointInfo];
   "guild.pause": [GuildRef, null];
   "guild.restore": [CheckpointRef, null];
@@ -987,6 +1269,9 @@ export interface Writes {
   "lease.acquire": [AcquireLease, LeaseGrant];
   "lease.release": [ReleaseLease, null];
   "lease.renew": [RenewLease, Array<HeldLease>];
+  "runs.acquire": [AcquireRun, RunAcquisition];
+  "runs.heartbeat": [RenewWorker, null];
+  "runs.release": [ReleaseRun, RunRelease];
   "state.load": [LoadDocument, DocumentInfo];
   "state.remove": [DocumentRef, null];
   "state.update": [UpdateDocument, DocumentInfo];

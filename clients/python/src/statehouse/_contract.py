@@ -28,6 +28,7 @@ LEASE_TOKEN: Final = "token/"
 PAUSES: Final = "@pauses"
 RESULT_NOT_STORED: Final = "result not stored: "
 RESULT_REFERENCE: Final = "@result"
+RUNS: Final = "@runs"
 SESSION: Final = "@events:"
 SESSION_CATALOG: Final = "@event-sessions"
 SESSION_EVENTS: Final = "events"
@@ -36,6 +37,7 @@ TIMELINE_MARKS: Final = "@timeline"
 TOOLS: Final = "@tools"
 TOOL_CLAIMS: Final = "@tool-claims"
 TOOL_RESULTS: Final = "tool-results"
+WORKERS: Final = "@workers"
 
 class UseApproval(TypedDict):
     """Names an approval together with the action and the arguments that it must be for."""
@@ -57,6 +59,12 @@ class DecisionInfo(TypedDict):
     reason: str | None
     at: str
 
+class WithdrawalInfo(TypedDict):
+    """The reason why the server withdrew an unused approval, and who had approved it before."""
+    reason: str
+    at: str
+    approved_by: NotRequired[str]
+
 class GrantKey(TypedDict):
     """The key that exists while an approval can be used."""
     agent_id: str
@@ -77,6 +85,9 @@ class UsableApproval(TypedDict):
     expires_at: str
     decision: DecisionInfo | None
     used_at: str | None
+    run: NotRequired[str]
+    labels: NotRequired[dict[str, str]]
+    withdrawal: NotRequired[WithdrawalInfo]
     grant: GrantKey
 
 class DecideApproval(TypedDict):
@@ -89,7 +100,7 @@ class DecideApproval(TypedDict):
     if_pending: NotRequired[bool | None]
 
 class ApprovalInfo(TypedDict):
-    """An approval. `digest` is a hash of the action and its arguments."""
+    """An approval. `digest` is a hash of the action and its arguments. One that a guard requested names its `run` and has that run's `labels`. One with a `withdrawal` has the status `refused`."""
     id: str
     status: ApprovalStatus
     action: str
@@ -103,6 +114,9 @@ class ApprovalInfo(TypedDict):
     expires_at: str
     decision: DecisionInfo | None
     used_at: str | None
+    run: NotRequired[str]
+    labels: NotRequired[dict[str, str]]
+    withdrawal: NotRequired[WithdrawalInfo]
 
 class GetApproval(TypedDict):
     """Reads an approval, waiting up to `wait_ms` while it is pending."""
@@ -166,8 +180,35 @@ class Fence(TypedDict):
     resource: str
     token: int
 
+SupersedeScope = Literal["agent", "session"]
+"""The runs that a new run supersedes: those of its agent, or all in its session."""
+
+OnMessage = Literal["supersede", "refuse"]
+"""The effect of a new message on a paused run."""
+
+class RunStart(TypedDict):
+    """A new run. With `force`, it starts even if an unfinished run should be continued instead."""
+    agent: NotRequired[str | None]
+    labels: NotRequired[Mapping[str, str] | None]
+    context: NotRequired[Any | None]
+    version: NotRequired[str | None]
+    input: NotRequired[str | None]
+    history: NotRequired[str | None]
+    instructions: NotRequired[str | None]
+    supersede: NotRequired[SupersedeScope | None]
+    on_message: NotRequired[OnMessage | None]
+    worker: str
+    lease_ms: int
+    force: NotRequired[bool | None]
+
+class RecordingRun(TypedDict):
+    """The run on whose behalf events are recorded. With `start`, their commit creates it; otherwise it is a fence."""
+    id: str
+    invocation: str
+    start: NotRequired[RunStart | None]
+
 class RecordEvents(TypedDict):
-    """Appends the events whose keys the session has not seen, in one commit with `reads` as its read set. The same commit creates the session if needed, and adds or removes pauses."""
+    """Appends the events whose keys the session has not seen, in one commit with `reads` as its read set. The same commit creates the session if needed, and adds or removes pauses. Only `events.record` and `budget.reserve` accept a `run`. With `first_sequence`, the request fails if the session has been purged since it began with that number."""
     session_id: str
     events: NotRequired[Sequence[KeyedEvent] | None]
     reads: NotRequired[Sequence[ReadRef] | None]
@@ -176,6 +217,8 @@ class RecordEvents(TypedDict):
     unpause: NotRequired[Sequence[str] | None]
     expected_sequence: NotRequired[int | None]
     fences: NotRequired[Sequence[Fence] | None]
+    run: NotRequired[RecordingRun | None]
+    first_sequence: NotRequired[int | None]
 
 class RequestApproval(TypedDict):
     """Requests an approval, or returns the existing request with this id."""
@@ -189,9 +232,10 @@ class RequestApproval(TypedDict):
     record: NotRequired[RecordEvents | None]
 
 class Recorded(TypedDict):
-    """The sequence number of each event, or null if its key was known, and the length of the session."""
+    """The sequence number of each event, or null if its key was known, and the session's last sequence number. A session that started again after a purge has a `first_sequence`."""
     sequences: list[int | None]
     event_count: int
+    first_sequence: NotRequired[int]
 
 class RequestedApproval(TypedDict):
     """The response to a request."""
@@ -208,6 +252,9 @@ class RequestedApproval(TypedDict):
     expires_at: str
     decision: DecisionInfo | None
     used_at: str | None
+    run: NotRequired[str]
+    labels: NotRequired[dict[str, str]]
+    withdrawal: NotRequired[WithdrawalInfo]
     recorded: NotRequired[Recorded]
 
 class GetBudget(TypedDict):
@@ -414,7 +461,7 @@ class CreateSession(TypedDict):
     writers: NotRequired[WriterPolicy | None]
 
 SessionStatus = Literal["paused", "failed", "ok"]
-"""Whether a session has an open pause, ends with an `error` event, or neither."""
+"""Whether a session has an open pause, has an abandoned run or ends with an `error` event, or neither."""
 
 TokenTotals = TypedDict("TokenTotals", {
     "in": "int",
@@ -433,7 +480,7 @@ class SessionSummary(TypedDict):
     errors: int
 
 class SessionInfo(TypedDict):
-    """An event session. It has a `summary` only on request."""
+    """An event session. It has a `summary` only on request. If it started again after a purge, its events are those from `first_sequence` to `event_count`."""
     id: str
     name: NotRequired[str]
     created_at: str
@@ -442,6 +489,7 @@ class SessionInfo(TypedDict):
     labels: NotRequired[dict[str, str]]
     writers: WriterPolicy
     summary: NotRequired[SessionSummary]
+    first_sequence: NotRequired[int]
 
 class DeleteSession(TypedDict):
     """Hides a session, or with `purge` deletes its events too."""
@@ -510,6 +558,7 @@ class PauseInfo(TypedDict):
     paused_at: str
     status: str
     ready: bool
+    run: NotRequired[str]
 
 class PausePage(TypedDict):
     """A page of pauses."""
@@ -621,6 +670,116 @@ class EventTotals(TypedDict):
     duration_ms: NotRequired[int]
     types: NotRequired[dict[str, int]]
 
+class RunFence(TypedDict):
+    """One attempt of a run."""
+    id: str
+    invocation: str
+
+class BusinessKey(TypedDict):
+    """A business key. `name` is its masked ledger key, and `sha256` the hash of the unmasked one."""
+    name: str
+    sha256: str
+
+class DefaultArgument(TypedDict):
+    """A validated argument that the model did not send. `path` is an array of member names and indices."""
+    path: Any
+    value: Any
+
+FindingOutcome = Literal["succeeded", "not_done", "unknown"]
+"""The answer of an application's `reconcile` function."""
+
+class GuardFinding(TypedDict):
+    """The result of reconciling a claim. `claim` and `asked_at_ms` repeat those of the verdict."""
+    claim: int
+    asked_at_ms: int
+    outcome: FindingOutcome
+    output: NotRequired[Any | None]
+
+class BeginGuard(TypedDict):
+    """Decides a guarded call. `plan` is the event key of the response that planned it, and `displaced` has the run's steps whose plans were replaced. With `check_only`, it never claims, waits or asks for a reconciliation."""
+    session_id: str
+    run: RunFence
+    agent: str
+    parent: NotRequired[str | None]
+    step: str
+    call_id: str
+    plan: NotRequired[str | None]
+    tool: str
+    holder: str
+    id: str
+    key: NotRequired[BusinessKey | None]
+    input: Any
+    digest: str
+    given: str
+    defaults: NotRequired[Sequence[DefaultArgument] | None]
+    displaced: NotRequired[Sequence[str] | None]
+    approval: bool
+    approval_ttl_ms: int
+    claim_ms: int
+    keep_ms: int
+    settle_after_ms: int
+    can_reconcile: bool
+    finding: NotRequired[GuardFinding | None]
+    reason: NotRequired[str | None]
+    check_only: NotRequired[bool | None]
+    wait_ms: NotRequired[int | None]
+    record: NotRequired[RecordEvents | None]
+
+GuardVerdict = Literal["execute", "reuse", "refuse", "pause", "wait", "reconcile", "revise"]
+"""The next action of the caller of `guard.begin`. After the last three, it repeats the request."""
+
+RefusalStatus = Literal["rejected", "conflict", "error"]
+"""The status of the tool result that reports a refusal to the model."""
+
+GuardPauseKind = Literal["approval", "outcome_unknown"]
+"""The reason why a guarded call pauses."""
+
+class AddedEvent(TypedDict):
+    """An event that the server added to the session."""
+    type: str
+    payload: Any
+    sequence: int
+
+class GuardDecision(TypedDict):
+    """The response to `guard.begin`, with the call's ledger `key`. The verdict `execute` has a `claim`; `reuse` an `output`; `refuse` a `status` and a `text`; `pause` a `kind` and an `id`; `reconcile` a `claim` and `asked_at_ms`; and `revise` the `defaults` to use or a `reason` to mask."""
+    verdict: GuardVerdict
+    key: str
+    claim: NotRequired[int]
+    output: NotRequired[Any]
+    status: NotRequired[RefusalStatus]
+    text: NotRequired[str]
+    kind: NotRequired[GuardPauseKind]
+    id: NotRequired[str]
+    asked_at_ms: NotRequired[int]
+    defaults: NotRequired[list[DefaultArgument]]
+    reason: NotRequired[str]
+    recorded: NotRequired[Recorded]
+    events: NotRequired[list[AddedEvent]]
+
+ToolOutcome = Literal["succeeded", "failed", "unknown"]
+"""The outcome that the holder of a claim reports. `unknown` makes the call ambiguous."""
+
+class FinishGuard(TypedDict):
+    """Records the end of a guarded call, with the `outcome` of its `claim` if it has one. It is never fenced."""
+    session_id: str
+    run: RunFence
+    agent: str
+    parent: NotRequired[str | None]
+    step: str
+    call_id: str
+    key: str
+    claim: NotRequired[int | None]
+    outcome: NotRequired[ToolOutcome | None]
+    output: NotRequired[Any | None]
+    error: NotRequired[str | None]
+    is_error_result: NotRequired[bool | None]
+    record: NotRequired[RecordEvents | None]
+
+class GuardFinished(TypedDict):
+    """The response to `guard.finish`."""
+    recorded: NotRequired[Recorded]
+    events: NotRequired[list[AddedEvent]]
+
 class CheckpointRef(TypedDict):
     """Names a checkpoint of all documents of a guild."""
     guild_id: str
@@ -666,6 +825,106 @@ class RenewLease(TypedDict):
     fences: Sequence[Fence]
     holder: str
     ttl_ms: NotRequired[int | None]
+
+AcquireMode = Literal["new", "continue", "resume"]
+"""The kind of an invocation: a new message, a continuation by the framework, or an explicit resume."""
+
+class AcquireRun(TypedDict):
+    """Takes over the run that an invocation continues, or starts one. With `is_named`, only `id` selects it."""
+    session_id: str
+    id: str
+    is_named: NotRequired[bool | None]
+    mode: AcquireMode
+    agent: NotRequired[str | None]
+    labels: NotRequired[Mapping[str, str] | None]
+    context: NotRequired[Any | None]
+    version: NotRequired[str | None]
+    input: NotRequired[str | None]
+    history: NotRequired[str | None]
+    instructions: NotRequired[str | None]
+    supersede: NotRequired[SupersedeScope | None]
+    on_message: NotRequired[OnMessage | None]
+    worker: str
+    invocation: str
+    lease_ms: int
+    create: NotRequired[SessionSeed | None]
+    wait_ms: NotRequired[int | None]
+
+AcquireVerdict = Literal["started", "acquired", "wait", "paused", "superseded"]
+"""The answer to `runs.acquire`. The caller owns the run only if it is `started` or `acquired`."""
+
+RunStatus = Literal["running", "paused", "ready", "abandoned", "completed", "failed", "superseded"]
+"""The state of a run. An abandoned run's owner has no lease, and a ready run has a pause that is over."""
+
+class RunInfo(TypedDict):
+    """A run. `owner` is the worker of a running run. Only `runs.get` returns the user messages in `input`."""
+    id: str
+    session_id: str
+    agent: str
+    status: RunStatus
+    labels: dict[str, str]
+    context: Any
+    version: str | None
+    attempt: int
+    owner: str | None
+    started_at: str
+    updated_at: str
+    error: str | None
+    input: NotRequired[list[Any]]
+
+class PausedCall(TypedDict):
+    """The tool call at which a run waits. `ref` is the id of the approval or the key of the tool call."""
+    kind: PauseKind
+    ref: str
+    tool: str
+    arguments: Any
+
+class RunAcquisition(TypedDict):
+    """The response to `runs.acquire`. `previous` is the status that an acquired run had before."""
+    verdict: AcquireVerdict
+    run: NotRequired[RunInfo]
+    previous: NotRequired[RunStatus]
+    pause: NotRequired[PausedCall]
+
+class GetRun(TypedDict):
+    """Reads a run with its input."""
+    session_id: str
+    id: str
+
+class RenewWorker(TypedDict):
+    """Renews the lease under which a worker owns all its runs."""
+    worker: str
+    lease_ms: int
+
+class ListRuns(TypedDict):
+    """Lists the runs of a session, oldest first, or the unfinished runs of the namespace in no particular order. A page may be empty before `next` is null."""
+    session_id: NotRequired[str | None]
+    agent: NotRequired[str | None]
+    status: NotRequired[RunStatus | None]
+    limit: NotRequired[int | None]
+    after: NotRequired[str | None]
+
+class RunPage(TypedDict):
+    """A page of runs."""
+    runs: list[RunInfo]
+    next: str | None
+
+ReleaseStatus = Literal["completed", "failed", "paused"]
+"""The status in which an attempt leaves its run."""
+
+class ReleaseRun(TypedDict):
+    """Ends an attempt. `record` is written even if the attempt no longer owns the run."""
+    session_id: str
+    id: str
+    invocation: str
+    status: ReleaseStatus
+    error: NotRequired[str | None]
+    record: NotRequired[RecordEvents | None]
+
+class RunRelease(TypedDict):
+    """The response to `runs.release`. `released` is false if the attempt no longer owned the run."""
+    released: bool
+    recorded: NotRequired[Recorded]
 
 StateOwner = Literal["agent", "guild", "global"]
 """The kind of owner of a document."""
@@ -764,9 +1023,6 @@ class ToolClaim(TypedDict):
     claim: NotRequired[int]
     token: NotRequired[int]
     recorded: NotRequired[Recorded]
-
-ToolOutcome = Literal["succeeded", "failed", "unknown"]
-"""The outcome that the holder of a claim reports. `unknown` makes the call ambiguous."""
 
 class FinishTool(TypedDict):
     """Records the outcome of a claimed call."""
@@ -889,6 +1145,8 @@ EVENTS_REDUCERS: Method[ListReducers, list[ReducerInfo]] = Method("events.reduce
 EVENTS_SESSION_IDS: Method[ListSessionIds, SessionIdPage] = Method("events.session_ids")
 EVENTS_STATE: Method[GetState, StateInfo] = Method("events.state")
 EVENTS_TOTALS: Method[GetTotals, EventTotals | dict[str, EventTotals]] = Method("events.totals")
+GUARD_BEGIN: Method[BeginGuard, GuardDecision] = Method("guard.begin")
+GUARD_FINISH: Method[FinishGuard, GuardFinished] = Method("guard.finish")
 GUILD_CHECKPOINT: Method[CheckpointRef, CheckpointInfo] = Method("guild.checkpoint")
 GUILD_DOCUMENTS: Method[GuildRef, list[str]] = Method("guild.documents")
 GUILD_PAUSE: Method[GuildRef, None] = Method("guild.pause")
@@ -898,6 +1156,11 @@ LEASE_ACQUIRE: Method[AcquireLease, LeaseGrant] = Method("lease.acquire")
 LEASE_GET: Method[GetLease, LeaseInfo] = Method("lease.get")
 LEASE_RELEASE: Method[ReleaseLease, None] = Method("lease.release")
 LEASE_RENEW: Method[RenewLease, list[HeldLease]] = Method("lease.renew")
+RUNS_ACQUIRE: Method[AcquireRun, RunAcquisition] = Method("runs.acquire")
+RUNS_GET: Method[GetRun, RunInfo] = Method("runs.get")
+RUNS_HEARTBEAT: Method[RenewWorker, None] = Method("runs.heartbeat")
+RUNS_LIST: Method[ListRuns, RunPage] = Method("runs.list")
+RUNS_RELEASE: Method[ReleaseRun, RunRelease] = Method("runs.release")
 STATE_FETCH: Method[FetchDocument, FetchedDocument] = Method("state.fetch")
 STATE_LOAD: Method[LoadDocument, DocumentInfo] = Method("state.load")
 STATE_REMOVE: Method[DocumentRef, None] = Method("state.remove")
