@@ -6,7 +6,7 @@
  */
 
 export type { CheckedArguments } from "./runs/arguments.js";
-export { currentCall, currentSession, locateSessionWith, resuming } from "./runs/context.js";
+export { currentCall, currentSession, locateSessionWith } from "./runs/context.js";
 export type { DanglingCall } from "./runs/dangling.js";
 export { toJson } from "./runs/digest.js";
 export { hasEnclosingGuard, isInsideRun, refuseIfGuarded } from "./runs/enclosing.js";
@@ -37,12 +37,13 @@ export {
 export type { ModelCall } from "./runs/model-call.js";
 export type { RunInput } from "./runs/ownership.js";
 export { listPrice, type Price, type Usage } from "./runs/prices.js";
+export type { Progress } from "./runs/progress.js";
 export type { RunStatus } from "./runs/protocol.js";
 export { type AcquiredRun, Recorder, type RecorderOptions, type Source } from "./runs/recorder.js";
 export { Recording, type RerunInput, type RerunOptions } from "./runs/recording.js";
 export { Diverged, RecordedError } from "./runs/rerun.js";
 export type { Ending } from "./runs/run.js";
 export { checkRunOptions, type RunInfo, RunLost, type RunOptions, RunSuperseded } from "./runs/run-info.js";
-export { currentRun, RunScope, type ScopeOptions } from "./runs/scope.js";
+export { currentRun, RunScope, resuming, type ScopeOptions } from "./runs/scope.js";
 export { nestedToolCall, type ToolCall } from "./runs/tool-call.js";
 export type { ToolOutcome, ToolRequest } from "./runs/tool-request.js";

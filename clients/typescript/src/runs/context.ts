@@ -29,8 +29,6 @@ const WAITING_READS_MAX = 10_000;
 
 export const runningTool = new AsyncLocalStorage<RunningTool>();
 export const namedSession = new AsyncLocalStorage<string>();
-/** Set inside `resuming()`. */
-export const resumed = new AsyncLocalStorage<true>();
 
 const locators = new Set<() => string | undefined>();
 /** The reads outside tools, by session, until its next model request. */
@@ -55,14 +53,6 @@ export function currentSession(): string | undefined {
 /** For bindings: registers a function that returns the session of the calling code, or undefined outside a run. */
 export function locateSessionWith(locate: () => string | undefined): void {
   locators.add(locate);
-}
-
-/**
- * Marks the invocations inside `run` as continuations: each acquires its run, waiting while another worker owns it, and
- * reuses its recorded responses and results.
- */
-export function resuming<T>(run: () => T): T {
-  return resumed.run(true, run);
 }
 
 /** Removes and returns the reads that a session made outside its tools. */

@@ -1,9 +1,9 @@
 /** Supplies results for the tool calls that a paused or crashed run left in a conversation. */
 
-import { digest } from "./digest.js";
-import { resultOf } from "./events.js";
+import { digest, isSame } from "./digest.js";
+import { callDigests, callIds, type RunEvent, resultOf } from "./events.js";
 import type { Log } from "./log.js";
-import type { Message, Part, ToolResult } from "./messages.js";
+import { type Message, type Part, type ToolResult, toolMessage } from "./messages.js";
 import { currentRerun } from "./rerun.js";
 import type { Settings } from "./settings.js";
 
@@ -39,10 +39,17 @@ export async function danglingCalls(
   const log = rerun?.log ?? journal.log;
   return open.flatMap(({ index, call }) => {
     const [id, name] = [String(call.id), String(call.name)];
-    const earlier = messages.slice(0, index).filter((message) => callsOf(message).some((other) => other.id === id));
-    const step = log.stepOfCall(digest([id, name, settings.masked(call.arguments)]), id, earlier.length);
+    const named = digest([id, name, settings.masked(call.arguments)]);
+    // Some providers reuse call ids, and a new mask changes a call's digest.
+    const later = messages.slice(index + 1).filter((message) => callsOf(message).some((other) => isSame(other, call)));
+    const plans = log.plansOf(named).filter(({ payload }) => !log.isReplaced(payload.key));
+    const [planner, other] = log.plannersOf(id);
+    const plan = plans.at(-1 - later.length) ?? plans[0] ?? (other ? undefined : planner);
+    const wasSent = (content: unknown): boolean => log.hasMessage(settings.masked<Message>(toolMessage(id, content)), plan);
+    const earlier = [WAITED, UNKNOWN, NOT_STARTED].find(wasSent);
+    const result = earlier === undefined ? outcome(log, plan, id) : ({ content: earlier, status: "error" } as const);
     // Version 0.2 sent such a call without a result, and a rerun must repeat its request.
-    return rerun === undefined || log.hasSentResult(id) ? { index, id, name, result: outcome(log, step) } : [];
+    return rerun === undefined || wasSent(result.content) ? { index, id, name, result } : [];
   });
 }
 
@@ -62,8 +69,14 @@ function callsOf({ parts }: Message): Part[] {
   return parts.filter(({ type }) => type === "tool_call");
 }
 
-function outcome(log: Log, step: string | undefined): ToolResult {
-  const events = log.eventsOfCall(step ?? "");
+/** Claims that the tool did not run only if the log shows that. */
+function outcome(log: Log, plan: RunEvent | undefined, id: string): ToolResult {
+  if (plan === undefined) {
+    return { content: UNKNOWN, status: "error" };
+  }
+  const call = callDigests(plan)[callIds(plan.payload.message).indexOf(id)] ?? "";
+  const asPlanned = log.eventsOfCall(log.callKey(call, plan.payload.key));
+  const events = log.plannersOf(id).length === 1 ? log.eventsOfCallId(id) : asPlanned;
   const result = events.find(({ type }) => type === "tool_result");
   if (result !== undefined) {
     return resultOf(result);

@@ -43,7 +43,7 @@ export interface Fields {
   setups?: Record<string, Setup> | undefined;
   request?: string;
   native?: Json | undefined;
-  masked?: boolean;
+  masked?: boolean | undefined;
   duplicate?: boolean;
   status?: string;
   error?: string;
@@ -106,6 +106,11 @@ export function stepOf(key: string): string {
 export function callDigests({ payload }: RunEvent): string[] {
   const calls = payload.message?.parts.filter(({ type }) => type === "tool_call") ?? [];
   return calls.map((call) => digest([call.id, call.name, call.arguments]));
+}
+
+/** Returns the ids of the tool calls in a message. */
+export function callIds(message: Message | undefined): string[] {
+  return message?.parts.flatMap((part) => (part.type === "tool_call" ? String(part.id) : [])) ?? [];
 }
 
 /** Returns the content of a `tool_result`. */

@@ -55,9 +55,12 @@ export interface CallInfo {
   readonly idempotencyKey: string;
 }
 
-/** The reason why a run waits. `id` names the approval, or the tool call to pass to `tools.reconcile`. */
+/**
+ * The reason why a run waits. `id` names the approval, or the tool call to pass to `tools.reconcile`. The kind `interrupt`
+ * occurs only if `onMessage` refuses a message because the application has interrupted a run.
+ */
 export interface Pause {
-  readonly kind: "approval" | "outcome_unknown";
+  readonly kind: "approval" | "outcome_unknown" | "interrupt";
   readonly id: string;
   readonly session: string;
   readonly tool: string;
@@ -74,7 +77,7 @@ export class RunPaused extends StatehouseError {
 
   constructor(readonly pause: Pause) {
     const need = pause.kind === "approval" ? "needs the approval" : "has an unknown outcome; reconcile";
-    const cause = pause.tool === "" ? `the application interrupted run ${pause.id}` : `${pause.tool} ${need} ${pause.id}`;
+    const cause = pause.kind === "interrupt" ? "the application interrupted it" : `${pause.tool} ${need} ${pause.id}`;
     super(`session ${pause.session} is paused: ${cause}`);
   }
 }

@@ -1,9 +1,10 @@
 /** Infers runs from their steps, for bindings that open no run scope. */
 
-import { dropOldest, resumed } from "./context.js";
+import { dropOldest } from "./context.js";
+import { endsInUserMessage } from "./messages.js";
 import type { RunInput } from "./ownership.js";
-import { endsInUserMessage, inBackground, Run } from "./run.js";
-import { findRun } from "./scope.js";
+import { DROPPED, inBackground, Run } from "./run.js";
+import { findRun, isResuming } from "./scope.js";
 import type { Settings } from "./settings.js";
 
 const SESSIONS_MAX = 1024;
@@ -24,9 +25,9 @@ export function runOfStep(settings: Settings, session: string, input?: RunInput)
     return last;
   }
   if (last !== undefined && !last.isBusy) {
-    inBackground(last.suspend({}));
+    inBackground(last.suspend(DROPPED));
   }
-  const run = new Run(settings, session, { ...found, isResuming: resumed.getStore() !== undefined, idleStatus: "completed" });
+  const run = new Run(settings, session, { ...found, isResuming: isResuming(), isInferred: true, mayBeDropped: true });
   if (last?.suspended === "paused" && input === undefined && !run.invocation.isResuming) {
     // The next call of the same plan must not complete the run that its sibling has paused.
     run.pauses = last.pauses;
@@ -39,7 +40,7 @@ export function runOfStep(settings: Settings, session: string, input?: RunInput)
 
 /** Releases an inferred run after an outermost step that was its last, or that left a pause open. */
 export async function afterStep(run: Run, ending?: { readonly error?: unknown }): Promise<void> {
-  if (run.invocation.idleStatus === "completed" && !run.isBusy && (ending !== undefined || run.pauses.all.length > 0)) {
+  if (run.invocation.isInferred && !run.isBusy && (ending !== undefined || run.pauses.all.length > 0)) {
     await run.suspend(ending ?? {});
   }
 }

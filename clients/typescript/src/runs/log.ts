@@ -3,7 +3,7 @@
 import { dropOldest } from "./context.js";
 import { expand } from "./delta.js";
 import { digest } from "./digest.js";
-import { callDigests, laneName, type RunEvent, type Setup, stepOf } from "./events.js";
+import { callDigests, callIds, laneName, type RunEvent, type Setup, stepOf } from "./events.js";
 import type { Message } from "./messages.js";
 
 const EXPANDED_MAX = 16;
@@ -46,6 +46,8 @@ export class Log {
   /** The events of each tool call, by the call's key. */
   private readonly calls = new Map<string, RunEvent[]>();
   private readonly plans = new Map<string, string[]>();
+  /** The responses that have used each call id. */
+  private readonly planners = new Map<string, RunEvent[]>();
   private readonly messages = new Map<string, Message>();
   private readonly expanded = new Map<string, string[]>();
 
@@ -96,6 +98,9 @@ export class Log {
     for (const call of new Set(calls)) {
       push(this.plans, call, key);
     }
+    for (const id of new Set(callIds(event.payload.message))) {
+      push(this.planners, id, event);
+    }
     const turn = (this.openTurns.get(lane) ?? new Set<string>()).add(key);
     this.openTurns.delete(lane);
     (calls.length > 0 ? this.openTurns : this.finishedTurns).set(lane, turn);
@@ -138,29 +143,22 @@ export class Log {
     return (this.plans.get(call) ?? []).flatMap((key) => this.events.get(key) ?? []);
   }
 
-  /** Returns the key of a call in a conversation that has used its id `uses` times before. A new mask changes the digest. */
-  stepOfCall(call: string, id: string, uses: number): string | undefined {
-    const plansId = ({ payload }: RunEvent): boolean =>
-      payload.message?.parts.some((part) => part.type === "tool_call" && part.id === id) ?? false;
-    const plans = [...this.events.values()].filter(
-      (one) => one.type === "llm_response" && !one.payload.duplicate && plansId(one),
-    );
-    const ofCall = plans.filter((plan) => callDigests(plan).includes(call));
-    const plan = ofCall.find((one) => one === plans[uses]) ?? ofCall.at(-1);
-    return plan
-      ? this.callKey(call, plan.payload.key)
-      : [...this.calls].findLast(([, [first]]) => first?.payload.call_id === id)?.[0];
+  plannersOf(callId: string): readonly RunEvent[] {
+    return this.planners.get(callId) ?? [];
   }
 
   eventsOfCall(step: string): readonly RunEvent[] {
     return this.calls.get(step) ?? [];
   }
 
-  /** Returns whether a recorded message has a result for a call id. */
-  hasSentResult(id: string): boolean {
-    return [...this.messages.values()].some(({ parts }) =>
-      parts.some((part) => part.type === "tool_call_response" && part.id === id),
-    );
+  /** Returns the events of all calls with an id. A call that continues under a new mask has two keys. */
+  eventsOfCallId(id: string): RunEvent[] {
+    return [...this.calls.values()].filter(([first]) => first?.payload.call_id === id).flat();
+  }
+
+  /** Returns whether a message was recorded after an event, or at all. */
+  hasMessage(message: Message, after?: RunEvent): boolean {
+    return this.position(this.carriers.get(digest(message))) > this.position(after?.payload.key);
   }
 
   /** Returns whether the event's lane has made a model request since. */

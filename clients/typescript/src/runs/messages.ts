@@ -46,6 +46,11 @@ export function isError({ status }: ToolResult): boolean {
   return status !== "ok" && status !== "reused";
 }
 
+/** Returns whether a request starts a turn. */
+export function endsInUserMessage(request: Pick<ModelRequest, "messages"> | undefined): boolean {
+  return request?.messages.findLast(({ role }) => role !== "system")?.role === "user";
+}
+
 /** Returns a part with plain text. */
 export function textPart(content: string): Part {
   return { type: "text", content };

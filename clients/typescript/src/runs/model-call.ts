@@ -159,6 +159,9 @@ export class ModelCall {
   /** Ends the step. `ending` is given if the step may be the last of its run. */
   private async close(ending: { readonly error?: unknown } | undefined): Promise<void> {
     this.owner.inFlight.delete(this);
+    if (ending !== undefined && "error" in ending) {
+      this.owner.replay.breakOff(this.lane);
+    }
     this.leave?.();
     this.leave = undefined;
     await afterStep(this.owner, ending);
@@ -235,7 +238,10 @@ export class ModelCall {
     const fields = { run, base: base ?? null, input: pieces, new: [...unseen.values()], setup, setups };
     const causes = [`${base}/response`, ...others.map(([name]) => log.carriers.get(name))];
     return [
-      ...users.map((at) => newEvent("user_message", `${key}/user/${at}`, lane, { run, message: messages[at] as Message })),
+      ...users.map((at) => {
+        const masked = !isSame(messages[at], toJson(this.request.messages[at])) || undefined;
+        return newEvent("user_message", `${key}/user/${at}`, lane, { run, message: messages[at] as Message, masked });
+      }),
       newEvent("llm_request", key, lane, fields, { model: this.setup.model }, causes),
     ];
   }

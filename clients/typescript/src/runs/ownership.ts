@@ -12,6 +12,8 @@ import { type RunInfo, RunLost, type RunOptions, RunSuperseded, runInfo } from "
 import type { Settings } from "./settings.js";
 import { Worker } from "./worker.js";
 
+const ERROR_CHARS_MAX = 2000;
+
 /** Which unfinished runs an invocation may continue: one with equal input, any, or also one that has just ended. */
 export type Mode = "new" | "continue" | "resume";
 
@@ -34,7 +36,8 @@ export function inputDigests({ messages, instructions }: RunInput): { input?: st
   const spoken = messages.filter(({ role }) => role !== "system");
   const history = spoken.slice(0, spoken.findLastIndex(({ role }) => role === "user") + 1);
   const input = history.slice(history.findLastIndex(({ role }) => role !== "user") + 1);
-  const digests = input.length > 0 && { input: digest(toJson(input)), history: digest(toJson(history)) };
+  const names = history.map((message) => digest(toJson(message)));
+  const digests = input.length > 0 && { input: digest(names.slice(-input.length)), history: digest(names) };
   return { ...digests, instructions: digest(instructions ?? null) };
 }
 
@@ -117,9 +120,9 @@ export class Ownership {
         .catch((error: unknown) => Promise.reject(this.failed(error)));
     }
     if (answer.verdict === "paused") {
-      const { kind, ref = answer.run?.id ?? "", tool = "", arguments: args = null } = answer.pause ?? {};
-      const session = this.info.sessionId;
-      throw new RunPaused({ kind: kind === "tool" ? "outcome_unknown" : "approval", id: ref, session, tool, arguments: args });
+      const { kind, ref: id = "", tool = "", arguments: args = null } = answer.pause ?? {};
+      const why = kind === undefined ? "interrupt" : kind === "approval" ? kind : "outcome_unknown";
+      throw new RunPaused({ kind: why, id, session: this.info.sessionId, tool, arguments: args });
     }
     if (answer.verdict === "superseded") {
       throw new RunSuperseded(runInfo(answer.run));
@@ -158,7 +161,7 @@ export class Ownership {
       return;
     }
     const { journal, worker } = this;
-    const text = status === "failed" ? this.settings.masked<string>(errorText(error)) : undefined;
+    const text = status === "failed" ? this.settings.masked<string>(errorText(error)).slice(0, ERROR_CHARS_MAX) : undefined;
     const call = { method: "runs.release", params: { session_id: journal.id, ...this.fence, status, error: text } };
     [this.isOwned, this.invocation] = [false, newId()];
     const released = journal.locked(() => journal.append({ events: [], call, canWait: true }));

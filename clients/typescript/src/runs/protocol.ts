@@ -29,7 +29,6 @@ export type Acquisition =
   | { readonly verdict: "wait" }
   | {
       readonly verdict: "paused";
-      readonly run?: StoredRun;
       readonly pause?: { readonly kind: string; readonly ref: string; readonly tool: string; readonly arguments: Json };
     };
 

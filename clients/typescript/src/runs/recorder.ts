@@ -17,6 +17,7 @@ import type { Message, ModelRequest } from "./messages.js";
 import { ModelCall } from "./model-call.js";
 import type { RunInput } from "./ownership.js";
 import { listPrice, type Price } from "./prices.js";
+import { type Progress, progressOf } from "./progress.js";
 import type { RunStatus, StoredRun } from "./protocol.js";
 import { entryOf, runEvents } from "./recording.js";
 import { currentRerun } from "./rerun.js";
@@ -280,6 +281,13 @@ export class Recorder {
     const responses = journal.log.responsesOf(id).map((key) => journal.log.events.get(key)?.payload);
     const last = responses.findLast((payload) => payload?.parent === undefined);
     return last?.masked ? undefined : structuredClone(last?.native);
+  }
+
+  /** For bindings: returns how far a stored conversation has followed a run. */
+  async progress({ sessionId, id }: RunInfo, conversation: readonly Message[]): Promise<Progress> {
+    const journal = this.settings.journals.get(sessionId);
+    await journal.locked(() => journal.catchUp());
+    return progressOf(journal.log, id, this.settings.masked<Message[]>(conversation));
   }
 
   /** For bindings: returns the results to insert for the calls in `messages` that have none. They do not change later. */

@@ -1,9 +1,9 @@
 /** Decides which recorded responses one attempt at a run reuses, and where it leaves the recorded path. */
 
 import { digest } from "./digest.js";
-import { branchName, callDigests, type Lane, laneName, type RunEvent, stepOf } from "./events.js";
+import { branchName, callDigests, callIds, type Lane, laneName, type RunEvent, stepOf } from "./events.js";
 import type { Log } from "./log.js";
-import type { Message } from "./messages.js";
+import { endsInUserMessage, type Message } from "./messages.js";
 
 /** A model request, as it is compared with recorded ones. */
 export interface Asked {
@@ -27,28 +27,48 @@ export class Replay {
   private readonly fresh = new Set<string>();
   /** By branch and call digest, the response that planned the call. */
   private readonly plans = new Map<string, string>();
+  /** By branch, the plans that it has been given since its last final response. */
+  private readonly turns = new Map<string, RunEvent[]>();
+  /** The branches whose last step threw or paused. */
+  private readonly broken = new Set<string>();
   /** Whether a response also matches its messages under another setup: a prompt may include the time. */
   private isLoose = false;
+  /** Whether the attempt began with the run's input being sent again. */
+  private isResent = false;
 
   /** Makes the responses available that are in the log when a run is acquired. */
-  load(log: Log, run: string, how: { readonly isResuming: boolean; readonly isLoose: boolean }): void {
+  load(log: Log, run: string, how: { isResuming: boolean; isLoose: boolean; isResent: boolean }): void {
     const turns = [...log.openTurns.values(), ...(how.isResuming ? log.finishedTurns.values() : [])];
     this.inherited = turns.flatMap((turn) => [...turn]).filter((key) => log.events.get(key)?.payload.run === undefined);
     this.available = [...this.inherited, ...log.responsesOf(run)];
-    this.isLoose = how.isLoose;
+    [this.isLoose, this.isResent] = [how.isLoose, how.isResent];
   }
 
-  /** Returns the first unused response to a request. */
+  /** Gives up the last responses, of which no tool has started. Replaying them could fail the run again forever. */
+  dropUnstarted(log: Log): void {
+    const responses = this.eventsOf(log, this.available);
+    this.keep(responses.slice(0, responses.findLastIndex((one) => log.isStarted(one)) + 1));
+  }
+
+  /** Gives up the turns that have ended. After an orderly pause, the framework has kept their outcome. */
+  dropAnswered(log: Log): void {
+    const responses = this.eventsOf(log, this.available);
+    const ends = new Map(responses.flatMap((one, at) => (isFinal(one) ? [[branchName(one.payload), at] as const] : [])));
+    this.keep(responses.filter((one, at) => at > (ends.get(branchName(one.payload)) ?? -1)));
+  }
+
+  /** Returns the first unused response to a request, or the plan of a turn that a retry loop begins again. */
   match(log: Log, asked: Asked): RunEvent | undefined {
     const unused = this.eventsOf(log, this.available).filter(({ payload }) => {
-      return !payload.masked && !this.replayed.has(payload.key) && !this.fresh.has(payload.key);
+      return !payload.masked && !this.reached.has(payload.key);
     });
     const identical = unused.filter(({ payload }) => payload.request === asked.digest);
     const isHere = (response: RunEvent): boolean => isInBranch(response, asked.lane);
     return (
       identical.find(isHere) ??
       identical[0] ??
-      (this.isLoose ? unused.find((one) => isHere(one) && log.answers(one, asked.names)) : undefined)
+      (this.isLoose ? unused.find((one) => isHere(one) && log.answers(one, asked.names)) : undefined) ??
+      this.retried(log, asked)
     );
   }
 
@@ -57,9 +77,20 @@ export class Replay {
     const { key } = response.payload;
     (isRecorded ? this.replayed : this.fresh).add(key);
     this.reached.add(key);
+    this.broken.delete(branchName(lane));
+    this.turns.set(branchName(lane), isFinal(response) ? [] : [...(this.turns.get(branchName(lane)) ?? []), response]);
     for (const call of callDigests(response)) {
       this.plans.set(`${branchName(lane)}/${call}`, key);
     }
+  }
+
+  /** Notes that a step threw or paused, so that another branch of its lane may be a retry. */
+  breakOff(lane: Lane): void {
+    this.broken.add(branchName(lane));
+  }
+
+  isReplayed(response: string | undefined): boolean {
+    return this.replayed.has(response ?? "");
   }
 
   /** Returns the response that planned a call, if this attempt received it. */
@@ -73,8 +104,14 @@ export class Replay {
     const ofRun = all.filter(({ payload }) => payload.run === run);
     const recorded = ofRun.findLast((one) => isInBranch(one, lane)) ?? ofRun.at(-1) ?? all.at(-1);
     const plan = this.given(lane, call) ?? recorded?.payload.key;
-    if (plan !== undefined) {
+    if (plan !== undefined && !this.reached.has(plan)) {
       this.reached.add(plan);
+      // The framework has restored this plan, so the responses before it are in the past.
+      const responses = this.eventsOf(log, this.available);
+      const position = responses.findIndex(({ payload }) => payload.key === plan);
+      const isPast = (one: RunEvent): boolean =>
+        isInBranch(one, lane) || (isFinal(one) && laneName(one.payload) === laneName(lane));
+      this.keep(responses.filter((one, at) => at >= position || !isPast(one)));
     }
     return plan;
   }
@@ -88,8 +125,21 @@ export class Replay {
     // A turn without a run is this run's only if the attempt repeats it.
     const isRepeated = inherited.some((one) => isReached(one) || log.answers(one, asked.names));
     const earlier = [...(isRepeated ? inherited : []), ...ofBranch(log.responsesOf(run))];
-    const last = earlier.findLastIndex((one) => isReached(one) || isInRequest(log, one, asked));
+    // A message that is sent again may follow the stored turn. The model then plans the same calls again.
+    const startsOver = this.isResent && endsInUserMessage(asked);
+    const last = earlier.findLastIndex((one) => isReached(one) || (!startsOver && positionOf(log, one, asked) >= 0));
     return earlier.slice(last + 1).map(({ payload }) => payload.key);
+  }
+
+  /** A new plan would repeat the effects of one that has started. */
+  private retried(log: Log, { lane, digest: request }: Asked): RunEvent | undefined {
+    const branches = [branchName(lane), ...this.broken];
+    const plans = branches.flatMap((branch) => this.turns.get(branch) ?? []);
+    return plans.find((one) => one.payload.request === request && !one.payload.masked && log.isStarted(one));
+  }
+
+  private keep(responses: readonly RunEvent[]): void {
+    this.available = responses.map(({ payload }) => payload.key);
   }
 
   private eventsOf(log: Log, keys: readonly string[]): RunEvent[] {
@@ -112,13 +162,20 @@ function isInBranch({ payload }: RunEvent, lane: Lane): boolean {
   return payload.run === undefined ? laneName(payload) === laneName(lane) : branchName(payload) === branchName(lane);
 }
 
-/** Call ids identify a response even if a new mask has changed its digest. Earlier turns may have used the same ids. */
-function isInRequest(log: Log, { payload }: RunEvent, { messages, names }: Asked): boolean {
-  const callIds = (message: Message | undefined): unknown[] =>
-    message?.parts.flatMap((part) => (part.type === "tool_call" ? [part.id] : [])) ?? [];
-  const turnStart = messages.findLastIndex(({ role }) => role === "user") + 1;
-  const start = Math.min(turnStart, log.length(stepOf(payload.key)));
-  const ids = new Set(callIds(payload.message));
-  const hasCall = (message: Message): boolean => callIds(message).some((id) => ids.has(id));
-  return names.includes(digest(payload.message), start) || messages.slice(start).some(hasCall);
+function isFinal(response: RunEvent): boolean {
+  return callDigests(response).length === 0;
+}
+
+/**
+ * Returns the position of a response among messages, or -1. An equal message or a reused call id of an earlier turn does not
+ * count. A call id identifies a response even if a new mask has changed its digest.
+ */
+export function positionOf(log: Log, { payload }: RunEvent, { messages, names }: Pick<Asked, "messages" | "names">): number {
+  const name = digest(payload.message);
+  const count = (all: readonly string[]): number => all.filter((one) => one === name).length;
+  if (names.includes(name) && count(names) > count(log.digests(stepOf(payload.key)))) {
+    return names.lastIndexOf(name);
+  }
+  const ids = callIds(payload.message).filter((id) => log.plannersOf(id).length === 1);
+  return ids.length === 0 ? -1 : messages.findLastIndex((message) => callIds(message).some((id) => ids.includes(id)));
 }

@@ -13,6 +13,7 @@ import { Forks, type RecordedValue } from "./forks.js";
 import type { Pause } from "./guard.js";
 import { Log } from "./log.js";
 import type { Message, ToolResult } from "./messages.js";
+import { positionOf } from "./replay.js";
 
 /**
  * The agent behaved differently than in the recording. `sequence` is the number of the recorded event that differs, or
@@ -70,6 +71,8 @@ export class Rerun {
   private readonly plans = new Map<string, string>();
   private readonly times: ReadonlyMap<string, string>;
   private readonly requests: readonly RunEvent[];
+  /** The responses that a later attempt left behind. A rerun follows the path that each run finally took. */
+  private readonly discarded: ReadonlySet<string>;
   private readonly pending: Set<RunEvent>;
   /** The live tool calls, whose subagents must repeat their requests too. */
   private readonly entered = new Set<string | undefined>([undefined]);
@@ -89,8 +92,8 @@ export class Rerun {
     if (gap !== undefined) {
       throw new Error(`session ${sessionId} cannot be rerun: events were lost before event ${gap.sequence}`);
     }
-    // A rerun follows the path that each run finally took.
-    this.requests = this.ofType("llm_request").filter((request) => !this.isReplaced(request));
+    this.discarded = new Set(this.ofType("llm_response").flatMap((response) => this.discardedBy(response)));
+    this.requests = this.ofType("llm_request").filter(({ payload }) => !this.discarded.has(`${payload.key}/response`));
     this.pending = new Set(this.requests);
     if (this.pending.size === 0) {
       throw new Error(`session ${sessionId} has no recorded model call`);
@@ -104,7 +107,8 @@ export class Rerun {
     const firsts = new Map(sent.toReversed().map(({ payload }) => [payload.run, stepOf(payload.key)]));
     // An attempt that replaces responses records their input again.
     const isRepeated = ({ key, run }: Payload): boolean =>
-      this.log.events.get(`${stepOf(key)}/response`)?.payload.replaces !== undefined && firsts.get(run) !== stepOf(key);
+      this.log.events.get(`${stepOf(key)}/response`)?.payload.replaces?.every((one) => this.discarded.has(one)) === true &&
+      firsts.get(run) !== stepOf(key);
     return sent.flatMap(({ payload }) => (!isRepeated(payload) && payload.message) || []);
   }
 
@@ -225,8 +229,14 @@ export class Rerun {
     return recordedError(this.log.events.get(`${step}/error/0`));
   }
 
-  private isReplaced({ payload }: RunEvent): boolean {
-    return this.log.isReplaced(`${payload.key}/response`);
+  /** Returns the responses that one replaces, unless its request contains them. */
+  private discardedBy({ payload: { key, replaces = [] } }: RunEvent): string[] {
+    const request = replaces.length > 0 ? this.log.events.get(stepOf(key)) : undefined;
+    const sent = request && { messages: this.log.request(request).messages as Message[], names: this.log.digests(stepOf(key)) };
+    return replaces.filter((earlier) => {
+      const response = this.log.events.get(earlier);
+      return !(sent && response) || positionOf(this.log, response, sent) < 0;
+    });
   }
 
   private response(request: RunEvent): RunEvent | undefined {

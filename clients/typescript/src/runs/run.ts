@@ -3,7 +3,7 @@
 import { StatehouseError } from "../errors.js";
 import { whenIdle } from "./idle.js";
 import { isUnreachable, type Journal } from "./journal.js";
-import { errorText } from "./messages.js";
+import { endsInUserMessage, errorText } from "./messages.js";
 import { type FinalStatus, inputDigests, type Mode, Ownership, type OwnershipOptions, type RunInput } from "./ownership.js";
 import { OpenPauses } from "./pauses.js";
 import { type Asked, Replay, repeatsTurnWithoutRun } from "./replay.js";
@@ -16,8 +16,10 @@ export interface Invocation extends OwnershipOptions {
   /** Whether the framework continues by itself. If undefined, it does unless its first request ends in a user message. */
   readonly isContinuation?: boolean | undefined;
   readonly isResuming: boolean;
-  /** The status with which the run is released once it has been idle for a lease period. By default it never is. */
-  readonly idleStatus?: FinalStatus | undefined;
+  /** Set if the invocation's end may not be reported. The run then fails once it has been idle for a lease period. */
+  readonly mayBeDropped?: boolean | undefined;
+  /** Set if no scope encloses the run, so that its steps must show where it ends. */
+  readonly isInferred?: boolean | undefined;
 }
 
 /** How an invocation ended. An open pause takes precedence over both. */
@@ -36,6 +38,9 @@ export interface FirstStep {
   /** Whether the step must fail if the cluster is unreachable. */
   readonly isRequired: boolean;
 }
+
+/** The end of an invocation that stopped making steps. */
+export const DROPPED: Ending = { error: "the invocation stopped without an answer" };
 
 /** Opens a run at its first step, tracks its steps, and releases it. */
 export class Run {
@@ -138,7 +143,12 @@ export class Run {
       await journal.locked(() => journal.catchUp(mustSucceed));
       // A turn of version 0.2 stays open in the log after a run has completed it without a new event.
       if (isResuming || mode !== "resume" || ownership.previous !== "completed") {
-        this.replay.load(journal.log, this.id, { isResuming, isLoose: mode === "resume" });
+        this.replay.load(journal.log, this.id, { isResuming, isLoose: mode === "resume", isResent: mode === "new" });
+      }
+      if (ownership.previous === "failed" && mode !== "resume") {
+        this.replay.dropUnstarted(journal.log);
+      } else if ((ownership.previous === "paused" || ownership.previous === "ready") && mode === "continue") {
+        this.replay.dropAnswered(journal.log);
       }
       this.informed = ownership.previous !== undefined || mode === "resume" ? new WeakSet([journal]) : undefined;
     }
@@ -195,18 +205,11 @@ export class Run {
   }
 
   private watchIdle(): void {
-    const { idleStatus } = this.invocation;
     this.cancelIdle?.();
-    if (idleStatus !== undefined && !this.isBusy && this.ownership.isOwned && this.ended === undefined) {
-      const ending = idleStatus === "failed" ? { error: new Error("the invocation was dropped before it ended") } : {};
-      this.cancelIdle = whenIdle(this.settings.leaseMs, () => inBackground(this.suspend(ending)));
+    if (this.invocation.mayBeDropped && !this.isBusy && this.ownership.isOwned && this.ended === undefined) {
+      this.cancelIdle = whenIdle(this.settings.leaseMs, () => inBackground(this.suspend(DROPPED)));
     }
   }
-}
-
-/** Returns whether a request starts a turn. */
-export function endsInUserMessage(input: RunInput | undefined): boolean {
-  return input?.messages.findLast(({ role }) => role !== "system")?.role === "user";
 }
 
 /** Reports the failure of a release that nobody awaits. */

@@ -1,7 +1,6 @@
 /** Ties the steps of an invocation to their run. */
 
 import { AsyncLocalStorage } from "node:async_hooks";
-import { resumed } from "./context.js";
 import { enclosingTools } from "./frames.js";
 import type { Pause } from "./guard.js";
 import type { OwnershipOptions } from "./ownership.js";
@@ -28,6 +27,16 @@ export interface ScopeOptions extends OwnershipOptions {
 }
 
 const scopes = new AsyncLocalStorage<RunScope>();
+/** Set inside `resuming()`: the number of tools that enclose its call. */
+const resumed = new AsyncLocalStorage<number>();
+
+/**
+ * Marks the invocations inside `run` as continuations: each acquires its run, waiting while another worker owns it, and
+ * reuses its recorded responses and results.
+ */
+export function resuming<T>(run: () => T): T {
+  return resumed.run(enclosingTools().length, run);
+}
 
 /**
  * For bindings: one invocation of an agent. Its first step starts or acquires a run, and `end` releases it.
@@ -37,7 +46,7 @@ const scopes = new AsyncLocalStorage<RunScope>();
  */
 export class RunScope {
   private readonly parent = activeScope();
-  private readonly isResuming = resumed.getStore() !== undefined;
+  private readonly isResuming = isResuming();
   private readonly owned: Run[] = [];
   /** The runs of enclosing invocations that this one has joined. */
   private readonly joined = new Set<Run>();
@@ -81,7 +90,7 @@ export class RunScope {
 
   /** Releases the run like `end`, if the invocation is probably over. Another step acquires the run again. */
   async suspend(ending: Ending = {}): Promise<void> {
-    await Promise.all(this.owned.map((run) => run.suspend(ending)));
+    await Promise.all(this.owned.filter((run) => !run.isBusy).map((run) => run.suspend(ending)));
   }
 
   /** @internal Returns the run of a step, or undefined if it must be inferred. */
@@ -121,8 +130,13 @@ export class RunScope {
   }
 
   private invocation(): Invocation {
-    return { ...this.options, isResuming: this.isResuming, idleStatus: this.options.mayBeDropped ? "failed" : undefined };
+    return { ...this.options, isResuming: this.isResuming };
   }
+}
+
+/** Returns whether an invocation that begins here is a resumption. One that a resumed tool makes is not. */
+export function isResuming(): boolean {
+  return resumed.getStore() === enclosingTools().length;
 }
 
 function activeScope(): RunScope | undefined {

@@ -71,8 +71,14 @@ export class ToolCall {
   private async step<T extends object>(task: () => Promise<T>): Promise<T> {
     const { events } = this;
     const { run } = events;
-    const outcome = await task().finally(run.hold());
+    const outcome = await task()
+      .catch((error: unknown) => {
+        run.replay.breakOff(events.lane);
+        throw error;
+      })
+      .finally(run.hold());
     if ("pause" in outcome && outcome.pause !== undefined && run.pauses.inside(events.key) !== outcome.pause) {
+      run.replay.breakOff(events.lane);
       run.pauses.add(events.key, events.lane, this.enclosing, outcome.pause as Pause);
     }
     await afterStep(run);
@@ -111,7 +117,7 @@ export class ToolCall {
     run.pauses.onStep(events.key);
     const recorded = journal.log.events.get(`${events.key}/result`);
     // A different result would change the next request, and with it the rest of the run.
-    if (recorded && (guard || (run.isResumed && !recorded.payload.masked))) {
+    if (recorded && (guard || ((run.isResumed || run.replay.isReplayed(plan)) && !recorded.payload.masked))) {
       return { substitute: resultOf(recorded) };
     }
     events.stage("tool_called", "called", { name: request.name, arguments: this.shown }, plan);

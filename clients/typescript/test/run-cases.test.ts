@@ -1,0 +1,57 @@
+/** The cases that all clients share for recorded runs. */
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { delta, expand, userInput } from "../src/runs/delta.js";
+import { canonical, digest } from "../src/runs/digest.js";
+import { maskSecrets } from "../src/runs.js";
+import { all, client } from "./common.js";
+import { CASES, Scenario, type Step } from "./scenario.js";
+
+test("runs: digests, masks and deltas match the shared cases", () => {
+  for (const one of CASES.digests) {
+    assert.deepEqual([canonical(JSON.parse(one.json)), digest(JSON.parse(one.json))], [one.canonical, one.digest]);
+  }
+  for (const { parts, masked = parts.join("") } of CASES.masking) {
+    assert.deepEqual(maskSecrets({ a: [parts.join("")] }), { a: [masked] });
+  }
+  for (const one of CASES.deltas) {
+    const { pieces, literals } = delta(one.base, one.request, one.last_is_new);
+    const roles = one.request.map((name: string) => (name === name.toUpperCase() ? "user" : "tool"));
+    assert.deepEqual([pieces, expand(one.base, pieces), userInput(roles, literals)], [one.input, one.request, one.users]);
+  }
+});
+
+for (const scenario of CASES.scenarios) {
+  test(`runs: ${scenario.name}`, async () => {
+    const db = await client();
+    if (scenario.budget) {
+      await db.budgets.set("agent:support", { money: scenario.budget });
+    }
+    await new Scenario(db, scenario).play(scenario.steps);
+    const events = await all(db.sessions.events("s"));
+    const payloads = events.map(({ payload }): Step => payload);
+    if (scenario.events) {
+      assert.deepEqual(
+        events.map(({ type }) => type),
+        scenario.events,
+      );
+    }
+    if (scenario.payloads) {
+      const { run } = payloads[0];
+      const expected = JSON.stringify(scenario.payloads).replaceAll("TAG", digest(run).slice(0, 8)).replaceAll("RUN", run);
+      assert.deepEqual(payloads, JSON.parse(expected));
+    }
+    if (scenario.replaces) {
+      const responses = payloads.filter((_, index) => events[index]?.type === "llm_response");
+      const indexOf = (key: string): number => responses.findIndex((one) => one.key === key);
+      assert.deepEqual(
+        responses.map(({ replaces = [] }) => replaces.map(indexOf)),
+        scenario.replaces,
+      );
+    }
+    if (scenario.commits) {
+      assert.equal((await all(db.replay())).length, scenario.commits);
+    }
+  });
+}
