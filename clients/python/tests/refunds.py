@@ -41,6 +41,12 @@ def isolated(house, beside=None):
     return house
 
 
+def freeze(house):
+    """Stops the heartbeats for the runs that an isolated recorder owns now."""
+    for worker in house._settings.workers._workers.values():
+        worker._runs.clear()
+
+
 def kill(house):
     """Makes an isolated recorder send nothing more, as if its process had died."""
 
@@ -48,8 +54,7 @@ def kill(house):
         raise Unavailable("the worker is dead")
 
     house._db._calls.send = fail
-    for worker in house._settings.workers._workers.values():
-        worker._runs.clear()
+    freeze(house)
 
 
 def plan(messages):

@@ -34,12 +34,24 @@ def causes(db, call_id):
 
 
 def crash_options(shop):
-    return {"guards": {"refund": Guard(reconcile=shop.find_refund, claim=3)}, "reserve": "0.05"}
+    return {
+        "guards": {"refund": Guard(reconcile=shop.find_refund, claim=3, settle_after=1)},
+        "reserve": "0.05",
+        "lease": 3,
+    }
 
 
 def work_until_killed(agent, shop, session_id):
     shop.crash_after_commits()
     agent(shop, **crash_options(shop)).say(session_id, "pay A 5")
+
+
+@pytest.fixture
+def shop(address, namespace, tmp_path):
+    shop = Shop(address, namespace, tmp_path)
+    with shop.db:
+        shop.db.put("orders", "A", 41)
+        yield shop
 
 
 class Contract:
@@ -52,24 +64,17 @@ class Contract:
     agent = None
 
     @pytest.fixture
-    def shop(self, address, namespace, tmp_path):
-        shop = Shop(address, namespace, tmp_path)
-        with shop.db:
-            shop.db.put("orders", "A", 41)
-            yield shop
-
-    @pytest.fixture
     def unreachable(self):
         with socket.socket() as closed:
             closed.bind(("127.0.0.1", 0))
             with Client(f"127.0.0.1:{closed.getsockname()[1]}", timeout=0.05) as db:
                 yield db
 
-    def test_records_a_conversation_in_two_commits_per_call(self, shop):
-        agent = self.agent(shop, in_memory=True, guards={"refund": Guard()}, labels={"team": "eu"})
+    def test_records_a_conversation_in_two_commits_per_call_and_one_per_run(self, shop):
+        agent = self.agent(shop, in_memory=True, guards={"refund": Guard()}, labels={"team": "eu"}, lease=3600)
         before = commits(shop.db)
         assert agent.say("s", "refund A") == "Done: sent 41"
-        assert commits(shop.db) - before == 2 * (3 + 2)
+        assert commits(shop.db) - before == 2 * (3 + 2) + 1
         assert shop.types("s") == [*ONE_PAYMENT, *ONE_PAYMENT[3:]]
         state = shop.db.sessions.state("s")
         assert (state.tokens_in, state.tokens_out, state.cost_usd) == (300, 30, Decimal("0.03"))

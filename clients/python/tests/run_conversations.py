@@ -100,7 +100,7 @@ class Worker:
         # Some frameworks have one message for each call of a response.
         roles = [one["role"] for one in messages[turn:]]
         count = sum(role == "assistant" != before for before, role in pairwise(roles))
-        entries = CASES["plans"][messages[turn]["parts"][0]["content"]]
+        entries = CASES["plans"].get(messages[turn]["parts"][0]["content"], [])
         if count >= len(entries):
             return "; ".join(results) or "nothing to do", []
         return "", [(f"call_{uuid.uuid4().hex[:12]}", one["name"], dict(one["arguments"])) for one in entries[count]]

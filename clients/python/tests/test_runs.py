@@ -6,6 +6,7 @@ import threading
 from decimal import Decimal
 
 import pytest
+from refunds import freeze, isolated
 
 from statehouse import AsyncClient, Client, Put, QuotaExceeded, Unavailable
 from statehouse.runs import NOT_DONE, Guard, GuardError, Recorder, Recording, Usage, _journal, current_call
@@ -128,7 +129,7 @@ def test_storage_is_linear_even_if_sessions_are_evicted(db, monkeypatch):
         house.model_call("other", ModelRequest("m", []))
     sizes = [len(json.dumps(event.payload)) for event in db.sessions.events("s", types=["llm_request"])]
     assert max(sizes[1:]) - min(sizes[1:]) <= 1
-    assert max(sizes[1:]) < 300 < sizes[0]
+    assert max(sizes[1:]) < 320 < sizes[0]
 
 
 def test_cached_logs_are_bounded_by_bytes_and_eviction_replays_no_response(db, monkeypatch):
@@ -179,10 +180,14 @@ def test_all_kinds_of_reads_are_captured_beyond_the_limit_of_a_read_set(db, addr
     assert [house.affected(db.options.namespace, *place) for place in places] == [["s"], ["s"], ["s"], [], ["s"]]
 
 
-def test_only_the_first_of_two_concurrent_plans_is_carried_out(db):
+def test_only_the_first_plan_is_carried_out_if_an_overtaken_worker_gets_one_too(db):
     plans = [{"role": "assistant", "parts": [call_part(call_id, "refund", {})]} for call_id in "ab"]
-    request = [said("user", "pay")]
-    assert model(recorder(db), request, plans[0], during=lambda: model(recorder(db), request, plans[1])) == plans[1]
+    frozen, request = isolated(recorder(db, lease=0.3)), [said("user", "pay")]
+    call = frozen.model_call("s", ModelRequest("m", request, "Be kind. " * 400))
+    asyncio.run(call.abegin())
+    freeze(frozen)
+    late = call.afinish(ModelReply(plans[0], plans[0], usage=Usage(100, 10)))
+    assert model(recorder(db), request, plans[1], during=lambda: asyncio.run(late)) == plans[0]
     assert db.sessions.state("s").cost_usd == Decimal("0.02")
 
 

@@ -200,10 +200,7 @@ class ModelCall:
         is_new_turn = roles[-1:] == ["user"] and bool(is_over)
         pieces, literals = delta(log.digests(base), names, is_new_turn)
         users = user_input(roles, literals)[-_USER_EVENTS_MAX:]
-        events = [
-            self._event("user_message", f"{key}/user/{at}", {"message": self._settings.masked(messages[at])})
-            for at in users
-        ]
+        events = [self._user_event(f"{key}/user/{at}", messages[at]) for at in users]
         sent = {names[at] for at in users}
         new = {names[at]: messages[at] for at in literals if names[at] not in log.carriers and names[at] not in sent}
         fields = {"base": base, "input": pieces, "new": self._settings.masked([*new.values()]), "setup": digest(setup)}
@@ -211,6 +208,12 @@ class ModelCall:
             fields["setups"] = {fields["setup"]: setup}
         causes = [f"{base}/response", *(log.carriers.get(names[at]) for at in literals if at not in users)]
         return [*events, self._event("llm_request", key, fields, {"model": setup["model"]}, *causes)]
+
+    def _user_event(self, key: str, message: Json) -> Event:
+        masked = self._settings.masked(message)
+        return self._event(
+            "user_message", key, {"message": masked} | ({} if masked == to_json(message) else {"masked": True})
+        )
 
     def _record_request(self, events: list[Event], reads: _ambient.Reads, fence: Json) -> None:
         journal, run = self._journal, self._run
@@ -266,7 +269,9 @@ class ModelCall:
             spent = {"money": cost, "tokens": usage.input + usage.output or None, "model": model or None}
             write.method, write.params = "budget.settle", {"id": self._reservation} | spent
         with journal.lock:
-            if left := self._run.path.left(journal.log, self._track, self._names, self._request.messages):
+            messages = self._request.messages
+            is_resent = self._run.mode == "new" and ends_with_user(messages)
+            if left := self._run.path.left(journal.log, self._track, self._names, messages, is_resent):
                 own.payload["replaces"] = left
             is_taken = key in journal.log.events
             journal.append(replace(write, events=()) if is_taken else write)

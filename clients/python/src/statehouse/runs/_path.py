@@ -22,7 +22,7 @@ class Path:
         """The tracks in which the last step raised or paused."""
         self.kept: list[Event] = []
         """The outermost responses of earlier attempts that had not been replaced when this attempt began."""
-        self.input: list[Json] = []
+        self.input: list[Event] = []
         """The user messages of the run's first request."""
         self._run_id = run_id
         self._earlier: list[Event] = []
@@ -42,11 +42,8 @@ class Path:
         self._earlier, self.horizon = sorted(responses, key=lambda one: one.position), horizon
         self.kept = [one for one in self._earlier if not one.lane[1] and one.key not in log.replaced]
         own = [one for one in log.events.values() if one.run == self._run_id and not one.lane[1]]
-        self.input = [
-            one.payload["message"]
-            for one in takewhile(lambda one: one.type != "llm_request", own)
-            if one.type == "user_message"
-        ]
+        first = takewhile(lambda one: one.type != "llm_request", own)
+        self.input = [one for one in first if one.type == "user_message"]
 
     def drop_unstarted(self, log: Log) -> None:
         """Gives up the last responses, on which nothing was done. Replaying them could fail the run again forever."""
@@ -122,14 +119,19 @@ class Path:
                     if one.track == plan.track or (one.lane == plan.lane and not one.call_digests)
                 }
 
-    def left(self, log: Log, track: Track, names: Sequence[str], messages: Sequence[Json]) -> list[str]:
-        """Returns the keys of the earlier responses that a new response to these messages replaces."""
+    def left(
+        self, log: Log, track: Track, names: Sequence[str], messages: Sequence[Json], is_resent: bool
+    ) -> list[str]:
+        """Returns the keys of the earlier responses that a new response to these messages replaces.
+
+        If the run's input was sent again, the model may plan anew even the calls that it sees in the history.
+        """
         left: list[str] = []
         parts = (part for message in (messages if self._earlier else ()) for part in message["parts"])
         call_ids = {part["id"] for part in parts if part.get("type") == "tool_call"}
         for one in reversed(self._earlier):
             if one.run and one.track == track and one.key not in log.replaced:
-                if one.key in self._reached or _is_among(log, one, names, call_ids):
+                if one.key in self._reached or (not is_resent and is_among(log, one, names, call_ids)):
                     break
                 left.append(one.key)
         return left[::-1]
@@ -175,7 +177,7 @@ def repeats_runless_turn(log: Log, lane: Lane, request: str, names: list[str]) -
     )
 
 
-def _is_among(log: Log, response: Event, names: Sequence[str], call_ids: Collection[str]) -> bool:
+def is_among(log: Log, response: Event, names: Sequence[str], call_ids: Collection[str]) -> bool:
     """Whether a request contains a response. An equal message or a reused call id of an earlier turn does not count."""
     if any(call_id in call_ids and len(log.planners.get(call_id, ())) == 1 for call_id in response.call_ids):
         return True

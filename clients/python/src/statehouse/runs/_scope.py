@@ -106,7 +106,13 @@ class RunScope:
     def input(self) -> list[Json]:
         """The masked user messages with which an earlier attempt began the run."""
         run = self._main()
-        return [to_json(one) for one in run.path.input] if run else []
+        return [to_json(one.payload["message"]) for one in run.path.input] if run else []
+
+    @property
+    def is_input_masked(self) -> bool:
+        """Whether the mask has changed `input`, which then cannot be sent in place of the original."""
+        run = self._main()
+        return bool(run and any(one.payload.get("masked") for one in run.path.input))
 
     def acquire(self, messages: Sequence[Json] = ()) -> None:
         """Owns the run now. Call it before loading state that another worker could still change.

@@ -13,6 +13,7 @@ from ..options import Options
 from ._digest import canonical, to_json
 from ._forks import Forks
 from ._log import Event, Lane, Log, step_of
+from ._path import is_among
 from ._settings import running_tool
 from .guard import Pause
 from .messages import Json, ToolResult
@@ -68,6 +69,7 @@ class Rerun:
         if gap := next(iter(self._of_type("gap")), None):
             raise ValueError(f"session {session_id} cannot be rerun: events were lost before event {gap.sequence}")
         # A resumed run that left its path recorded some steps twice. The rerun follows the path that it kept.
+        self._abandoned = {key for one in self._of_type("llm_response") for key in self._left_behind(one)}
         self._pending = [one for one in self._of_type("llm_request") if not self._is_replaced(one)]
         if not self._pending:
             raise ValueError(f"session {session_id} has no recorded model call")
@@ -86,7 +88,7 @@ class Rerun:
         repeated = {
             step_of(key)
             for one in replacing
-            for key in one.payload.get("replaces", ())[:1]
+            for key in self._left_behind(one)[:1]
             if key != f"{step_of(one.key)}/response"
         }
         return [event.payload["message"] for event in users if step_of(event.key) not in repeated]
@@ -206,13 +208,19 @@ class Rerun:
 
     def _response(self, request: Event) -> Event | None:
         response = self._log.events.get(f"{request.key}/response")
-        if response and response.key in self._log.replaced:
+        if response and response.key in self._abandoned:
             later = (self._log.events[key] for key in self._log.responses[request.run])
             return next((one for one in later if one.key.startswith(f"{response.key}/")), None)
         return response
 
+    def _left_behind(self, response: Event) -> list[str]:
+        """Returns the responses that this one replaces, unless its conversation went on from them."""
+        replaced = [self._log.events[key] for key in response.payload.get("replaces", ()) if key in self._log.events]
+        names = self._log.digests(step_of(response.key)) if replaced else []
+        return [] if any(is_among(self._log, one, names, ()) for one in replaced) else [one.key for one in replaced]
+
     def _is_replaced(self, request: Event) -> bool:
-        return f"{request.key}/response" in self._log.replaced and not self._response(request)
+        return f"{request.key}/response" in self._abandoned and not self._response(request)
 
     def _call_key(self, call: str) -> str:
         plan = self._plans.get(call)
