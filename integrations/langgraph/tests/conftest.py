@@ -8,7 +8,7 @@ from langgraph.checkpoint.memory import InMemorySaver
 
 from langgraph_checkpoint_statehouse import StatehouseSaver
 
-pytest_plugins = ["common", "providers", "run_contract"]
+pytest_plugins = ["common", "providers", "run_contract", "run_conversations"]
 
 
 @pytest.fixture

@@ -15,7 +15,7 @@ from refund_agent import Agent, AsyncAgent, Graph, Scripted, answer, thread
 from refunds import PAUSED
 from run_contract import ONE_PAYMENT, Contract, by_order
 
-from langgraph_checkpoint_statehouse import StatehouseStore, ThreadTakenOver
+from langgraph_checkpoint_statehouse import StatehouseStore
 from langgraph_checkpoint_statehouse.middleware import StatehouseMiddleware
 from statehouse import Unsupported
 from statehouse.runs import Diverged, Guard, GuardError, Recording
@@ -192,10 +192,8 @@ class TestCreateAgent(Contract):
         shop.decide("A")
         shop.faults["slow"] = 1
         with ThreadPoolExecutor(2) as pool:
-            errors = [job.exception() for job in [pool.submit(worker.resume, "s") for worker in workers]]
-        assert None in errors
-        assert all(error is None or isinstance(error, ThreadTakenOver) for error in errors)
-        assert (shop.payments, shop.types("s").count("tool_result")) == (["A 5"], 1)
+            answers = list(pool.map(lambda worker: worker.resume("s"), workers))
+        assert (answers, shop.payments, shop.model_calls) == (["Done: sent 5"] * 2, ["A 5"], 2)
 
 
 @wrap_tool_call

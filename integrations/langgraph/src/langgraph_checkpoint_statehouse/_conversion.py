@@ -22,6 +22,7 @@ from langgraph.types import Command, Send
 from statehouse.runs import Usage
 from statehouse.runs.binding import (
     Json,
+    MissingResult,
     ModelReply,
     ModelRequest,
     ToolResult,
@@ -129,6 +130,14 @@ def output_of(result: ToolResult, call_id: str, name: str) -> Any:
     return ToolMessage(content, name=name, tool_call_id=call_id, status="error" if result.is_error else "success")
 
 
+def with_results(messages: Sequence[Any], skipped: int, missing: Sequence[MissingResult]) -> list[Any]:
+    """Inserts the results of dangling calls. Their positions do not count the first `skipped` messages."""
+    complete = list(messages)
+    for one in reversed(missing):
+        complete.insert(skipped + one.position, output_of(one.result, one.call_id, one.name))
+    return complete
+
+
 def _message_in(value: Any, call_id: str) -> ToolMessage | None:
     if isinstance(value, ToolMessage):
         return value if value.tool_call_id == call_id else None
@@ -137,7 +146,7 @@ def _message_in(value: Any, call_id: str) -> ToolMessage | None:
     return next(filter(None, (_message_in(part, call_id) for part in parts if part is not value)), None)
 
 
-def validated(tool: BaseTool | None, arguments: Json) -> Json:
+def validated(tool: BaseTool | None, arguments: Json) -> Any:
     """Returns the arguments as the tool will receive them, so that "60" cannot evade a guard's test for 60."""
     if tool is None:
         raise ValueError("the tool is not registered")
@@ -148,7 +157,7 @@ def validated(tool: BaseTool | None, arguments: Json) -> Json:
     whole = tool.get_input_schema()
     if getattr(whole, "model_fields", {}).keys() == tool.args.keys():
         schema = whole
-    return dict(schema.model_validate(arguments) if hasattr(schema, "model_validate") else schema.parse_obj(arguments))
+    return schema.model_validate(arguments) if hasattr(schema, "model_validate") else schema.parse_obj(arguments)
 
 
 def encode(value: Any, mask: Mask) -> Any:

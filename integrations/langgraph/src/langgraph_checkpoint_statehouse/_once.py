@@ -21,7 +21,7 @@ class ToolOnce:
         self._arguments = dict(request.tool_call["args"])
         self._outputs: list[Any] = []
         self._error: BaseException | None = None
-        self._is_started = False
+        self.is_started = False
         self.request = request.override(tool=cast(BaseTool, self))
 
     def __getattr__(self, name: str) -> Any:
@@ -50,9 +50,9 @@ class ToolOnce:
         return output
 
     def _may_start(self, call: Mapping[str, Any]) -> bool:
-        if self._is_started:
+        if self.is_started:
             return False
-        self._is_started = True
+        self.is_started = True
         visible = self._tool.args
         if _only(call["args"], visible) != _only(self._arguments, visible):
             self._error = NotStarted(

@@ -1,10 +1,10 @@
 """Records, guards, explains and reruns agents built with LangChain's `create_agent` or with plain LangGraph.
 
-Needs the extra `langgraph-checkpoint-statehouse[runs]`.
+Needs the extra `langgraph-checkpoint-statehouse[runs]`. Importing this module wraps `stream` and `astream` of LangGraph's
+graphs, to see where a run begins and ends.
 """
 
-from collections.abc import Awaitable, Callable, Sequence
-from dataclasses import asdict
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from functools import partial
 from typing import Any, Unpack
 
@@ -13,27 +13,19 @@ from langchain_core.language_models import BaseChatModel, LanguageModelInput
 from langchain_core.messages import AIMessage, BaseMessage, convert_to_messages
 from langchain_core.prompt_values import PromptValue
 from langchain_core.runnables import Runnable, RunnableConfig, RunnableLambda
-from langchain_core.runnables.config import var_child_runnable_config
 from langchain_core.tools import BaseTool
-from langgraph.errors import GraphBubbleUp
 from langgraph.prebuilt import ToolNode
 from langgraph.prebuilt.tool_node import ToolCallRequest
-from langgraph.types import interrupt
 
 from statehouse import AsyncClient, Client
-from statehouse.runs import GuardError, Pause, Recorder
-from statehouse.runs.binding import (
-    ModelCall,
-    ModelReply,
-    RecorderOptions,
-    ToolCall,
-    enclosing_session,
-    locate_session_with,
-    resuming,
-)
+from statehouse.runs import GuardError, Recorder
+from statehouse.runs.binding import MissingResult, ModelCall, ModelReply, RecorderOptions, resuming
 
-from ._conversion import decode, definition, output_of, reply_of, request_of, result_of, validated
-from ._once import ToolOnce
+from ._barrier import await_input, wait_for_input
+from ._context import agent_branch, node_branch, session
+from ._conversion import decode, definition, reply_of, request_of, with_results
+from ._invocations import install
+from ._tool_calls import AsyncHandler, Handler, arun_tool, run_tool
 
 __all__ = ["StatehouseMiddleware", "aresume", "resume"]
 
@@ -43,8 +35,10 @@ Tools = Sequence[BaseTool | Callable[..., Any] | dict[str, Any]]
 class StatehouseMiddleware(Recorder, AgentMiddleware[Any, Any, Any]):
     """Records each thread as the session with its `thread_id`, and applies guards and budgets.
 
-    Put it last in the middleware list, so that it sees the final request. A subagent needs its own instance, which
-    records into the caller's session. `options` are those of `Recorder`.
+    Put it last in the middleware list, so that it sees the final request. `options` are those of `Recorder`.
+    Pass a run's `labels`, `run_id` and `context` as a dict in `config["configurable"]["statehouse"]`.
+
+    The guards also apply to subagents. To record a subagent's other steps, give it its own instance.
 
     Guards are checked against the tools of the first model request. If another middleware selects tools per request, pass
     all of them as `tools`, and they are checked at once.
@@ -63,13 +57,17 @@ class StatehouseMiddleware(Recorder, AgentMiddleware[Any, Any, Any]):
         self, request: ModelRequest[Any], handler: Callable[[ModelRequest[Any]], ModelResponse[Any]]
     ) -> ModelResponse[Any]:
         """Records a model call of `create_agent`."""
-        return self._agent_call(request).run(partial(handler, request), self._describe, _restore)
+        prompt = self._prompt(request)
+        call = prompt.call(self, agent_branch())
+        return call.run(partial(handler, _completed(request, prompt)), self._describe, _restore)
 
     async def awrap_model_call(
         self, request: ModelRequest[Any], handler: Callable[[ModelRequest[Any]], Awaitable[ModelResponse[Any]]]
     ) -> ModelResponse[Any]:
         """Async version of `wrap_model_call`."""
-        return await self._agent_call(request).arun(partial(handler, request), self._describe, _restore)
+        prompt = self._prompt(request)
+        call = await prompt.acall(self, agent_branch())
+        return await call.arun(partial(handler, _completed(request, prompt)), self._describe, _restore)
 
     # These are properties so that `model` can tell when a graph has not installed them.
 
@@ -91,10 +89,10 @@ class StatehouseMiddleware(Recorder, AgentMiddleware[Any, Any, Any]):
         if tools and not self._are_guards_checked:
             self._check_guards(tools)
 
-        def begin(input: LanguageModelInput, hooks: set[str]) -> ModelCall:
+        def begin(input: LanguageModelInput, hooks: set[str]) -> _Prompt:
             if self.guards and not hooks & self._installed:
                 raise GuardError("the guards would not apply; run the tools in house.tool_node(tools)")
-            return self.model_call(_session(), request_of(llm, _messages(input), tools, settings))
+            return _Prompt(llm, _messages(input), tools, settings)
 
         def describe(answer: AIMessage) -> ModelReply:
             return self._describe(ModelResponse([answer]))
@@ -103,10 +101,14 @@ class StatehouseMiddleware(Recorder, AgentMiddleware[Any, Any, Any]):
             return _restore(native).result[0]
 
         def invoke(input: LanguageModelInput, config: RunnableConfig) -> AIMessage:
-            return begin(input, {"sync"}).run(partial(bound.invoke, input, config), describe, restore)
+            prompt = begin(input, {"sync"})
+            call = prompt.call(self, node_branch())
+            return call.run(partial(bound.invoke, prompt.completed or input, config), describe, restore)
 
         async def ainvoke(input: LanguageModelInput, config: RunnableConfig) -> AIMessage:
-            return await begin(input, {"sync", "async"}).arun(partial(bound.ainvoke, input, config), describe, restore)
+            prompt = begin(input, {"sync", "async"})
+            call = await prompt.acall(self, node_branch())
+            return await call.arun(partial(bound.ainvoke, prompt.completed or input, config), describe, restore)
 
         return RunnableLambda(invoke, ainvoke, name=self.agent)
 
@@ -120,7 +122,7 @@ class StatehouseMiddleware(Recorder, AgentMiddleware[Any, Any, Any]):
         self.require_tools(names, "If this is only a selection, pass all tools to StatehouseMiddleware as tools=")
         self._are_guards_checked = True
 
-    def _agent_call(self, request: ModelRequest[Any]) -> ModelCall:
+    def _prompt(self, request: ModelRequest[Any]) -> "_Prompt":
         if not self._are_guards_checked:
             self._check_guards(request.tools)
         settings = {"tool_choice": request.tool_choice, **request.model_settings}
@@ -128,47 +130,49 @@ class StatehouseMiddleware(Recorder, AgentMiddleware[Any, Any, Any]):
             specs = getattr(output, "schema_specs", None)
             settings["output"] = [spec.json_schema for spec in specs] if specs else definition(output.schema)
         messages = [request.system_message, *request.messages] if request.system_message else request.messages
-        return self.model_call(_session(), request_of(request.model, messages, request.tools, settings))
+        return _Prompt(request.model, messages, request.tools, settings)
 
     def _describe(self, response: ModelResponse[Any]) -> ModelReply:
         return reply_of(response.result, response.structured_response, self._settings.mask)
 
-    def _run_tool(self, request: ToolCallRequest, handler: Callable[[ToolCallRequest], Any]) -> Any:
-        call, describe, restore = self._tool(request)
+    def _run_tool(self, request: ToolCallRequest, handler: Handler) -> Any:
+        return run_tool(self, request, handler)
 
-        def execute() -> Any:
-            if call.guard is None:
-                return handler(request)
-            once = ToolOnce(request)
-            return once.checked(handler(once.request))
+    async def _arun_tool(self, request: ToolCallRequest, handler: AsyncHandler) -> Any:
+        return await arun_tool(self, request, handler)
 
-        return _unless_paused(call.run(execute, describe, restore))
 
-    async def _arun_tool(self, request: ToolCallRequest, handler: Callable[[ToolCallRequest], Awaitable[Any]]) -> Any:
-        call, describe, restore = self._tool(request)
+class _Prompt:
+    """A model request. Once its call has been started, `completed` has its messages if results had to be inserted."""
 
-        async def execute() -> Any:
-            if call.guard is None:
-                return await handler(request)
-            once = ToolOnce(request)
-            return once.checked(await handler(once.request))
+    def __init__(
+        self, model: object, messages: Sequence[BaseMessage], tools: Tools, settings: Mapping[str, Any]
+    ) -> None:
+        self._convert = partial(request_of, model, tools=tools, settings=settings)
+        self._messages, self._request = messages, self._convert(messages)
+        self.completed: list[Any] | None = None
 
-        return _unless_paused(await call.arun(execute, describe, restore))
+    def call(self, recorder: Recorder, branch: str | None) -> ModelCall:
+        wait_for_input()
+        self._insert(recorder.missing_results(session(), self._request.messages))
+        return recorder.model_call(session(), self._request, branch=branch)
 
-    def _tool(self, request: ToolCallRequest) -> tuple[ToolCall, Callable[[Any], Any], Callable[[Any], Any]]:
-        call_id, name, arguments = request.tool_call["id"] or "", request.tool_call["name"], request.tool_call["args"]
-        validate = partial(validated, request.tool, arguments)
-        return (
-            self.tool_call(_session(), call_id, name, arguments, validate=validate, control_flow=(GraphBubbleUp,)),
-            partial(result_of, call_id=call_id, mask=self._settings.mask),
-            partial(output_of, call_id=call_id, name=name),
-        )
+    async def acall(self, recorder: Recorder, branch: str | None) -> ModelCall:
+        await await_input()
+        self._insert(await recorder.amissing_results(session(), self._request.messages))
+        return recorder.model_call(session(), self._request, branch=branch)
+
+    def _insert(self, missing: Sequence[MissingResult]) -> None:
+        if missing:
+            self.completed = with_results(self._messages, len(self._messages) - len(self._request.messages), missing)
+            self._request = self._convert(self.completed)
 
 
 def resume(graph: Runnable[Any, Any], session_id: str, config: RunnableConfig | None = None, **options: Any) -> Any:
     """Continues a thread after a crash, a decision on an approval, or the reconciliation of a tool call.
 
-    `options` are passed to `graph.invoke`. This function does not answer the application's own interrupts.
+    It waits while another worker owns the run, and returns the final state if that worker has finished it. `options` are
+    passed to `graph.invoke`. This function does not answer the application's own interrupts.
     """
     with resuming():
         return graph.invoke(None, _with_thread(config, session_id), **options)
@@ -188,11 +192,10 @@ def _with_thread(config: RunnableConfig | None, thread_id: str) -> RunnableConfi
     return merged
 
 
-def _unless_paused(output: Any) -> Any:
-    # Only a decision in the store counts, so values from `Command(resume=...)` are skipped until this raises.
-    while isinstance(output, Pause):
-        interrupt(asdict(output))
-    return output
+def _completed(request: ModelRequest[Any], prompt: _Prompt) -> ModelRequest[Any]:
+    if prompt.completed is None:
+        return request
+    return request.override(messages=prompt.completed[1:] if request.system_message else prompt.completed)
 
 
 def _restore(native: Any) -> ModelResponse[Any]:
@@ -206,16 +209,4 @@ def _messages(input: LanguageModelInput) -> list[BaseMessage]:
     return convert_to_messages([input] if isinstance(input, str) else input)
 
 
-def _thread_id() -> str | None:
-    thread_id = (var_child_runnable_config.get() or {}).get("configurable", {}).get("thread_id")
-    return None if thread_id is None else str(thread_id)
-
-
-def _session() -> str:
-    session_id = enclosing_session() or _thread_id()
-    if not session_id:
-        raise ValueError('a recorded agent needs a session; pass {"configurable": {"thread_id": ...}} as the config')
-    return session_id
-
-
-locate_session_with(_thread_id)
+install()

@@ -1,0 +1,36 @@
+"""Locates the calling code in a graph: its session, and its branch within the run."""
+
+from langchain_core.runnables.config import var_child_runnable_config
+
+from statehouse.runs.binding import enclosing_session, locate_session_with
+
+
+def session() -> str:
+    """Returns the session into which the calling code records."""
+    session_id = enclosing_session() or _thread_id()
+    if not session_id:
+        raise ValueError('a recorded agent needs a session; pass {"configurable": {"thread_id": ...}} as the config')
+    return session_id
+
+
+def agent_branch() -> str | None:
+    """Returns the checkpoint namespace of the graph whose node is running; None for the outermost graph."""
+    return _namespace().rpartition("|")[0] or None
+
+
+def node_branch() -> str | None:
+    """Like `agent_branch`, for a plain graph, in which each node and each `Send` may have a conversation of its own."""
+    path = (var_child_runnable_config.get() or {}).get("metadata", {}).get("langgraph_path") or [""]
+    return (_namespace() if path[0] == "__pregel_push" else _namespace().rpartition(":")[0]) or None
+
+
+def _namespace() -> str:
+    return str((var_child_runnable_config.get() or {}).get("configurable", {}).get("checkpoint_ns") or "")
+
+
+def _thread_id() -> str | None:
+    thread_id = (var_child_runnable_config.get() or {}).get("configurable", {}).get("thread_id")
+    return None if thread_id is None else str(thread_id)
+
+
+locate_session_with(_thread_id)
