@@ -12,7 +12,7 @@ import { BANK, findRefund, model, PRICE, payments, toolsOf } from "./shop.js";
 const db = process.env.STATEHOUSE_HTTP_URL ? new Statehouse() : await local("./state");
 const tools = toolsOf(db);
 const refund: Guard = { key: (a) => a.order, approval: (a) => a.amount > 50, reconcile: findRefund, claimMs: 3000 };
-const house = new StatehouseRecorder(db, "support", { reserve: "0.05", guards: { refund } });
+const house = new StatehouseRecorder(db, "support", { reserve: "0.05", guards: { refund }, leaseMs: 3000 });
 
 function ask(variant: string, order: string, customer = "ada"): ReturnType<typeof generateText> {
   const agent = variant === "with" ? house.wrap({ session: `ticket-${order}`, model, tools }) : { model, tools };

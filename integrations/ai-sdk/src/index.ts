@@ -1,3 +1,4 @@
 /** Records, guards, explains and reruns agents built with the Vercel AI SDK. */
 
+export { statehouseTelemetry } from "./lifecycle.js";
 export { type AgentParts, StatehouseRecorder, type WrappedAgent } from "./recorder.js";

@@ -1,14 +1,17 @@
 /** The recorder for the AI SDK. */
 
-import { type LanguageModel, type ToolApprovalStatus, type ToolSet, wrapLanguageModel } from "ai";
-import { currentSession, GuardError, Recorder } from "statehouse-client/runs";
-import { Run } from "./run.js";
+import { type LanguageModel, type ModelMessage, type ToolApprovalStatus, type ToolSet, wrapLanguageModel } from "ai";
+import { checkRunOptions, currentSession, GuardError, Recorder, type RunOptions } from "statehouse-client/runs";
+import { withResults } from "./dangling.js";
+import { Hooks } from "./hooks.js";
+import { followCalls } from "./lifecycle.js";
+import { protect } from "./tools.js";
 
 type Model = Exclude<LanguageModel, string>;
 type Approve = (input: unknown, options: { toolCallId: string }) => Promise<ToolApprovalStatus>;
 
-/** The parts of an agent that `wrap` intercepts. */
-export interface AgentParts<Tools extends ToolSet> {
+/** The parts of an agent that `wrap` intercepts, and the options of its runs. */
+export interface AgentParts<Tools extends ToolSet> extends RunOptions {
   /** The conversation's id. Inside a recorded tool or `within`, it defaults to that session. */
   session?: string | undefined;
   /** A model object. For a gateway id, pass `gateway(id)`. */
@@ -26,12 +29,13 @@ export interface WrappedAgent<Tools extends ToolSet> {
 /** Records the conversations of one agent, and applies its guards and budgets. */
 export class StatehouseRecorder extends Recorder {
   /**
-   * Returns the model and tools of one conversation, wrapped so that they are recorded and guarded.
+   * Returns the model and tools of one conversation, wrapped so that they are recorded and guarded. Each SDK call
+   * that uses them is one run.
    *
    * Throws `GuardError` if a guard cannot apply.
    */
   wrap<Tools extends ToolSet = Record<never, never>>(parts: AgentParts<Tools>): WrappedAgent<Tools> {
-    const { session = currentSession(), model, tools = {} as Tools, ...others } = parts;
+    const { session = currentSession(), model, tools = {} as Tools, labels, runId, context, ...others } = parts;
     if (typeof session !== "string" || session === "") {
       throw new TypeError("a recorded agent needs a session; pass the conversation's id as session");
     }
@@ -43,19 +47,31 @@ export class StatehouseRecorder extends Recorder {
     }
     const executable = Object.keys(tools).filter((name) => tools[name]?.execute !== undefined);
     this.requireTools(executable, "A tool without execute runs elsewhere and cannot be guarded");
-    const run = new Run(this, session);
+    const hooks = new Hooks(this, session, checkRunOptions({ labels, runId, context }));
     const approved = [...this.guards].filter(([, guard]) => guard.approval).map(([name]) => name);
     const twice = approved.find((name) => tools[name]?.needsApproval);
     if (twice !== undefined) {
       throw new GuardError(`${twice} has both needsApproval and a guard with an approval; keep only the guard's`);
     }
+    followCalls();
+    for (const [name, tool] of Object.entries(tools).filter(([one]) => this.guards.has(one))) {
+      protect(name, tool);
+    }
     const approve = (name: string): Approve => {
-      return (input, { toolCallId }) => run.approval(name, input, toolCallId);
+      return (input, { toolCallId }) => hooks.approval(name, input, toolCallId);
     };
     return {
-      model: wrapLanguageModel({ model, middleware: run.middleware }),
-      tools: Object.fromEntries(Object.entries(tools).map(([name, tool]) => [name, run.wrapTool(name, tool)])) as Tools,
+      model: wrapLanguageModel({ model, middleware: hooks.middleware }),
+      tools: Object.fromEntries(Object.entries(tools).map(([name, tool]) => [name, hooks.wrapTool(name, tool)])) as Tools,
       toolApproval: Object.fromEntries(approved.map((name) => [name, approve(name)])) as WrappedAgent<Tools>["toolApproval"],
     };
+  }
+
+  /**
+   * Returns a conversation with a result for each tool call that a paused or crashed run left in it. The SDK refuses a
+   * user message after a call without a result.
+   */
+  withResults(session: string, messages: readonly ModelMessage[]): Promise<ModelMessage[]> {
+    return withResults(this, session, messages);
   }
 }

@@ -2,6 +2,7 @@
 
 import type { ModelCall } from "statehouse-client/runs";
 import { generatedOf, replyOf } from "./conversion.js";
+import type { Invocation } from "./invocation.js";
 import type { Content, Generated, StreamPart } from "./sdk.js";
 
 type Block = Extract<Content, { type: "text" | "reasoning" }>;
@@ -38,7 +39,7 @@ export function replayed({ content, usage, finishReason, providerMetadata, respo
 export function recorded(
   source: ReadableStream<StreamPart>,
   call: ModelCall,
-  onResponse: (response: Generated) => void,
+  invocation: Invocation,
 ): ReadableStream<StreamPart> {
   const reader = source.getReader();
   const assembly = new Assembly();
@@ -46,6 +47,7 @@ export function recorded(
   const fail = async (error: unknown): Promise<void> => {
     if (!isSettled) {
       isSettled = true;
+      invocation.failure = { error };
       await call.fail(error);
     }
   };
@@ -60,11 +62,12 @@ export function recorded(
     const own = assembly.finish(part);
     const other = await call.finish(replyOf(own));
     const response = other === undefined ? own : generatedOf(other);
-    onResponse(response);
+    invocation.notePlan(response);
     return [...response.content.filter(isClientCall), part];
   };
   return new ReadableStream({
     async pull(out) {
+      call.setStalled(false);
       let parts: StreamPart[] = [];
       while (parts.length === 0) {
         const next = await reader.read().catch(async (error: unknown) => {
@@ -77,6 +80,7 @@ export function recorded(
         }
         parts = await forward(next.value);
       }
+      call.setStalled(true);
       for (const part of parts) {
         out.enqueue(part);
       }

@@ -32,18 +32,20 @@ export class World {
 
   /** Returns the options of a recorder under a deployment. */
   options({ mask }) {
-    const { guard, on_message: onMessage } = this.conversation;
+    const { guard, steps, on_message: onMessage } = this.conversation;
+    // Without a death to wait for, a lease must not expire just because the machine is busy.
+    const leaseMs = steps.some(({ does }) => does?.startsWith("die")) ? 1000 : 60_000;
     const refund = {
       key: guard.key && ((args) => args[guard.key]),
       approval: guard.approval,
       approvalTtlMs: guard.approval_ttl && guard.approval_ttl * 1000,
       reconcile: guard.reconcile && (({ order }) => (this.bank.includes(order) ? `found ${order}` : NOT_DONE)),
       safeErrors: [Declined],
-      claimMs: 1000,
+      claimMs: leaseMs,
       settleAfterMs: SETTLE_AFTER_MS,
     };
     const hide = (value) => JSON.parse(JSON.stringify(value).replaceAll(mask, "[hidden]"));
-    return { guards: { refund }, leaseMs: 1000, onMessage, price: () => 0, mask: mask && hide };
+    return { guards: { refund }, leaseMs, onMessage, price: () => 0, mask: mask && hide };
   }
 
   /** Returns the tools under a deployment. `die` never returns. */

@@ -163,14 +163,14 @@ export function testCrashes(name, binding) {
     const client = { ...place, token };
     const db = new Statehouse(client);
     const { build } = await import(binding);
-    for (const point of ["model 1", "responded", "tools.claim", "paid", "tools.finish"]) {
+    for (const point of ["model 1", "responded", "guard.begin", "paid", "guard.finish"]) {
       const [order, bank] = [point.replace(" ", ""), newFile()];
       const program = [
         fileURLToPath(new URL("worker.js", import.meta.url)),
         JSON.stringify({ binding, client, bank, point, order }),
       ];
       assert.deepEqual(await once(spawn(process.execPath, program, { stdio: "inherit" }), "exit"), [null, "SIGKILL"], point);
-      if (point === "tools.claim" || point === "paid") {
+      if (point === "guard.begin" || point === "paid") {
         await cluster.restart();
         const { leader } = await db.cluster();
         await cluster.nodes.find((node) => node.name === leader).signal("SIGKILL");

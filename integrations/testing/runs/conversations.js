@@ -11,7 +11,7 @@
 // It returns { house, say(session, text, { labels, runId }), resume(session), resend?(session, text, options) }. The
 // functions return the final text or a pause with its `kind`, or throw. Without `resend`, `say` is called again.
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { describe, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Statehouse } from "../../../clients/typescript/dist/esm/index.js";
 import { newNamespace, testAddress } from "../../../clients/typescript/dist/esm/testing.js";
@@ -42,24 +42,27 @@ export async function approvalStatuses(db) {
 
 /** Registers one test for each conversation. Set `hasDefaults` to false if the framework's schemas cannot have any. */
 export function testConversations(name, build, { hasDefaults = true } = {}) {
-  for (const conversation of CASES.conversations.filter((one) => hasDefaults || !one.needs_defaults)) {
-    test(`${name}: ${conversation.name}`, async () => {
-      const player = await Player.start(build, conversation);
-      for (const [index, step] of conversation.steps.entries()) {
-        await player.play(step, `step ${index + 1}: ${JSON.stringify(step)}`);
-      }
-    });
+  // Most of the time is spent waiting for leases and claims to expire.
+  describe(name, { concurrency: 4 }, () => {
+    for (const conversation of CASES.conversations.filter((one) => hasDefaults || !one.needs_defaults)) {
+      test(`${name}: ${conversation.name}`, () => playAll(build, conversation));
+    }
+  });
+}
+
+/** Plays a conversation in the format of the shared ones, and returns its player. */
+export async function playAll(build, conversation) {
+  const player = new Player(build, conversation, { addresses: await testAddress(), namespace: newNamespace() });
+  for (const [index, step] of conversation.steps.entries()) {
+    await player.play(step, `step ${index + 1}: ${JSON.stringify(step)}`);
   }
+  return player;
 }
 
 /** Plays the steps of one conversation, and checks each. */
 export class Player {
   memory = new Map();
   deployment = {};
-
-  static async start(build, conversation) {
-    return new Player(build, conversation, { addresses: await testAddress(), namespace: newNamespace() });
-  }
 
   constructor(build, conversation, place) {
     Object.assign(this, { build, place, world: new World(conversation), db: mortalClient(place).db });
@@ -135,7 +138,7 @@ export class Player {
     } else if (step.await_ready) {
       await until(async () => (await worker.agent.house.ready()).includes(session));
     } else if (step.prune) {
-      await until(async () => (await db.sessions.prune(1), (await db.sessions.list()).length === 0));
+      await until(async () => (await db.sessions.prune(1)).includes(session));
     }
     return [];
   }

@@ -15,4 +15,4 @@ async function watched(url, init) {
 }
 
 const { build } = await import(binding);
-await build(shop(new Statehouse({ ...client, fetch: watched }), bank, { at })).ask(order, order);
+await build(shop(new Statehouse({ ...client, fetch: watched }), bank, { at, leaseMs: 1500 })).ask(order, order);

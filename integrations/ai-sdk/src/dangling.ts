@@ -1,0 +1,41 @@
+/** Adds results for the tool calls that a paused or crashed run left in a conversation. */
+
+import type { ModelMessage, ToolResultPart } from "ai";
+import { callPart, isError, type Message, type Recorder, toolMessage } from "statehouse-client/runs";
+
+/**
+ * Returns the messages with a result for each call that has none and that a later user message has left behind. The SDK
+ * itself answers the calls of the last turn.
+ */
+export async function withResults(
+  recorder: Recorder,
+  session: string,
+  messages: readonly ModelMessage[],
+): Promise<ModelMessage[]> {
+  const lastTurn = messages.findLastIndex(({ role }) => role === "user");
+  const dangling = await recorder.danglingCalls(session, messages.slice(0, Math.max(lastTurn, 0)).map(callsAndResults));
+  return messages.flatMap((message, position): ModelMessage[] => {
+    const content = dangling
+      .filter(({ index }) => index === position)
+      .map(({ id, name, result }): ToolResultPart => {
+        const type = `${isError(result) && !result.native ? "error-" : ""}${typeof result.content === "string" ? "text" : "json"}`;
+        return {
+          type: "tool-result",
+          toolCallId: id,
+          toolName: name,
+          output: { type, value: result.content } as ToolResultPart["output"],
+        };
+      });
+    return content.length > 0 ? [message, { role: "tool", content }] : [message];
+  });
+}
+
+function callsAndResults({ role, content }: ModelMessage): Message {
+  const parts = (typeof content === "string" ? [] : content).flatMap((part) => {
+    if (part.type === "tool-call" && !part.providerExecuted) {
+      return [callPart(part.toolCallId, part.toolName, part.input)];
+    }
+    return part.type === "tool-result" ? toolMessage(part.toolCallId, null).parts : [];
+  });
+  return { role, parts };
+}

@@ -1,0 +1,146 @@
+/** Intercepts the model calls and tool calls of one conversation. */
+
+import type { LanguageModelMiddleware, ToolSet } from "ai";
+import {
+  type CheckedArguments,
+  GuardError,
+  type ModelCall,
+  RecordedError,
+  type Recorder,
+  RunLost,
+  type RunOptions,
+  RunPaused,
+  RunScope,
+  type ToolCall,
+} from "statehouse-client/runs";
+import { generatedOf, replyOf, requestOf } from "./conversion.js";
+import { Invocation } from "./invocation.js";
+import { currentInvocation, invocationsOf, outsideCall } from "./lifecycle.js";
+import type { CallOptions } from "./sdk.js";
+import { recorded, replayed } from "./streams.js";
+import { type Execute, isStreaming, lastOf, outputOf, relay, replacing, resultOf } from "./tools.js";
+
+/** The hooks that `wrap` installs. They may serve many SDK calls, also concurrently. */
+export class Hooks {
+  /** Serves the calls that the telemetry integration does not see. */
+  private readonly inferred: Invocation;
+
+  constructor(
+    private readonly recorder: Recorder,
+    private readonly session: string,
+    private readonly options: RunOptions,
+  ) {
+    this.inferred = new Invocation({ ...options, session, isInferred: true });
+  }
+
+  readonly middleware: LanguageModelMiddleware = {
+    wrapGenerate: ({ doGenerate, params, model }) =>
+      this.modelStep(model.modelId, params, async (call, invocation) =>
+        invocation.notePlan(await call.run(doGenerate, replyOf, generatedOf)),
+      ),
+    wrapStream: ({ doStream, params, model }) =>
+      this.modelStep(model.modelId, params, async (call, invocation) => {
+        const native = await call.begin();
+        if (native !== undefined) {
+          return { stream: replayed(invocation.notePlan(generatedOf(native))) };
+        }
+        try {
+          const result = await doStream();
+          return { ...result, stream: recorded(result.stream, call, invocation) };
+        } catch (error) {
+          await call.fail(error);
+          throw error;
+        }
+      }),
+  };
+
+  /** Returns a tool whose `execute` is recorded and guarded. */
+  wrapTool(name: string, tool: ToolSet[string]): ToolSet[string] {
+    const execute = tool.execute?.bind(tool) as Execute | undefined;
+    if (execute === undefined) {
+      return tool;
+    }
+    const run = (input: unknown, options: { toolCallId: string }, onProgress?: (output: unknown) => void): Promise<unknown> =>
+      this.runTool(name, input, options.toolCallId, (validated) => lastOf(execute(validated, options), onProgress));
+    const wrapped: Execute = isStreaming(tool) ? (input, options) => relay((emit) => run(input, options, emit)) : run;
+    return { ...tool, execute: replacing(name, tool, wrapped) } as ToolSet[string];
+  }
+
+  /** Returns the SDK's request for a pause while the call's approval is pending in the store. */
+  async approval(name: string, input: unknown, id: string): Promise<"user-approval" | undefined> {
+    const invocation = this.planner(id, input);
+    if (invocation !== undefined) {
+      invocation.unchecked.delete(id);
+      return (await this.toolCall(invocation, name, input, id).pendingApproval()) && "user-approval";
+    }
+    // The call comes from the application's messages. If the SDK runs it, that step continues the run.
+    const scope = new RunScope({ ...this.options, session: this.session });
+    const call = scope.enter(() => this.recorder.toolCall(this.session, { id, name, arguments: input }));
+    return (await call.pendingApproval().finally(() => scope.end({ isInterrupted: true }))) && "user-approval";
+  }
+
+  /** Returns the invocation that planned a call. The SDK does not name it when it asks for an approval. */
+  private planner(id: string, input: unknown): Invocation | undefined {
+    const own = invocationsOf(this.session);
+    const planners = [...own, this.inferred].filter(({ unchecked }) => unchecked.has(id));
+    const isSent = ([name, value]: [string, unknown]): boolean => JSON.stringify(Object(input)[name]) === JSON.stringify(value);
+    // Some providers give the calls of concurrent responses the same id.
+    return planners.find(({ planned }) => Object.entries(planned.get(id) ?? {}).every(isSent)) ?? planners[0] ?? own.at(-1);
+  }
+
+  private invocation(signal?: AbortSignal): Invocation {
+    return currentInvocation({ ...this.options, session: this.session, signal }) ?? this.inferred;
+  }
+
+  private async modelStep<T>(
+    model: string,
+    params: CallOptions,
+    step: (call: ModelCall, invocation: Invocation) => Promise<T>,
+  ): Promise<T> {
+    const invocation = this.invocation(params.abortSignal);
+    try {
+      invocation.throwIfStopped(params);
+      return await invocation.enter(() => step(this.recorder.modelCall(this.session, requestOf(model, params)), invocation));
+    } catch (error) {
+      invocation.failure = { error };
+      throw error;
+    }
+  }
+
+  private toolCall(invocation: Invocation, name: string, input: unknown, id: string): ToolCall {
+    const request = { id, name, arguments: invocation.planned.get(id) ?? input, validate: () => input };
+    return invocation.enter(() => this.recorder.toolCall(this.session, request));
+  }
+
+  private async runTool(
+    name: string,
+    input: unknown,
+    id: string,
+    execute: (input: unknown) => Promise<unknown>,
+  ): Promise<unknown> {
+    const invocation = this.invocation();
+    const thrown = new Set<unknown>();
+    const noting = async (checked?: CheckedArguments): Promise<unknown> => {
+      try {
+        return await outsideCall(() => execute(checked ? checked.validated : input));
+      } catch (error) {
+        thrown.add(error);
+        throw error;
+      }
+    };
+    const outcome = await invocation
+      .enter(async () => this.toolCall(invocation, name, input, id).run(noting, resultOf))
+      .catch((error: unknown) => {
+        if (error instanceof RecordedError) {
+          throw error.thrown === undefined ? error : error.thrown;
+        }
+        // A subagent's pause or refusal arrives as the tool's own error, and must still end the run.
+        const isOwn = thrown.has(error) && ![RunPaused, RunLost, GuardError].some((kind) => error instanceof kind);
+        throw isOwn ? error : invocation.stopWith(id, error);
+      });
+    if ("pause" in outcome) {
+      throw invocation.stopWith(id, new RunPaused(outcome.pause));
+    }
+    return outputOf(outcome);
+  }
+}

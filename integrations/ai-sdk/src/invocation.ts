@@ -1,0 +1,64 @@
+/** The state of one `generateText` or `streamText` call. */
+
+import { type Ending, RunScope, type ScopeOptions } from "statehouse-client/runs";
+import { argumentsOf } from "./conversion.js";
+import type { CallOptions, Generated } from "./sdk.js";
+
+/** Holds the run scope of a call, and what its model steps and tool steps must tell each other. */
+export class Invocation {
+  /** Undefined if the SDK does not report this call's start and end. */
+  readonly scope: RunScope | undefined;
+  /** The arguments of the latest response's calls as the model sent them; tools receive them validated and transformed. */
+  planned = new Map<string, unknown>();
+  /** The ids of the planned calls whose approval has not been checked. */
+  unchecked = new Set<string>();
+  /** The error of the latest model call. A stream that has failed after its first step still ends normally. */
+  failure: { readonly error: unknown } | undefined;
+  /** By call id, the errors that must end the run. The SDK would show them to the model and continue. */
+  private readonly fatal = new Map<string, unknown>();
+
+  constructor(readonly options: ScopeOptions) {
+    this.scope = options.isInferred ? undefined : new RunScope({ ...options, mayBeDropped: true });
+  }
+
+  /** Whether the SDK will stop after the current step, unless the application steers it. */
+  get isLastStep(): boolean {
+    return this.planned.size === 0 || Boolean(this.scope?.pauses.length);
+  }
+
+  /** How the run ends if the SDK reports no error. */
+  get ending(): Ending {
+    const [error] = this.fatal.values();
+    return this.failure ?? (this.fatal.size > 0 ? { error } : {});
+  }
+
+  enter<T>(task: () => T): T {
+    return (this.scope ?? new RunScope(this.options)).enter(task);
+  }
+
+  notePlan(response: Generated): Generated {
+    const calls = response.content.filter((part) => part.type === "tool-call");
+    this.planned = new Map(calls.map(({ toolCallId, input }) => [toolCallId, argumentsOf(input)]));
+    this.unchecked = new Set(this.planned.keys());
+    this.failure = undefined;
+    return response;
+  }
+
+  /** Makes a tool's error end the run at the next model call. */
+  stopWith(id: string, error: unknown): unknown {
+    this.fatal.set(id, error);
+    return error;
+  }
+
+  /** Throws if a request would show the model an error that must end the run. */
+  throwIfStopped({ prompt }: CallOptions): void {
+    const last = prompt.findLast(({ role }) => role !== "system");
+    const errors = new Map(this.fatal);
+    this.fatal.clear();
+    for (const part of last?.role === "tool" ? last.content : []) {
+      if (part.type === "tool-result" && errors.has(part.toolCallId)) {
+        throw errors.get(part.toolCallId);
+      }
+    }
+  }
+}

@@ -1,0 +1,93 @@
+/** Follows the SDK's calls through a telemetry integration, which an application's own callbacks cannot displace. */
+
+import { AsyncLocalStorage } from "node:async_hooks";
+import { registerTelemetry, type Telemetry, type ToolSet } from "ai";
+import { type Ending, isInsideRun, refuseIfGuarded, type ScopeOptions } from "statehouse-client/runs";
+import { Invocation } from "./invocation.js";
+import { isIntercepted } from "./tools.js";
+
+/** The SDK reports no end for a stream that nobody reads, so the oldest calls are forgotten. */
+const CALLS_MAX = 10_000;
+
+/** The id of the SDK call whose model or tool is running. */
+const callId = new AsyncLocalStorage<string | undefined>();
+const invocations = new Map<string, Invocation>();
+/** The tools of the calls that began inside a recorded run. */
+const nestedTools = new Map<string, ToolSet | undefined>();
+let isRegistered = false;
+
+/**
+ * Ends a run when its `generateText` or `streamText` call ends. It sends nothing anywhere. The recorder registers it
+ * globally; list it in `telemetry.integrations` if you set that option, which replaces the global integrations.
+ */
+export const statehouseTelemetry: Telemetry = {
+  onStart(event) {
+    if ("tools" in event && isInsideRun()) {
+      remember(nestedTools, event.callId, event.tools);
+    }
+  },
+  executeLanguageModelCall: ({ callId: id, execute }) => callId.run(id, execute),
+  executeTool({ callId: id, toolCall, execute }) {
+    const invocation = invocations.get(id);
+    const tools = nestedTools.get(id);
+    // With `recordInputs: false`, the SDK does not list the tools of a call.
+    const isKnown = tools !== undefined || (nestedTools.has(id) && invocation === undefined);
+    if (isKnown && toolCall !== undefined && !isIntercepted(toolCall.toolName, tools?.[toolCall.toolName])) {
+      refuseIfGuarded(toolCall.toolName, "pass this agent's model and tools through wrap");
+    }
+    return callId.run(id, () => (invocation ? invocation.enter(execute) : execute()));
+  },
+  async onStepEnd({ callId: id }) {
+    const invocation = invocations.get(id);
+    // The promises of a stream's result resolve before `onEnd`, and the process may exit as soon as they do.
+    if (invocation?.isLastStep) {
+      await invocation.scope?.suspend(invocation.ending);
+    }
+  },
+  onEnd: (event) => end(event.callId, { isInterrupted: "stoppedBy" in event && event.stoppedBy === "approval" }),
+  onAbort: ({ callId: id, reason }) => end(id, { error: reason ?? new Error("the call was aborted") }),
+  onStepError: ({ callId: id, error }) => end(id, { error }),
+  onError(event) {
+    const { callId: id, error } = event as { callId: string; error: unknown };
+    return end(id, { error });
+  },
+};
+
+/** Registers the integration once. */
+export function followCalls(): void {
+  if (!isRegistered) {
+    isRegistered = true;
+    registerTelemetry(statehouseTelemetry);
+  }
+}
+
+/** Returns the invocation whose model or tool is running, or undefined if the integration does not apply to it. */
+export function currentInvocation(options: ScopeOptions): Invocation | undefined {
+  const id = callId.getStore();
+  return id === undefined ? undefined : (invocations.get(id) ?? remember(invocations, id, new Invocation(options)));
+}
+
+/** Returns the unfinished invocations of a session. */
+export function invocationsOf(session: string): Invocation[] {
+  return [...invocations.values()].filter(({ options }) => options.session === session);
+}
+
+/** Runs a tool's body, in which any SDK call is a new one. */
+export function outsideCall<T>(task: () => T): T {
+  return callId.run(undefined, task);
+}
+
+async function end(id: string, ending: Ending): Promise<void> {
+  const invocation = invocations.get(id);
+  invocations.delete(id);
+  nestedTools.delete(id);
+  await invocation?.scope?.end({ ...ending, ...invocation.ending });
+}
+
+function remember<T>(calls: Map<string, T>, id: string, value: T): T {
+  const [oldest = ""] = calls.keys();
+  if (calls.set(id, value).size > CALLS_MAX) {
+    calls.delete(oldest);
+  }
+  return value;
+}

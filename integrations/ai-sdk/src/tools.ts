@@ -1,0 +1,92 @@
+/** Converts between the SDK's tools and recorded tool calls. */
+
+import type { ToolSet } from "ai";
+import { isError, nestedToolCall, RunPaused, type ToolOutcome, type ToolResult } from "statehouse-client/runs";
+
+type Tool = ToolSet[string];
+
+/** A tool's `execute` function. */
+export type Execute = (input: unknown, options: { toolCallId: string }) => unknown;
+
+/** For each function that this package put in the place of an `execute`, the names whose guards it applies. */
+const intercepted = new WeakMap<object, { readonly names: ReadonlySet<string>; readonly isStreaming: boolean }>();
+
+/** Returns whether a tool passes the guard for a name, wherever it is called. */
+export function isIntercepted(name: string, tool: Tool | undefined): boolean {
+  return (tool?.execute && intercepted.get(tool.execute)?.names.has(name)) ?? false;
+}
+
+/** Returns whether a tool yields preliminary outputs. */
+export function isStreaming({ execute = Object }: Tool): boolean {
+  return intercepted.get(execute)?.isStreaming ?? Object.prototype.toString.call(execute) === "[object AsyncGeneratorFunction]";
+}
+
+/** Marks a function as the replacement of a tool's `execute` that applies the guard for a name. */
+export function replacing(name: string, tool: Tool, execute: Execute): Execute {
+  const names = new Set([name, ...(intercepted.get(tool.execute ?? Object)?.names ?? [])]);
+  intercepted.set(execute, { names, isStreaming: isStreaming(tool) });
+  return execute;
+}
+
+/**
+ * Makes the application's own tool object pass its guard if a subagent or another tool calls it inside a recorded run.
+ * Elsewhere it behaves as before.
+ */
+export function protect(name: string, tool: Tool): void {
+  if (isIntercepted(name, tool)) {
+    return;
+  }
+  const original = tool.execute as Execute;
+  function execute(this: unknown, ...[input, options]: Parameters<Execute>): unknown {
+    const call = nestedToolCall(original, { id: options?.toolCallId, name, arguments: input });
+    const run = (): unknown => original.call(this, input, options);
+    return call === undefined ? run() : call.run(() => lastOf(run()), resultOf).then(outputOf);
+  }
+  Reflect.set(tool, "execute", replacing(name, tool, execute));
+}
+
+/** Describes a tool's output. An MCP tool reports an error with `isError` instead of throwing. */
+export function resultOf(content: unknown): ToolResult {
+  const isFailure = (content as { isError?: unknown } | undefined)?.isError === true;
+  return isFailure ? { content, status: "error", native: { returned: true } } : { content, status: "ok" };
+}
+
+/** Returns what `execute` must return for an outcome, or throws what it must throw. */
+export function outputOf(outcome: ToolOutcome<unknown>): unknown {
+  if ("output" in outcome) {
+    return outcome.output;
+  }
+  if ("pause" in outcome) {
+    throw new RunPaused(outcome.pause);
+  }
+  if (isError(outcome.substitute) && !outcome.substitute.native) {
+    throw new Error(String(outcome.substitute.content));
+  }
+  return outcome.substitute.content;
+}
+
+/** Returns a tool's final output, which is the last one if it yields preliminary outputs. */
+export async function lastOf(output: unknown, onProgress?: (output: unknown) => void): Promise<unknown> {
+  if (typeof output !== "object" || output === null || !(Symbol.asyncIterator in output)) {
+    return output;
+  }
+  let last: unknown;
+  for await (last of output as AsyncIterable<unknown>) {
+    onProgress?.(last);
+  }
+  return last;
+}
+
+/** Yields the preliminary outputs of a task, and then its result. */
+export function relay(task: (emit: (output: unknown) => void) => Promise<unknown>): AsyncIterable<unknown> {
+  return new ReadableStream({
+    start(out) {
+      task((output) => out.enqueue(output))
+        .then((result) => {
+          out.enqueue(result);
+          out.close();
+        })
+        .catch((error: unknown) => out.error(error));
+    },
+  });
+}
