@@ -10,21 +10,27 @@ import {
   ToolMessage,
 } from "@langchain/core/messages";
 import { type Runnable, type RunnableConfig, RunnableLambda } from "@langchain/core/runnables";
-import { AsyncLocalStorageProviderSingleton } from "@langchain/core/singletons";
-import { isLangChainTool, type StructuredToolInterface } from "@langchain/core/tools";
+import { isLangChainTool, StructuredTool, type StructuredToolInterface } from "@langchain/core/tools";
 import { ToolNode, type ToolNodeOptions } from "@langchain/langgraph/prebuilt";
+import { Pregel } from "@langchain/langgraph/pregel";
 import { type AgentMiddleware, ToolInvocationError } from "langchain";
 import type { Statehouse } from "statehouse-client";
 import {
   currentSession,
   GuardError,
   locateSessionWith,
+  type ModelRequest,
   RecordedError,
   Recorder,
   type RecorderOptions,
   resuming,
 } from "statehouse-client/runs";
-import { decode, replyOf, requestOf } from "./conversion.js";
+import { decode, outputOf, replyOf, requestOf } from "./conversion.js";
+import { mark, register, soleRecorder } from "./graphs.js";
+import { configurable, currentBranch, followInvocations, inInvocation, resumingWith } from "./invocations.js";
+import { settled } from "./in-flight.js";
+import { Place } from "./places.js";
+import { protectTools } from "./nested-tools.js";
 import { interceptTool, isControlFlow, type ToolOutput } from "./tool-calls.js";
 
 /** Options of the middleware. */
@@ -45,11 +51,14 @@ export interface StatehouseMiddlewareOptions extends RecorderOptions {
 /**
  * Records each thread as the session with its `thread_id`, and applies guards and budgets.
  *
- * Put it last in the middleware list, so that it sees the final request. A subagent needs its own instance, which
- * records into the caller's session.
+ * Put it last in the middleware list, so that it sees the final request. A subagent with its own instance records into
+ * the caller's session; one without is not recorded, but its tools pass this instance's guards. Each outermost graph
+ * invocation is one run, whose options are in `configurable.statehouse`.
  */
 export class StatehouseMiddleware extends Recorder {
   readonly name = "StatehouseMiddleware";
+  /** Changes no event. It marks the compiled graph, whose run may have to be acquired before any hook is called. */
+  readonly streamTransformers = [mark(() => ({ init: () => ({}), process: () => true }), this)];
   private readonly toolErrors: "message" | "throw";
   private areGuardsChecked = false;
   private hasToolNode = false;
@@ -58,6 +67,9 @@ export class StatehouseMiddleware extends Recorder {
     super(db, agent, options);
     this.toolErrors = toolErrors;
     locateSessionWith(threadId);
+    register(this);
+    followInvocations(Pregel.prototype);
+    protectTools(StructuredTool.prototype);
     if (tools !== undefined) {
       this.checkGuards(tools);
     }
@@ -67,8 +79,9 @@ export class StatehouseMiddleware extends Recorder {
   readonly wrapModelCall: NonNullable<AgentMiddleware["wrapModelCall"]> = (request, handler) => {
     const { model, systemMessage, messages, tools, toolChoice, modelSettings } = request;
     this.checkGuards(tools);
-    const described = requestOf(model, [systemMessage, ...messages], tools, { toolChoice, ...modelSettings });
-    return this.modelCall(session(), described).run(() => handler(request), replyOf, restore);
+    const describe = (all: BaseMessage[]): ModelRequest =>
+      requestOf(model, [systemMessage, ...all], tools, { toolChoice, ...modelSettings });
+    return this.callModel(messages, describe, (all) => handler(all === messages ? request : { ...request, messages: all }));
   };
 
   /** The hook for tool calls of `createAgent`. */
@@ -87,13 +100,15 @@ export class StatehouseMiddleware extends Recorder {
       }
     };
     try {
-      return await interceptTool(this, session(), toolCall, request.tool as StructuredToolInterface | undefined, run);
+      const tool = request.tool as StructuredToolInterface | undefined;
+      return await inInvocation(() => interceptTool(this, session(), toolCall, tool, run));
     } catch (error) {
       const isOwn = (thrown.has(error) || error instanceof RecordedError) && !(error instanceof GuardError);
       if (!isOwn || this.toolErrors === "throw" || isControlFlow(error) || request.runtime.signal?.aborted) {
         throw error;
       }
-      return errorMessage(toolCall, `${error}\n Please fix your mistakes.`);
+      const shown = error instanceof RecordedError && error.thrown !== undefined ? error.thrown : error;
+      return errorMessage(toolCall, `${shown}\n Please fix your mistakes.`);
     }
   };
 
@@ -114,8 +129,9 @@ export class StatehouseMiddleware extends Recorder {
       if (this.guards.size > 0 && !this.hasToolNode) {
         throw new GuardError("the guards would not apply; run the tools in house.toolNode(tools)");
       }
-      const described = requestOf(llm, messagesOf(input), tools, settings);
-      return this.modelCall(session(), described).run<AIMessage>(() => bound.invoke(input, config), replyOf, restore);
+      const messages = messagesOf(input);
+      const describe = (all: BaseMessage[]): ModelRequest => requestOf(llm, all, tools, settings);
+      return this.callModel(messages, describe, (all) => bound.invoke(all === messages ? input : all, config));
     });
   }
 
@@ -123,7 +139,33 @@ export class StatehouseMiddleware extends Recorder {
   toolNode(tools: readonly StructuredToolInterface[], options?: ToolNodeOptions): ToolNode {
     this.checkGuards(tools);
     this.hasToolNode = true;
-    return new RecordedToolNode(this, [...tools], options);
+    return mark(new RecordedToolNode(this, [...tools], options), this);
+  }
+
+  /** Records a model call. A provider refuses a tool call without a result, so each gets one in the request. */
+  private async callModel(
+    messages: BaseMessage[],
+    describe: (messages: BaseMessage[]) => ModelRequest,
+    invoke: (messages: BaseMessage[]) => PromiseLike<AIMessage> | AIMessage,
+  ): Promise<AIMessage> {
+    const id = session();
+    const thread = Place.of({ configurable: { thread_id: id } });
+    if (thread !== undefined && messages.at(-1)?.type === "human") {
+      // LangGraph stores the input in the background. A run that was recorded before it could not be resumed.
+      await settled(thread);
+    }
+    const asGiven = describe(messages);
+    const dangling = await this.danglingCalls(id, asGiven.messages);
+    const instructions = messages.length - asGiven.messages.length;
+    const withResults = (message: BaseMessage, position: number): BaseMessage[] => [
+      message,
+      ...dangling
+        .filter(({ index }) => index + instructions === position)
+        .map(({ id: callId, name, result }) => outputOf({ ...result, native: undefined }, callId, name) as ToolMessage),
+    ];
+    const all = dangling.length > 0 ? messages.flatMap(withResults) : messages;
+    const request = { ...(all === messages ? asGiven : describe(all)), branch: currentBranch() };
+    return inInvocation(() => this.modelCall(id, request).run(() => invoke(all), replyOf, restore));
   }
 
   private checkGuards(tools: readonly object[]): void {
@@ -131,20 +173,25 @@ export class StatehouseMiddleware extends Recorder {
       const names = tools.filter(isLangChainTool).map(({ name }) => name);
       this.requireTools(names, "If this is only a selection, pass all tools to StatehouseMiddleware as the option tools");
       this.areGuardsChecked = true;
+      for (const tool of tools.filter(isLangChainTool).filter(({ name }) => this.guards.has(name))) {
+        protectTools(tool);
+      }
     }
   }
 }
 
 /**
- * Continues a thread after a crash, a decision on an approval, or the reconciliation of a tool call. This function does
- * not answer the application's own interrupts.
+ * Continues a thread after a crash, a decision on an approval, or the reconciliation of a tool call. It acquires the run
+ * first, and waits while another worker owns it. This function does not answer the application's own interrupts.
  */
 export function resume<Output>(
   graph: { invoke(input: null, config: RunnableConfig): Promise<Output> },
   sessionId: string,
   config: RunnableConfig & Record<string, unknown> = {},
 ): Promise<Output> {
-  return resuming(() => graph.invoke(null, { ...config, configurable: { ...config.configurable, thread_id: sessionId } }));
+  followInvocations((graph as { graph?: object }).graph ?? graph);
+  const ofThread = { ...config, configurable: { ...config.configurable, thread_id: sessionId } };
+  return resumingWith.run(soleRecorder(), () => resuming(() => graph.invoke(null, ofThread)));
 }
 
 class RecordedToolNode extends ToolNode {
@@ -158,10 +205,11 @@ class RecordedToolNode extends ToolNode {
 
   protected override runTool(call: ToolCall, config: RunnableConfig, state: unknown): Promise<ToolOutput> {
     const registered = this.tools.find(({ name }) => name === call.name) as StructuredToolInterface | undefined;
-    return interceptTool(this.recorder, session(), call, registered, (tool) => {
+    const run = (tool: StructuredToolInterface | undefined): Promise<ToolOutput> => {
       const node: ToolNode = Object.assign(Object.create(this), { tools: tool ? [tool] : [] });
       return super.runTool.call(node, call, config, state);
-    });
+    };
+    return inInvocation(() => interceptTool(this.recorder, session(), call, registered, run));
   }
 }
 
@@ -181,7 +229,7 @@ function errorMessage({ id = "", name }: ToolCall, content: string): ToolMessage
 }
 
 function threadId(): string | undefined {
-  return AsyncLocalStorageProviderSingleton.getRunnableConfig()?.configurable?.thread_id?.toString();
+  return configurable().thread_id?.toString();
 }
 
 function session(): string {

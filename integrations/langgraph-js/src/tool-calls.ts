@@ -4,9 +4,10 @@ import type { ToolCall, ToolMessage } from "@langchain/core/messages";
 import type { StructuredToolInterface } from "@langchain/core/tools";
 import { type JsonSchema7Type, Validator } from "@langchain/core/utils/json_schema";
 import { interopParseAsync, isInteropZodSchema } from "@langchain/core/utils/types";
-import { type Command, interrupt, isGraphBubbleUp, type LangGraphRunnableConfig } from "@langchain/langgraph";
-import { NotStarted, type Recorder, toJson } from "statehouse-client/runs";
+import { type Command, GraphInterrupt, interrupt, isGraphBubbleUp, type LangGraphRunnableConfig } from "@langchain/langgraph";
+import { type CheckedArguments, NotStarted, type Pause, type Recorder, RunPaused, toJson } from "statehouse-client/runs";
 import { outputOf, resultOf } from "./conversion.js";
+import { configurable, currentBranch } from "./invocations.js";
 
 type Tool = StructuredToolInterface;
 
@@ -22,15 +23,36 @@ export async function interceptTool(
   handler: (tool: Tool | undefined) => Promise<ToolOutput>,
 ): Promise<ToolOutput> {
   const validate = (): Promise<unknown> => validated(tool, args);
-  const call = recorder.toolCall(session, { id, name, arguments: args, validate, isControlFlow });
-  const execute = async (): Promise<ToolOutput> =>
-    tool && call.guard ? once(withoutBatching(tool), args, handler) : handler(tool && withoutBatching(tool));
+  const call = recorder.toolCall(session, { id, name, arguments: args, validate, isControlFlow, branch: currentBranch() });
+  const execute = async (checked?: CheckedArguments): Promise<ToolOutput> =>
+    tool && call.guard ? once(tool, args, checked, handler) : handler(tool && withoutBatching(tool));
   const outcome = await call.run(execute, (output) => resultOf(output, id));
-  // Only a decision in the store counts, so values from `Command({ resume })` are skipped until this throws.
-  while ("pause" in outcome) {
-    interrupt(outcome.pause);
+  if ("pause" in outcome) {
+    pauseGraph(outcome.pause);
   }
   return "output" in outcome ? outcome.output : outputOf(outcome.substitute, id, name);
+}
+
+/** Interrupts the graph, or throws `RunPaused` outside one. */
+export function pauseGraph(pause: Pause): never {
+  const { __pregel_read: read, __pregel_checkpointer: checkpointer } = configurable();
+  if (!checkpointer) {
+    throw read ? new GraphInterrupt([{ value: pause }]) : new RunPaused(pause);
+  }
+  // Only a decision in the store counts, so values from `Command({ resume })` are skipped until this throws.
+  while (true) {
+    interrupt(pause);
+  }
+}
+
+/** Returns a tool whose body receives the checked arguments. Validating them again could generate other defaults. */
+export function withArguments(tool: Tool, checked: CheckedArguments | undefined): Tool {
+  const body: unknown = Reflect.get(tool, "_call");
+  if (checked === undefined || typeof body !== "function") {
+    return tool;
+  }
+  const call = (_parsed: unknown, ...rest: unknown[]): unknown => body.call(tool, checked.validated, ...rest);
+  return new Proxy(tool, { get: (target, name) => (name === "_call" ? call : Reflect.get(target, name)) });
 }
 
 /** Returns whether LangGraph threw an error to interrupt or leave the graph. */
@@ -39,7 +61,7 @@ export function isControlFlow(error: unknown): boolean {
 }
 
 /** Returns the arguments as the tool will receive them, so that "60" cannot evade a guard's test for 60. */
-async function validated(tool: Tool | undefined, args: unknown): Promise<unknown> {
+export async function validated(tool: Tool | undefined, args: unknown): Promise<unknown> {
   if (tool === undefined) {
     throw new Error("the tool is not registered");
   }
@@ -64,14 +86,21 @@ function withoutBatching(tool: Tool): Tool {
 }
 
 /** Keeps the layers below a guard from repeating the tool, changing its approved arguments or hiding its error. */
-async function once(tool: Tool, args: unknown, handler: (tool: Tool) => Promise<ToolOutput>): Promise<ToolOutput> {
+async function once(
+  tool: Tool,
+  args: unknown,
+  checked: CheckedArguments | undefined,
+  handler: (tool: Tool) => Promise<ToolOutput>,
+): Promise<ToolOutput> {
   const approved = JSON.stringify(toJson(args));
   let first: Promise<unknown> | undefined;
   const start = async (input: ToolCall, config?: LangGraphRunnableConfig): Promise<unknown> => {
     if (JSON.stringify(toJson(input.args)) !== approved) {
       throw new NotStarted(`a later middleware changed the arguments of ${tool.name}; list StatehouseMiddleware last`);
     }
-    return tool.invoke(input, config);
+    const revised = withArguments(tool, checked);
+    const call = checked && revised === tool ? { ...input, args: checked.input as ToolCall["args"] } : input;
+    return withoutBatching(revised).invoke(call, config);
   };
   const output = await handler(
     withInvoke(tool, (input, config) => {

@@ -1,0 +1,217 @@
+/**
+ * Makes each outermost graph invocation a run.
+ *
+ * Middleware has no hook around a whole invocation that adds no graph node, and LangChain JS registers global callbacks
+ * only for the current async context. So the method through which every invocation passes is wrapped.
+ */
+
+import { AsyncLocalStorage } from "node:async_hooks";
+import type { Callbacks } from "@langchain/core/callbacks/manager";
+import { type BaseMessage, type BaseMessageLike, coerceMessageLikeToMessage } from "@langchain/core/messages";
+import type { RunnableConfig } from "@langchain/core/runnables";
+import { AsyncLocalStorageProviderSingleton } from "@langchain/core/singletons";
+import { GraphCallbackHandler, isCommand, isGraphInterrupt, isParentCommand } from "@langchain/langgraph";
+import {
+  checkRunOptions,
+  currentSession,
+  type Ending,
+  isInsideRun,
+  type Recorder,
+  RunScope,
+  RunSuperseded,
+} from "statehouse-client/runs";
+import { requestOf } from "./conversion.js";
+import { type Graph, recordersOf } from "./graphs.js";
+import { storedTurn } from "./stored-turn.js";
+
+type Chunks = AsyncGenerator<unknown, void, undefined>;
+type StreamIterator = (this: Graph, input: unknown, options?: RunnableConfig) => Chunks;
+
+const wrapped = new WeakSet<object>();
+/** Set inside a wrapped invocation. */
+const isFollowed = new AsyncLocalStorage<true>();
+/** Set by `resume`: the recorder that acquires the run if the graph shows none. */
+export const resumingWith = new AsyncLocalStorage<Recorder | undefined>();
+
+/** Wraps the invocations of all graphs that share this one's class. A graph without a recorder behaves as before. */
+export function followInvocations(graph: object | null): void {
+  const owner = prototypes(graph).find((one) => Object.hasOwn(one, "_streamIterator") && "getSubgraphs" in one);
+  if (owner !== undefined && !wrapped.has(owner)) {
+    wrapped.add(owner);
+    const target = owner as { _streamIterator: StreamIterator };
+    const original = target._streamIterator;
+    target._streamIterator = function (input, options) {
+      return new Invocation(this, input, options ?? {}, original).chunks();
+    };
+  }
+}
+
+/** Runs a step. If the graph comes from another copy of LangGraph, the step's run is inferred. */
+export function inInvocation<T>(step: () => T): T {
+  return isFollowed.getStore()
+    ? step()
+    : new RunScope({ ...checkRunOptions(configurable().statehouse), isInferred: true }).enter(step);
+}
+
+/** Returns the `configurable` values of the running node. */
+export function configurable(): Record<string, unknown> {
+  return AsyncLocalStorageProviderSingleton.getRunnableConfig()?.configurable ?? {};
+}
+
+/** Returns the checkpoint namespace of the running node's graph, or undefined in the outermost graph. */
+export function currentBranch(): string | undefined {
+  return (
+    String(configurable().checkpoint_ns ?? "")
+      .split("|")
+      .slice(0, -1)
+      .join("|") || undefined
+  );
+}
+
+/** Returns an object and its prototypes, nearest first. */
+export function prototypes(value: object | null): object[] {
+  return value === null ? [] : [value, ...prototypes(Object.getPrototypeOf(value))];
+}
+
+/** Notes that the outermost graph has stopped at an interrupt. */
+class InterruptListener extends GraphCallbackHandler {
+  override name = "StatehouseInterruptListener";
+  override ignoreChain = true;
+  override ignoreLLM = true;
+  override ignoreAgent = true;
+  override awaitHandlers = true;
+  isInterrupted = false;
+
+  override handleInterrupt({ checkpointNs }: { checkpointNs: readonly string[] }): void {
+    this.isInterrupted ||= checkpointNs.every((name) => name === "");
+  }
+}
+
+/** One invocation of a graph. It contacts the cluster only if the graph has a recorder. */
+class Invocation {
+  private readonly scope: RunScope;
+  private readonly session: string | undefined;
+  private readonly isContinuation: boolean;
+  private readonly source: Chunks;
+  private readonly listener = new InterruptListener();
+  /** The results that were read before the consumer asked for them. */
+  private readonly ahead: Promise<IteratorResult<unknown>>[] = [];
+
+  constructor(
+    private readonly graph: Graph,
+    private readonly input: unknown,
+    private readonly config: RunnableConfig,
+    original: StreamIterator,
+  ) {
+    const { thread_id, statehouse } = { ...configurable(), ...graph.config?.configurable, ...config.configurable };
+    this.session = thread_id?.toString() ?? currentSession();
+    this.isContinuation = input === null || input === undefined || isCommand(input);
+    this.scope = new RunScope({
+      ...checkRunOptions(statehouse),
+      session: this.session,
+      supersede: "session",
+      isContinuation: this.isContinuation,
+      signal: config.signal,
+      onRun: () => void this.readAhead(),
+    });
+    this.source = this.run(original);
+  }
+
+  async *chunks(): Chunks {
+    try {
+      for (let next = await this.take(); !next.done; next = await this.take()) {
+        yield next.value;
+      }
+    } finally {
+      await this.source.return();
+    }
+  }
+
+  private take(): Promise<IteratorResult<unknown>> {
+    return this.ahead.shift() ?? this.read();
+  }
+
+  private read(): Promise<IteratorResult<unknown>> {
+    return isFollowed.run(true, () => this.scope.enter(() => this.source.next()));
+  }
+
+  /** A graph keeps running if its stream is dropped, so its end must not depend on the consumer. */
+  private async readAhead(): Promise<void> {
+    for (let isDone = false; !isDone; ) {
+      // The run may begin inside `source.next()`, which must not be entered again.
+      await undefined;
+      const next = this.read();
+      this.ahead.push(next);
+      isDone = await next.then(
+        ({ done = false }) => done,
+        () => true,
+      );
+    }
+  }
+
+  private async *run(original: StreamIterator): Chunks {
+    const isOutermost = configurable().__pregel_read === undefined;
+    const config =
+      isOutermost && this.session
+        ? { ...this.config, callbacks: withHandler(this.config.callbacks, this.listener) }
+        : this.config;
+    let ending: Ending = { error: new Error("the stream was closed before the graph ended") };
+    try {
+      const start = isOutermost ? await this.acquire() : { input: this.input };
+      if ("input" in start) {
+        yield* original.call(this.graph, start.input, config);
+      } else if (Reflect.get(config, "streamMode") === "values" && !Reflect.get(config, "subgraphs")) {
+        yield start.values;
+      }
+      ending = { isInterrupted: this.listener.isInterrupted };
+    } catch (error) {
+      ending = isGraphInterrupt(error) || isParentCommand(error) ? { isInterrupted: isGraphInterrupt(error) } : { error };
+      throw error;
+    } finally {
+      await this.scope.end(ending);
+    }
+  }
+
+  /**
+   * Owns the run before the graph loads a checkpoint to continue, or stores a message that may be refused or repeated.
+   * Returns the graph's input, or the final state of a run that the thread has moved past.
+   */
+  private async acquire(): Promise<{ input: unknown } | { values: object }> {
+    const { graph, input, session, isContinuation } = this;
+    if (!session || isInsideRun()) {
+      return { input };
+    }
+    const recorders = recordersOf(graph);
+    const isNamed = this.scope.options.runId !== undefined;
+    const recorder =
+      isContinuation || isNamed
+        ? (recorders[0] ?? resumingWith.getStore())
+        : recorders.find(({ onMessage }) => onMessage === "refuse");
+    const messages = recorder && !isContinuation ? messagesIn(input) : undefined;
+    const acquired = await recorder?.acquire(this.scope, session, messages && requestOf({}, messages, [], {}));
+    const hasBrokenOff = acquired?.previous === "abandoned" || acquired?.previous === "failed";
+    if (!recorder || !acquired?.previous || !graph.checkpointer || !(isContinuation ? hasBrokenOff && !input : isNamed)) {
+      return { input };
+    }
+    const turn = await storedTurn(graph, this.config, recorder, acquired, messages);
+    if (isContinuation) {
+      if (turn.kind === "missing" && turn.input === undefined) {
+        throw new Error(`thread ${session} has no checkpoint of run ${acquired.run.id}; send the run's input again`);
+      }
+      return { input: turn.kind === "missing" ? { messages: turn.input } : input };
+    }
+    if (turn.kind === "earlier" && acquired.previous !== "completed") {
+      throw new RunSuperseded(acquired.run);
+    }
+    return turn.kind === "earlier" ? turn : { input: turn.kind === "latest" ? null : input };
+  }
+}
+
+function withHandler(callbacks: Callbacks | undefined, handler: InterruptListener): Callbacks {
+  return Array.isArray(callbacks) || callbacks === undefined ? [...(callbacks ?? []), handler] : callbacks.copy([handler]);
+}
+
+function messagesIn(input: unknown): BaseMessage[] {
+  const { messages = [] } = input as { messages?: unknown };
+  return [messages].flat().map((one) => coerceMessageLikeToMessage(one as BaseMessageLike));
+}

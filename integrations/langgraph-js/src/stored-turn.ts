@@ -1,0 +1,49 @@
+/** Compares a thread's checkpoint with a run that an earlier attempt began. */
+
+import { BaseMessage, HumanMessage } from "@langchain/core/messages";
+import type { RunnableConfig } from "@langchain/core/runnables";
+import type { AcquiredRun, Message, Recorder } from "statehouse-client/runs";
+import { requestOf } from "./conversion.js";
+import type { Graph } from "./graphs.js";
+
+/** How much of a run the checkpoint holds. */
+export type StoredTurn =
+  /** The thread ends before the run's input. `input` has the recorded user messages, if they can be restored. */
+  | { readonly kind: "missing"; readonly input: readonly BaseMessage[] | undefined }
+  /** The thread ends in the run, or its state has no messages that could show otherwise. */
+  | { readonly kind: "latest" }
+  /** Later turns follow the run. `values` is the state without them. */
+  | { readonly kind: "earlier"; readonly values: object };
+
+/** Reads the thread's latest checkpoint. `input` has the run's user messages, if they are known. */
+export async function storedTurn(
+  graph: Graph,
+  { configurable }: RunnableConfig,
+  recorder: Recorder,
+  { run, previous }: AcquiredRun,
+  input?: readonly BaseMessage[],
+): Promise<StoredTurn> {
+  const state = await graph.getState({ configurable: { ...configurable, thread_id: run.sessionId } });
+  const { messages = [] } = state.values as { messages?: unknown };
+  const stored = Array.isArray(messages) ? messages.filter((one) => BaseMessage.isInstance(one) && one.type !== "system") : [];
+  const { position, isAnswered, input: recorded } = await recorder.progress(run, requestOf({}, stored, [], {}).messages);
+  if (position >= 0) {
+    const later = stored.slice(position).find(({ type }) => type === "human");
+    const before = later && (messages as BaseMessage[]).slice(0, (messages as BaseMessage[]).indexOf(later));
+    return later && previous !== "paused" && previous !== "ready"
+      ? { kind: "earlier", values: { ...state.values, messages: before } }
+      : { kind: "latest" };
+  }
+  const last: BaseMessage | undefined = stored.at(-1);
+  const isOwnInput = input === undefined || previous === "paused" || previous === "ready" || last?.text === input.at(-1)?.text;
+  // A graph may keep its agent's messages out of the state.
+  const isHidden = state.createdAt !== undefined && (!("messages" in state.values) || (isAnswered && input === undefined));
+  return isHidden || (state.next.length > 0 && isOwnInput) ? { kind: "latest" } : { kind: "missing", input: restore(recorded) };
+}
+
+function restore(messages: readonly Message[]): BaseMessage[] | undefined {
+  const isText = messages.length > 0 && messages.every(({ parts }) => parts.every(({ type }) => type === "text"));
+  const contentOf = ({ parts }: Message): string | { type: "text"; text: string }[] =>
+    parts.length === 1 ? String(parts[0]?.content) : parts.map(({ content }) => ({ type: "text", text: String(content) }));
+  return isText ? messages.map((message) => new HumanMessage({ content: contentOf(message) })) : undefined;
+}

@@ -1,0 +1,57 @@
+// The agent of the shared conversations, built with `createAgent`.
+import { BaseChatModel } from "@langchain/core/language_models/chat_models";
+import { AIMessage, createAgent, tool } from "langchain";
+import { StatehouseSaver } from "langgraph-checkpoint-statehouse";
+import { resume, StatehouseMiddleware } from "langgraph-checkpoint-statehouse/middleware";
+import { z } from "zod";
+import { threadsOf } from "./binding.js";
+
+const ROLES = { human: "user", ai: "assistant", tool: "tool" };
+
+/** A model whose responses come from `answer`. */
+export class Answering extends BaseChatModel {
+  constructor(answer) {
+    super({});
+    this.answer = answer;
+  }
+
+  _llmType() {
+    return "answering";
+  }
+
+  bindTools() {
+    return this;
+  }
+
+  async _generate(messages) {
+    const spoken = messages.filter(({ type }) => type !== "system");
+    const { calls = [], text = "" } = await this.answer(
+      spoken.map((one) => ({ role: ROLES[one.type], text: one.text, callId: one.tool_call_id, callIds: one.tool_calls?.map(({ id }) => id) })),
+      messages[0].text,
+    );
+    return { generations: [{ text, message: new AIMessage({ content: text, tool_calls: calls }) }] };
+  }
+}
+
+export const outcome = (state) => state.__interrupt__?.[0].value ?? state.messages.at(-1).text;
+
+export function adapter({ db, options, instructions, answer, tools: given, subagent }) {
+  const [house, billing] = ["support", "billing"].map((name) => new StatehouseMiddleware(db, name, options));
+  const model = new Answering(answer);
+  const [lookup, refund] = Object.entries(given).map(([name, { schema, run }]) => tool(run, { name, schema: schema(z) }));
+  const inner = createAgent({ model, tools: [refund], middleware: subagent === "plain" ? [] : [billing] });
+  const delegate = tool(async ({ task }) => outcome(await inner.invoke({ messages: [["user", task]] })), {
+    name: "delegate",
+    schema: z.object({ task: z.string() }),
+  });
+  const checkpointer = new StatehouseSaver({ client: db, namespace: threadsOf(db) });
+  const tools = [lookup, refund, delegate];
+  const agent = createAgent({ model, tools, systemPrompt: instructions, middleware: [house], checkpointer });
+  return {
+    house,
+    agent,
+    say: (thread_id, text, statehouse) =>
+      agent.invoke({ messages: [["user", text]] }, { configurable: { thread_id, statehouse } }).then(outcome),
+    resume: (session) => resume(agent, session).then(outcome),
+  };
+}
