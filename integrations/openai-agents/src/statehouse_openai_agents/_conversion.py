@@ -1,16 +1,25 @@
 """Converts the SDK's items and tool outputs to the form in which runs record them, and back."""
 
 import json
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from copy import deepcopy
+from functools import cache
 from typing import Any
 
 from agents import FunctionTool, Handoff, ItemHelpers, Tool
-from agents.function_schema import function_schema
+from agents._function_tool_arguments import prepare_strict_json_values
+from agents.function_schema import _build_function_schema
 from openai.types.responses import ResponseFunctionToolCall
+from pydantic import model_validator
 from statehouse.runs import Usage
 from statehouse.runs.binding import Json, ModelReply, call_part, media_part, text_part, tool_message
 
 _VOLATILE = ("id", "status", "provider_data")
+
+
+def items_of(input: str | Sequence[Any]) -> list[Any]:
+    """Returns a run's input as a list of items."""
+    return [{"role": "user", "content": input}] if isinstance(input, str) else list(input)
 
 
 def neutral(items: Iterable[Mapping[str, Any]]) -> list[Json]:
@@ -87,13 +96,18 @@ def _count(details: object, name: str) -> int:
     return getattr(details, name, 0) or 0
 
 
-def validated(tool: FunctionTool, arguments: Any) -> Any:
-    """Returns the arguments as the tool's function will receive them. Other tools have no schema class to apply."""
+def validator_of(tool: FunctionTool) -> Callable[[Any], Any]:
+    """Returns a function that validates arguments as the SDK does. Only a tool made from a function has a schema class."""
     function = getattr(tool, "__wrapped__", None)
     if function is None:
-        return arguments
-    schema = function_schema(function, name_override=tool.name, use_docstring_info=False, strict_json_schema=False)
-    return dict(schema.params_pydantic_model.model_validate(arguments))
+        return lambda arguments: arguments
+
+    @cache
+    def schema() -> Any:
+        validators = {"strict_values": model_validator(mode="before")(prepare_strict_json_values)}
+        return _build_function_schema(function, None, tool.name, None, False, False, validators=validators)
+
+    return lambda arguments: schema().params_pydantic_model.model_validate(deepcopy(arguments))
 
 
 def content_of(tool: FunctionTool, output: Any) -> Any:
@@ -108,6 +122,12 @@ def output_of(content: Any) -> Any:
     if isinstance(content, list) and content and all(_is_input_part(one) for one in content):
         return [one | {"type": one["type"].removeprefix("input_")} for one in content]
     return content if isinstance(content, str) else json.dumps(content, ensure_ascii=False)
+
+
+def output_item(call_id: str, content: Any) -> Json:
+    """Returns the output item for a call that the SDK did not finish."""
+    is_parts = isinstance(content, list) and content and all(map(_is_input_part, content))
+    return {"type": "function_call_output", "call_id": call_id, "output": content if is_parts else output_of(content)}
 
 
 def _is_input_part(value: Any) -> bool:

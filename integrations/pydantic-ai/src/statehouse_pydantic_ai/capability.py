@@ -2,43 +2,56 @@
 
 from collections.abc import Iterable
 from contextvars import ContextVar
-from dataclasses import asdict, dataclass, replace
+from dataclasses import dataclass
 from functools import partial
 from typing import Any, Unpack
 
 from pydantic_ai import (
     AgentRunResult,
-    ApprovalRequired,
-    CallDeferred,
+    CallToolsNode,
     Conversation,
+    DeferredToolRequests,
     DeferredToolResults,
-    ModelRetry,
     RunContext,
+    UserPromptNode,
 )
 from pydantic_ai.agent import AbstractAgent
-from pydantic_ai.capabilities import AbstractCapability, CapabilityOrdering, WrapModelRequestHandler, WrapRunHandler
-from pydantic_ai.exceptions import ToolFailed
-from pydantic_ai.messages import ModelResponse
+from pydantic_ai.capabilities import (
+    AbstractCapability,
+    AgentNode,
+    CapabilityOrdering,
+    NodeResult,
+    WrapModelRequestHandler,
+    WrapNodeRunHandler,
+    WrapRunHandler,
+)
+from pydantic_ai.messages import ModelMessage, ModelResponse, _clean_message_history
 from pydantic_ai.models import ModelRequestContext
 from pydantic_ai.toolsets import AbstractToolset, ToolsetTool, WrapperToolset
 from statehouse import AsyncClient, Client
-from statehouse.runs import Pause, Recorder
-from statehouse.runs.binding import (
-    NotStarted,
-    RecorderOptions,
-    ToolResult,
-    enclosing_session,
-    locate_session_with,
-    resuming,
-)
+from statehouse.runs import Recorder
+from statehouse.runs.binding import RecorderOptions, RunScope, enclosing_session, locate_session_with, offload, resuming
 
-from ._conversion import arguments_of, output_of, reply_of, request_of, response_of, result_of
+from ._conversion import reply_of, request_of, response_of
+from ._start import Starter, not_paused, open_calls, paused_run, stamp
+from ._tools import MARK, RECORDED_RUN, call_tool, guard_nested_agents
 
-_MARK = "statehouse"
-"""The key of the metadata that tells a guard's pause from the application's own approvals."""
 
-_conversation: ContextVar[str | None] = ContextVar("statehouse_conversation", default=None)
-locate_session_with(_conversation.get)
+@dataclass
+class _Invocation:
+    """The state of one `agent.run`."""
+
+    scope: RunScope
+    is_resume: bool
+    unchanged: list[ModelMessage] | None = None
+    """The conversation, if the run only repeats an answer that is already in it."""
+
+
+_invocation: ContextVar[_Invocation | None] = ContextVar("statehouse_invocation", default=None)
+_resumed: ContextVar[str | None] = ContextVar("statehouse_resumed_conversation", default=None)
+
+locate_session_with(lambda: invocation.scope.session_id if (invocation := _invocation.get()) else None)
+guard_nested_agents()
 
 
 class StatehouseCapability(Recorder, AbstractCapability[Any]):
@@ -47,6 +60,8 @@ class StatehouseCapability(Recorder, AbstractCapability[Any]):
     A run that must wait ends with `DeferredToolRequests`, so include that in the agent's `output_type`. `options` are
     those of `Recorder`. Guards are checked against the tools of the first step; if some tools are available only in
     later steps, name all tools in `tools`.
+
+    A run takes its `labels`, `run_id` and `context` from `metadata={"statehouse": {...}}`.
     """
 
     def __init__(
@@ -69,20 +84,24 @@ class StatehouseCapability(Recorder, AbstractCapability[Any]):
 
         The application answers its own deferred calls in `deferred_tool_results`. After a crash, the stored
         conversation lacks the run's prompt, so pass the prompt as `user_prompt`. The recorded responses and results are
-        reused.
+        reused. The call waits while another worker owns the run, and returns the same answer if the run has completed.
         """
         requests, results = conversation.deferred_tool_requests, DeferredToolResults()
         for call in requests.approvals if requests else ():
-            if requests and _MARK in requests.metadata.get(call.tool_call_id, {}):
+            if requests and MARK in requests.metadata.get(call.tool_call_id, {}):
                 # This only lets the call reach its guard again.
-                results.approvals[call.tool_call_id], results.metadata[call.tool_call_id] = True, {_MARK: True}
+                results.approvals[call.tool_call_id], results.metadata[call.tool_call_id] = True, {MARK: True}
         results.update(options.pop("deferred_tool_results", None) or DeferredToolResults())
         if results.approvals or results.calls:
             options["deferred_tool_results"] = results
-        elif "user_prompt" not in options:
-            raise ValueError(f"conversation {conversation.conversation_id} is not paused by a guard; pass user_prompt")
-        with resuming():
-            return await agent.run(conversation=conversation, **options)
+        elif "user_prompt" not in options and not await self._can_continue(conversation):
+            raise not_paused(conversation.conversation_id)
+        token = _resumed.set(conversation.conversation_id)
+        try:
+            with resuming():
+                return await agent.run(conversation=conversation, **options)
+        finally:
+            _resumed.reset(token)
 
     @classmethod
     def get_serialization_name(cls) -> None:
@@ -97,19 +116,57 @@ class StatehouseCapability(Recorder, AbstractCapability[Any]):
         return _RecordedToolset(toolset, self)
 
     async def wrap_run(self, ctx: RunContext[Any], *, handler: WrapRunHandler) -> AgentRunResult[Any]:
-        """Attributes the reads of instructions and hooks to the conversation."""
-        token = _conversation.set(_session(ctx))
+        """Makes the invocation one run, and attributes the reads of instructions and hooks to the conversation."""
+        options = (ctx.metadata or {}).get("statehouse")
+        if ctx.prompt is None and (run_id := paused_run(ctx.messages)):
+            options = {**(options or {}), "run_id": run_id}
+        scope = RunScope(_session(ctx), self, options=options)
+        invocation = _Invocation(scope, is_resume=_resumed.get() == scope.session_id)
+        tokens = _invocation.set(invocation), RECORDED_RUN.set(ctx.run_id)
         try:
-            return await handler()
+            async with scope:
+                result = await handler()
+                if isinstance(result.output, DeferredToolRequests):
+                    scope.interrupt()
+                if invocation.unchanged is not None:
+                    result.all_messages()[:] = invocation.unchanged
+                return result
         finally:
-            _conversation.reset(token)
+            _invocation.reset(tokens[0])
+            RECORDED_RUN.reset(tokens[1])
+
+    async def wrap_node_run(
+        self, ctx: RunContext[Any], *, node: "AgentNode[Any]", handler: "WrapNodeRunHandler[Any]"
+    ) -> "NodeResult[Any]":
+        """Acquires the run before it continues a paused conversation, and answers the calls of a run that it supersedes."""
+        invocation = _invocation.get()
+        if isinstance(node, UserPromptNode) and invocation and invocation.scope.is_outermost:
+            starter = Starter(self, invocation.scope, invocation.is_resume)
+            if answer := await starter.prepare(node, ctx.messages):
+                invocation.unchanged = _clean_message_history(ctx.messages)
+                # The graph cannot skip its first node, but that node calls neither a model nor a tool.
+                node.user_prompt = node.deferred_tool_results = None
+                await handler(node)
+                return CallToolsNode(answer)
+        return await handler(node)
 
     async def wrap_model_request(
         self, ctx: RunContext[Any], *, request_context: ModelRequestContext, handler: WrapModelRequestHandler
     ) -> ModelResponse:
         """Records a model call, as it is before history processors and `before_model_request` hooks."""
         call = self.model_call(_session(ctx), request_of(request_context))
-        return await call.arun(partial(handler, request_context), reply_of, response_of)
+        response = await call.arun(partial(handler, request_context), reply_of, response_of)
+        if (invocation := _invocation.get()) and invocation.scope.is_outermost:
+            stamp(response, invocation.scope.info.id)
+        return response
+
+    async def _can_continue(self, conversation: Conversation) -> bool:
+        """Whether a conversation without a guard's deferred request has open calls, or the answer of a run."""
+        if conversation.deferred_tool_requests or not conversation.messages:
+            return False
+        return bool(
+            open_calls(conversation.messages) or await offload(partial(self.runs, conversation.conversation_id))
+        )
 
     def _check_guards(self, names: Iterable[str]) -> None:
         if not self._are_guards_checked:
@@ -129,61 +186,7 @@ class _RecordedToolset(WrapperToolset[Any]):
     async def call_tool(
         self, name: str, tool_args: dict[str, Any], ctx: RunContext[Any], tool: ToolsetTool[Any]
     ) -> Any:
-        call_id = ctx.tool_call_id or ""
-        call = self.house.tool_call(
-            _session(ctx),
-            call_id,
-            name,
-            _planned_arguments(ctx, name, tool_args),
-            validate=lambda: tool_args,
-            control_flow=(ApprovalRequired, CallDeferred),
-        )
-        if ctx.tool_call_metadata == {_MARK: True}:
-            # Resuming is not the application's own approval.
-            ctx = replace(ctx, tool_call_approved=False, tool_call_metadata=None)
-
-        async def execute() -> Any:
-            try:
-                return await self.wrapped.call_tool(name, tool_args, ctx, tool)
-            except ApprovalRequired as request:
-                if call.guard:
-                    raise NotStarted("the tool requires the application's approval") from request
-                raise
-            except (ModelRetry, ToolFailed) as feedback:
-                # A timeout also arrives as ModelRetry, so for a guarded tool only `safe_errors` makes it a result.
-                if call.guard:
-                    raise
-                return feedback
-
-        try:
-            output = await call.arun(execute, _describe, _restore)
-        except NotStarted as error:
-            raise error.__cause__ or error from None
-        if isinstance(output, Pause):
-            raise ApprovalRequired({_MARK: asdict(output)})
-        if isinstance(output, ModelRetry | ToolFailed):
-            raise output
-        return output
-
-
-def _describe(output: Any) -> ToolResult:
-    if isinstance(output, ModelRetry | ToolFailed):
-        return ToolResult(output.message, "error", {"retry": isinstance(output, ModelRetry)})
-    return result_of(output)
-
-
-def _restore(result: ToolResult) -> Any:
-    if result.native and "retry" in result.native:
-        return ModelRetry(result.content) if result.native["retry"] else ToolFailed(result.content)
-    return output_of(result)
-
-
-def _planned_arguments(ctx: RunContext[Any], name: str, validated: dict[str, Any]) -> Any:
-    """Returns the arguments as the model wrote them, by which the call is matched to its response."""
-    responses = (message for message in reversed(ctx.messages) if isinstance(message, ModelResponse))
-    calls = (call for response in responses for call in response.tool_calls)
-    planned = next((call for call in calls if (call.tool_call_id, call.tool_name) == (ctx.tool_call_id, name)), None)
-    return arguments_of(planned) if planned else validated
+        return await call_tool(self.house, _session(ctx), self.wrapped, name, tool_args, ctx, tool)
 
 
 def _session(ctx: RunContext[Any]) -> str:

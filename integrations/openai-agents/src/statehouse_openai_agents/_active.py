@@ -1,0 +1,62 @@
+"""The ambient state of one call of the runner."""
+
+from collections.abc import Awaitable, Callable, Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
+from dataclasses import dataclass
+from typing import Any
+
+from agents import AgentsException, RunContextWrapper
+from statehouse.runs import GuardError
+from statehouse.runs.binding import current_scope, enclosing_session, locate_session_with
+
+GuardCheck = Callable[[RunContextWrapper[Any]], Awaitable[None]]
+
+
+@dataclass
+class ActiveRun:
+    """What the recorded models and tools need to know about the call of the runner in which they run."""
+
+    session_id: str
+    agent: str
+    """The name of the agent whose turn it is."""
+    check_guards: GuardCheck | None = None
+    """The pending check of the guards against tools that only a run can list."""
+    answer: Any = None
+    """The last response of a run that has already ended. It takes the place of the next model call."""
+
+
+ACTIVE: ContextVar[ActiveRun | None] = ContextVar("statehouse_openai_run", default=None)
+
+
+class Stopped(AgentsException):
+    """Carries an error out of a tool. The SDK would replace any other type by `UserError`."""
+
+    def __init__(self, error: Exception) -> None:
+        super().__init__(str(error))
+        self.error = error
+
+
+@contextmanager
+def unwrapping() -> Iterator[None]:
+    """Raises the error that `Stopped` carries."""
+    try:
+        yield
+    except Stopped as stopped:
+        raise stopped.error from stopped.error.__cause__
+
+
+def active_session() -> str:
+    """Returns the session into which a model call or a tool call is recorded."""
+    scope = current_scope()
+    if session_id := enclosing_session() or _own_session() or (scope and scope.session_id):
+        return session_id
+    raise GuardError("a wrapped agent must be run by StatehouseRunner, or as a tool of an agent that is")
+
+
+def _own_session() -> str | None:
+    run = ACTIVE.get()
+    return run.session_id if run else None
+
+
+locate_session_with(_own_session)

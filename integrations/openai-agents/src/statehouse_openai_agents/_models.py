@@ -1,0 +1,141 @@
+"""The models that a recorded agent uses in place of its own."""
+
+from collections.abc import AsyncGenerator, AsyncIterator, Mapping
+from contextlib import aclosing
+from functools import partial
+from inspect import signature
+from typing import Any
+
+from agents import AgentsException, Model, ModelProvider, ModelResponse, Usage
+from openai.types.responses import Response, ResponseCompletedEvent
+from statehouse.runs import Recorder
+from statehouse.runs.binding import ModelCall, ModelReply, ModelRequest, enclosing_session
+
+from ._active import ACTIVE, active_session
+from ._conversion import definitions, items_of, neutral, reply_of
+from ._tools import choose_approval_policies
+
+_REQUEST = signature(Model.get_response)
+
+
+class RecordedProvider(ModelProvider):
+    """Records the models that agents select by name."""
+
+    def __init__(self, provider: ModelProvider, recorder: Recorder) -> None:
+        self._provider, self._recorder = provider, recorder
+
+    def get_model(self, model_name: str | None) -> Model:
+        return recorded_model(self._provider.get_model(model_name), self._recorder)
+
+    async def aclose(self) -> None:
+        await self._provider.aclose()
+
+
+def recorded_model(model: Model, recorder: Recorder) -> Model:
+    """Wraps a model once, even if a subagent inherits its caller's configuration."""
+    return RecordedModel(model.inner if isinstance(model, RecordedModel) else model, recorder)
+
+
+class RecordedModel(Model):
+    """Records the calls of a model, and otherwise behaves like it."""
+
+    def __init__(self, inner: Model, recorder: Recorder) -> None:
+        self.inner, self._recorder = inner, recorder
+        # `Model` has defaults for these, which `__getattr__` would not override.
+        for name, member in vars(Model).items():
+            if callable(member) and name not in vars(RecordedModel) and not name.startswith("__"):
+                setattr(self, name, getattr(inner, name))
+
+    def __getattr__(self, name: str) -> Any:
+        if name == "inner":
+            raise AttributeError(name)
+        return getattr(self.inner, name)
+
+    async def get_response(self, *args: Any, **kwargs: Any) -> ModelResponse:
+        def describe(response: ModelResponse) -> ModelReply:
+            return reply_of(response.output, response.response_id, response.usage)
+
+        def restore(native: Any) -> ModelResponse:
+            return ModelResponse(output=native["output"], usage=Usage(), response_id=native["id"])
+
+        given = _REQUEST.bind_partial(self, *args, **kwargs).arguments
+        if (native := _take_answer()) is not None:
+            return restore(native)
+        response = await self._call(given).arun(partial(self.inner.get_response, *args, **kwargs), describe, restore)
+        choose_approval_policies(given["tools"], response.output)
+        return response
+
+    async def stream_response(self, *args: Any, **kwargs: Any) -> AsyncIterator[Any]:
+        given = _REQUEST.bind_partial(self, *args, **kwargs).arguments
+        async with aclosing(self._events(self._call(given), args, kwargs)) as events:
+            async for event in events:
+                if isinstance(event, ResponseCompletedEvent):
+                    choose_approval_policies(given["tools"], event.response.output)
+                yield event
+
+    async def _events(
+        self, call: ModelCall, args: tuple[Any, ...], kwargs: dict[str, Any]
+    ) -> AsyncGenerator[Any, None]:
+        if (native := _take_answer() or await call.abegin()) is not None:
+            yield self._completed(native)
+            return
+        is_finished, stream = False, self.inner.stream_response(*args, **kwargs)
+        failure: BaseException = AgentsException("the stream ended without a completed response")
+        try:
+            async for event in stream:
+                if isinstance(event, ResponseCompletedEvent) and not is_finished:
+                    is_finished, response = True, event.response
+                    native = await call.afinish(reply_of(response.output, response.id, response.usage))
+                yield event if native is None else self._completed(native)
+                native = None
+        except BaseException as error:
+            failure = error
+            raise
+        finally:
+            if not is_finished:
+                await call.afail(failure)
+            if close := getattr(stream, "aclose", None):
+                await close()
+
+    @property
+    def _name(self) -> str:
+        name = getattr(self.inner, "model", None)
+        return name if isinstance(name, str) else type(self.inner).__name__
+
+    def _call(self, given: Mapping[str, Any]) -> ModelCall:
+        run, output = ACTIVE.get(), given.get("output_schema")
+        settings = given["model_settings"].to_json_dict()
+        # Headers may hold credentials, and the SDK puts a cache key that differs per session into the extra arguments.
+        settings = {name: value for name, value in settings.items() if not name.startswith("extra_")}
+        settings |= {name: given.get(name) for name in ("previous_response_id", "conversation_id", "prompt")}
+        settings["output"] = output.json_schema() if output and not output.is_plain_text() else None
+        settings["agent"] = run.agent if run and not enclosing_session() else None
+        request = ModelRequest(
+            self._name,
+            neutral(items_of(given["input"])),
+            given["system_instructions"],
+            definitions(given["tools"], given.get("handoffs", ())),
+            {name: value for name, value in settings.items() if value is not None},
+        )
+        return self._recorder.model_call(active_session(), request)
+
+    def _completed(self, native: Any) -> ResponseCompletedEvent:
+        response = Response(
+            id=native["id"] or "",
+            created_at=0,
+            model=self._name,
+            object="response",
+            output=native["output"],
+            parallel_tool_calls=True,
+            tool_choice="auto",
+            tools=[],
+        )
+        return ResponseCompletedEvent(type="response.completed", response=response, sequence_number=0)
+
+
+def _take_answer() -> Any:
+    run = ACTIVE.get()
+    if run is None:
+        return None
+    answer, run.answer = run.answer, None
+    return answer

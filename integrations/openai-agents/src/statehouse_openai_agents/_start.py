@@ -1,0 +1,224 @@
+"""Decides where an invocation begins: with new input, at a paused state, in the middle of a session, or at its answer.
+
+The SDK writes to the session as it goes and cannot tell a repeated write from a new one. So the session is the record of a
+run's progress: a continued run starts where the session ends, and a state is used only while the session has not passed it.
+"""
+
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from functools import partial
+from typing import Any
+
+from agents import Agent, FunctionTool, RunContextWrapper, RunState, Session
+from statehouse import Unavailable
+from statehouse.runs import Recorder
+from statehouse.runs.binding import RunScope, offload
+
+from ._agents import find_agent
+from ._conversion import items_of, neutral, output_item, parse_arguments
+from ._history import Item, is_answered, split_last_turn, trailing_outputs, unanswered, unfinished_step
+from ._states import StateSlot, StoredState
+from ._tools import needs_approval
+
+_TAIL_ITEMS = 32
+"""The number of items that are read to see whether a session's last turn has ended."""
+
+
+@dataclass
+class Start:
+    """The arguments for the SDK's runner."""
+
+    agent: Agent[Any]
+    input: Any
+    session: Session | None
+    options: dict[str, Any] = field(default_factory=dict)
+    answer: Any = None
+    """The last response, if the run has already ended."""
+
+
+@dataclass
+class Starter:
+    """Acquires the run of an outermost invocation if its start depends on that, and brings the session in line."""
+
+    recorder: Recorder
+    scope: RunScope
+    slot: StateSlot
+    agent: Agent[Any]
+    session: Session | None
+    options: dict[str, Any]
+    uses_states: bool
+
+    async def with_input(self, input: Any) -> Start:
+        """Starts a turn, unless the input repeats that of a run that can be continued."""
+        items, given = await self._items(_TAIL_ITEMS), items_of(input)
+        is_at_rest = (not items or is_answered(items)) and not unanswered(given)
+        # After an ordinary turn, the run starts in the commit of its first request.
+        if is_at_rest and "run_id" not in self.scope.options and not await self._has_state():
+            return Start(self.agent, input, self.session)
+        items = await self._items()
+        await self.scope.aacquire(neutral(split_last_turn(items)[0] if _holds(items, given) else [*items, *given]))
+        if self.scope.previous:
+            return await self._continue(input)
+        if await self._has_state():
+            await self.slot.clear()
+        return await self._new_turn(input)
+
+    async def with_state(self, state: RunState[Any]) -> Start:
+        """Continues from a state that the application has kept."""
+        await self.scope.aacquire(neutral(items_of(state._original_input)))
+        await self._has_state()
+        items = await self._items()
+        if not self.scope.previous:
+            return Start(self.agent, state, self.session)
+        return await self._from_answer(items) or await self._from_state(state, items)
+
+    async def without_input(self) -> Start:
+        """Continues the session's unfinished run."""
+        await self.scope.aacquire()
+        return await self._continue(None)
+
+    async def _continue(self, input: Any) -> Start:
+        items = await self._items()
+        stored = await self.slot.load() if input is None or self.uses_states else None
+        if not (stored and stored.run_id is None) and (start := await self._from_answer(items)):
+            return start
+        if stored and stored.run_id in (None, self.scope.info.id):
+            start = await self._from_state(await self._load(stored), items)
+            if isinstance(start.input, RunState):
+                await self._release_decided(start.input)
+            return start
+        if input is not None and not _holds(items, items_of(input)):
+            return await self._new_turn(input)
+        if not items or is_answered(items):
+            await self._keep_status()
+            remedy = "run its input again" if self.session is not None else "pass its session=, or run its input again"
+            raise ValueError(f"session {self.scope.session_id} has no paused run; {remedy}")
+        return await self._from_session(items)
+
+    async def _from_answer(self, items: list[Item]) -> Start | None:
+        """Repeats the last response of a run that has ended, without a model call or a write to the session."""
+        if not (responses := self.scope.responses):
+            return None
+        response, is_completed = responses[-1], self.scope.previous == "completed"
+        output = response.native["output"]
+        # With `tool_use_behavior`, a run can end in a tool's output.
+        calls = {item["call_id"] for item in output if item["type"] == "function_call"}
+        is_stored = (
+            items[-1].get("call_id") in calls and not unanswered(items) if items and calls else is_answered(items)
+        )
+        is_named = "run_id" in self.scope.options
+        if not ((is_completed and is_named) or ((is_completed or not calls) and (is_stored or not items))):
+            return None
+        # The session has the items without the mask.
+        stored = {item.get("id"): item for item in items if item.get("role") == "assistant"}
+        unmasked = [stored.get(item.get("id"), item) if item["type"] == "message" else item for item in output]
+        answer = response.native | {"output": unmasked if response.is_masked else output}
+        agent = await self._current_agent()
+        agent.input_guardrails = []
+        history = items[: -len(output) - len(calls)] if is_stored else items
+        return Start(agent, history, None, answer=answer)
+
+    async def _from_state(self, state: RunState[Any], items: list[Item]) -> Start:
+        turn = split_last_turn(items)[1]
+        planned = {getattr(item, "call_id", None) for one in state._model_responses[-1:] for item in one.output} - {
+            None
+        }
+        is_stored = any(item.get("call_id") in planned for item in turn)
+        if is_stored and not any(call["call_id"] in planned for call in unanswered(turn)):
+            start = await self._from_session(items)
+            start.options = {"context": state._context and state._context.context, "max_turns": state._max_turns}
+            return start
+        # The SDK will write these outputs again.
+        await self._pop(trailing_outputs(items, {item.call_id for item in state.get_interruptions()}))
+        return Start(self.agent, state, self.session)
+
+    async def _from_session(self, items: list[Item]) -> Start:
+        await self._pop(unfinished_step(items))
+        return Start(await self._current_agent(), [], self.session)
+
+    async def _load(self, stored: StoredState) -> RunState[Any]:
+        context = RunContextWrapper(self.options["context"]) if "context" in self.options else None
+        return await RunState.from_json(self.agent, stored.content, context_override=context)
+
+    async def _release_decided(self, state: RunState[Any]) -> None:
+        """Lets the calls whose approval is no longer pending reach their guard, which runs or rejects them."""
+        context = state._context or RunContextWrapper(None)
+        for item in state.get_interruptions():
+            guard, arguments = self.recorder.guards.get(item.name or ""), parse_arguments(item.arguments or "")
+            tools = await item.agent.get_all_tools(context) if guard and guard.approval else []
+            tool = next((one for one in tools if isinstance(one, FunctionTool) and one.name == item.name), None)
+            is_valid = isinstance(arguments, dict)
+            if tool and not (is_valid and await needs_approval(tool, context, arguments, item.call_id or "")):
+                state.approve(item)
+
+    async def _new_turn(self, input: Any) -> Start:
+        start = Start(self.agent, input, self.session)
+        is_open = unanswered(split_last_turn(await self._items())[1])
+        if is_open and await offload(self._has_live_rival):
+            return start
+        return await without_dangling_calls(self.recorder, self.scope.session_id, start)
+
+    async def _keep_status(self) -> None:
+        """Keeps a mistaken call from marking the run as failed."""
+        if self.scope.previous in ("paused", "ready"):
+            self.scope.interrupt()
+        elif self.scope.previous == "completed":
+            await self.scope.arelease()
+
+    def _has_live_rival(self) -> bool:
+        """Whether another run is in progress, and so may still write the results itself."""
+        with suppress(Unavailable):
+            return any(run.id != self.scope.info.id for run in self.recorder.runs(self.scope.session_id, "running"))
+        return False
+
+    async def _current_agent(self) -> Agent[Any]:
+        """After a handoff, only the agent that had the turn makes the request whose response was recorded."""
+        settings = await offload(partial(self.recorder.last_settings, self.scope.session_id))
+        return find_agent(self.agent, settings.get("agent"))
+
+    async def _has_state(self) -> bool:
+        with suppress(Unavailable):
+            return self.uses_states and await self.slot.load() is not None
+        return False
+
+    async def _items(self, limit: int | None = None) -> list[Item]:
+        return [] if self.session is None else await self.session.get_items(limit)
+
+    async def _pop(self, count: int) -> None:
+        for _ in range(count):
+            if self.session is not None:
+                await self.session.pop_item()
+
+
+async def without_dangling_calls(recorder: Recorder, session_id: str, start: Start) -> Start:
+    """Gives a result to each call that an earlier turn left open, in the session and in the input."""
+    turn = [] if start.session is None else split_last_turn(await start.session.get_items())[1]
+    calls = {call["call_id"] for call in unanswered(turn)}
+    if start.session is not None and calls and not isinstance(start.input, RunState):
+        calls -= {item.get("call_id") for item in items_of(start.input)}
+        missing = await recorder.amissing_results(session_id, neutral(turn))
+        outputs: list[Any] = [output_item(one.call_id, one.result.content) for one in missing if one.call_id in calls]
+        await start.session.add_items(outputs)
+    return replace(start, input=await _with_results(recorder, session_id, start.input))
+
+
+async def _with_results(recorder: Recorder, session_id: str, input: Any) -> Any:
+    """Returns an input list with a result for each call that a later user message has left open."""
+    if not isinstance(input, list) or not (calls := unanswered(split_last_turn(input)[0])):
+        return input
+    results = {one.call_id: one.result.content for one in await recorder.amissing_results(session_id, neutral(input))}
+    items: list[Item] = []
+    waiting: list[Item] = []
+    for item in input:
+        if item.get("role") == "user":
+            items, waiting = items + waiting, []
+        elif any(item is call for call in calls) and item["call_id"] in results:
+            waiting.append(output_item(item["call_id"], results[item["call_id"]]))
+        items.append(item)
+    return items
+
+
+def _holds(items: list[Item], given: list[Item]) -> bool:
+    """Whether the session's last turn is unfinished and began with this input."""
+    head = split_last_turn(items)[0]
+    return bool(given) and not is_answered(items) and neutral(head[-len(given) :]) == neutral(given)

@@ -1,0 +1,197 @@
+"""Passes tool calls to their recorder, also those of nested agents that have none."""
+
+import json
+import sys
+from collections.abc import Awaitable, Callable
+from contextvars import ContextVar
+from dataclasses import asdict, dataclass, replace
+from functools import wraps
+from typing import Any
+
+from pydantic_ai import (
+    Agent,
+    AgentRunResult,
+    ApprovalRequired,
+    CallDeferred,
+    DeferredToolRequests,
+    ModelRetry,
+    RunContext,
+)
+from pydantic_ai.capabilities import AbstractCapability, CapabilityOrdering
+from pydantic_ai.exceptions import ToolFailed, UserError
+from pydantic_ai.messages import ModelResponse
+from pydantic_ai.toolsets import AbstractToolset, ToolsetTool, WrapperToolset
+from statehouse.runs import GuardError, Pause, Recorder, RunPaused
+from statehouse.runs.binding import NotStarted, ToolResult, current_scope, enclosing_session, guarding_recorder
+
+from ._conversion import arguments_of, output_of, result_of
+
+MARK = "statehouse"
+"""The key of the metadata that tells a guard's pause from the application's own approvals."""
+_EXTENDED = "_statehouse_extended"
+
+RECORDED_RUN: ContextVar[str | None] = ContextVar("statehouse_pydantic_run", default=None)
+"""Pydantic AI's id of the innermost run that has a `StatehouseCapability`."""
+
+
+async def call_tool(
+    recorder: Recorder,
+    session_id: str,
+    toolset: AbstractToolset[Any],
+    name: str,
+    tool_args: dict[str, Any],
+    ctx: RunContext[Any],
+    tool: ToolsetTool[Any],
+) -> Any:
+    """Records and guards a call of one of the toolset's tools. A pause raises `ApprovalRequired`."""
+    sent = _planned_arguments(ctx, name, tool_args)
+    call = recorder.tool_call(
+        session_id,
+        ctx.tool_call_id or "",
+        name,
+        sent,
+        validate=lambda: tool_args,
+        control_flow=(ApprovalRequired, CallDeferred),
+    )
+    if ctx.tool_call_metadata == {MARK: True}:
+        # Resuming is not the application's own approval.
+        ctx = replace(ctx, tool_call_approved=False, tool_call_metadata=None)
+
+    async def execute() -> Any:
+        arguments = tool_args if call.arguments is sent else _with_defaults(tool_args, sent, call.arguments, ctx, tool)
+        try:
+            return await toolset.call_tool(name, arguments, ctx, _once(tool) if call.guard else tool)
+        except ApprovalRequired as request:
+            if call.guard:
+                raise NotStarted("the tool requires the application's approval") from request
+            raise
+        except (ModelRetry, ToolFailed) as feedback:
+            # A timeout also arrives as ModelRetry, so for a guarded tool only `safe_errors` makes it a result.
+            if call.guard and (isinstance(feedback, call.guard.safe_errors) or not _is_error_result(feedback, tool)):
+                raise
+            return feedback
+
+    try:
+        output = await call.arun(execute, _describe, _restore)
+    except NotStarted as error:
+        raise error.__cause__ or error from None
+    except RunPaused as paused:
+        output = paused.pause
+    if isinstance(output, Pause):
+        raise ApprovalRequired({MARK: asdict(output)})
+    if isinstance(output, ModelRetry | ToolFailed):
+        raise output
+    return output
+
+
+def guard_nested_agents() -> None:
+    """Adds `_Nested` to each run that starts inside a recorded one.
+
+    Pydantic AI has no hook that a nested run inherits, so this extends `Agent.iter`. It changes nothing outside recorded runs.
+    """
+    iterate: Any = Agent.iter
+    if hasattr(iterate, _EXTENDED):
+        return
+
+    @wraps(iterate)
+    def extended(agent: Agent[Any, Any], *args: Any, **options: Any) -> Any:
+        if enclosing_session() or current_scope():
+            options["capabilities"] = [*(options.get("capabilities") or ()), _Nested()]
+        return iterate(agent, *args, **options)
+
+    setattr(extended, _EXTENDED, True)
+    Agent.iter = extended  # type: ignore[method-assign,assignment]
+
+
+class _Nested(AbstractCapability[Any]):
+    """Applies the callers' guards to a nested run, and raises its pause in the tool that started it."""
+
+    @classmethod
+    def get_serialization_name(cls) -> None:
+        """Returns None: an agent spec never names this capability."""
+
+    def get_ordering(self) -> CapabilityOrdering:
+        return CapabilityOrdering(position="innermost")
+
+    def get_wrapper_toolset(self, toolset: AbstractToolset[Any]) -> AbstractToolset[Any]:
+        return _NestedToolset(toolset)
+
+    async def after_run(self, ctx: RunContext[Any], *, result: AgentRunResult[Any]) -> AgentRunResult[Any]:
+        if enclosing_session() and isinstance(result.output, DeferredToolRequests):
+            for metadata in result.output.metadata.values():
+                if MARK in metadata:
+                    raise RunPaused(Pause(**metadata[MARK]))
+        return result
+
+    async def on_run_error(self, ctx: RunContext[Any], *, error: BaseException) -> AgentRunResult[Any]:
+        """Lets a subagent pause although its `output_type` lacks `DeferredToolRequests`."""
+        scope = current_scope() if enclosing_session() else None
+        if scope and scope.pauses and isinstance(error, UserError) and "DeferredToolRequests" in str(error):
+            raise RunPaused(scope.pauses[-1]) from error
+        raise error
+
+
+@dataclass
+class _NestedToolset(WrapperToolset[Any]):
+    async def call_tool(
+        self, name: str, tool_args: dict[str, Any], ctx: RunContext[Any], tool: ToolsetTool[Any]
+    ) -> Any:
+        recorder, scope = guarding_recorder(name), current_scope()
+        session_id = enclosing_session() or (scope.session_id if scope else None)
+        if recorder is None or session_id is None or RECORDED_RUN.get() == ctx.run_id:
+            return await self.wrapped.call_tool(name, tool_args, ctx, tool)
+        return await call_tool(recorder, session_id, self.wrapped, name, tool_args, ctx, tool)
+
+
+def _once(tool: Any) -> Any:
+    """Returns a copy of a function tool that fails if a toolset below the guard calls it a second time."""
+    if hasattr(tool, "source_tool"):
+        return replace(tool, source_tool=_once(tool.source_tool))
+    if not hasattr(tool, "call_func"):
+        return tool
+    unused: list[Callable[..., Awaitable[Any]]] = [tool.call_func]
+
+    async def call_func(*args: Any) -> Any:
+        if not unused:
+            raise GuardError(
+                f"{tool.tool_def.name} was called again inside its guarded call; remove the toolset's retry"
+            )
+        return await unused.pop()(*args)
+
+    return replace(tool, call_func=call_func)
+
+
+def _with_defaults(
+    validated: dict[str, Any], sent: Any, revised: Any, ctx: RunContext[Any], tool: ToolsetTool[Any]
+) -> dict[str, Any]:
+    """Puts the defaults that were approved into the validated arguments, and keeps what hooks have changed elsewhere."""
+    again = tool.args_validator.validate_json(json.dumps(revised), context=ctx.validation_context)
+    kept = {name for name in revised if name in sent and sent[name] == revised[name]}
+    return dict(again) | {name: value for name, value in validated.items() if name in kept}
+
+
+def _is_error_result(feedback: ModelRetry | ToolFailed, tool: ToolsetTool[Any]) -> bool:
+    """Whether the tool answered with an error. An MCP toolset reports `isError` as `ModelRetry` by default."""
+    mcp = sys.modules.get("pydantic_ai.mcp")
+    is_mcp = mcp is not None and isinstance(tool.toolset, mcp.MCPToolset)
+    return isinstance(feedback, ToolFailed) or (is_mcp and feedback.__cause__ is None)
+
+
+def _describe(output: Any) -> ToolResult:
+    if isinstance(output, ModelRetry | ToolFailed):
+        return ToolResult(output.message, "error", {"retry": isinstance(output, ModelRetry)})
+    return result_of(output)
+
+
+def _restore(result: ToolResult) -> Any:
+    if result.native and "retry" in result.native:
+        return ModelRetry(result.content) if result.native["retry"] else ToolFailed(result.content)
+    return output_of(result)
+
+
+def _planned_arguments(ctx: RunContext[Any], name: str, validated: dict[str, Any]) -> Any:
+    """Returns the arguments as the model wrote them, by which the call is matched to its response."""
+    responses = (message for message in reversed(ctx.messages) if isinstance(message, ModelResponse))
+    calls = (call for response in responses for call in response.tool_calls)
+    planned = next((call for call in calls if (call.tool_call_id, call.tool_name) == (ctx.tool_call_id, name)), None)
+    return arguments_of(planned) if planned else validated
