@@ -64,7 +64,8 @@ public final class GuardContract {
 
     /** A business key. {@code name} is its masked ledger key, and {@code sha256} the hash of the unmasked one. */
     @Closed
-    public record BusinessKey(@NotEmpty String name, @NotEmpty String sha256) {}
+    public record BusinessKey(
+            @NotEmpty String name, @NotEmpty String sha256) {}
 
     /** A validated argument that the model did not send. {@code path} is an array of member names and indices. */
     @Closed

@@ -146,7 +146,8 @@ public final class RunLifecycleContract {
             @Max(LeaseContract.DURATION_MAX_MS) long leaseMs) {}
 
     /** Reads a run with its input. */
-    public record GetRun(@NotEmpty String sessionId, @NotEmpty String id) {}
+    public record GetRun(
+            @NotEmpty String sessionId, @NotEmpty String id) {}
 
     /**
      * Lists the runs of a session, oldest first, or the unfinished runs of the namespace in no particular order. A page

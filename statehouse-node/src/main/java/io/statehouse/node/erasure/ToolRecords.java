@@ -18,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Removes the data from the record and the heartbeat of a tool call, and keeps what prevents the tool from running again. */
 final class ToolRecords {
-    /** Clients of all releases report a successful call with this prefix as one whose result is unavailable. */
-    private static final String RESULT_ERASED = ReservedKeys.RESULT_NOT_STORED + "it was erased";
-
     private static final JsonString HOLDER_ERASED = new JsonString("(erased)");
 
     /** An allowlist, so that a member added later is erased by default. Only the tool's name is text from the caller. */
@@ -60,7 +57,7 @@ final class ToolRecords {
         left.put("input_sha256", new JsonString(""));
         left.put("output", new JsonNull());
         if (new JsonString("succeeded").equals(record.get("status"))) {
-            left.put("error", new JsonString(RESULT_ERASED));
+            left.put("error", new JsonString(LayerKeys.RESULT_ERASED));
         } else if (record.get("error") instanceof JsonString) {
             left.put("error", new JsonString("the error was erased"));
         }

@@ -43,6 +43,9 @@ public final class LayerKeys {
     /** The only member of a value of the tool ledger that points to a record. It holds the name of that record. */
     public static final String POINTER_TARGET = "points_to";
 
+    /** The error of a successful call after an erasure. Clients of all releases report its result as unavailable. */
+    public static final String RESULT_ERASED = ReservedKeys.RESULT_NOT_STORED + "it was erased";
+
     /** The agent under which clients keep a paused framework's state, by session id. */
     public static final String RUN_STATES = "run-states";
 
@@ -89,7 +92,8 @@ public final class LayerKeys {
     public static boolean followsEvents(Key key) {
         return isSum(key)
                 || (isOfSession(key.agent())
-                        && Stream.of(LATEST, PAYLOAD, RECORDED, PAUSE, RUN, CALL).anyMatch(key.name()::startsWith));
+                        && Stream.of(LATEST, PAYLOAD, RECORDED, PAUSE, RUN, CALL)
+                                .anyMatch(key.name()::startsWith));
     }
 
     public static boolean isDocument(Key key) {

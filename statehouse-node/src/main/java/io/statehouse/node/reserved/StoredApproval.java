@@ -118,7 +118,8 @@ public record StoredApproval(
         Key open = openKey(namespace, id);
         Written withdrawal = written(view.find(withdrawalKey(namespace, id)));
         if (withdrawal != null) {
-            return new StoredApproval(id, request, deadlineOf(view, open, request), decision, Status.REFUSED, 0, withdrawal);
+            return new StoredApproval(
+                    id, request, deadlineOf(view, open, request), decision, Status.REFUSED, 0, withdrawal);
         }
         if (decision == null) {
             StoredEntry entry = view.find(open);

@@ -26,6 +26,7 @@ import io.statehouse.statemachine.view.StateView;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -71,8 +72,14 @@ final class MergeOperations {
         Map<MergeService.Difference, MergeChoices.Decision> taken = new LinkedHashMap<>();
         Set<Agent> sessions = new LinkedHashSet<>();
         long count = 0;
+        Map<String, MergeChoices.Decision> ofIndexes = indexDecisions(request.choices(), found.changes());
         for (MergeService.Difference change : found.changes()) {
-            MergeChoices.Decision decision = request.choices().of(change);
+            MergeChoices.Decision ofSession =
+                    LayerKeys.SESSION_INDEXES.contains(change.key().agent().id())
+                            ? ofIndexes.get(change.key().name().split("/", 2)[0])
+                            : null;
+            MergeChoices.Decision decision =
+                    ofSession == null ? request.choices().of(change) : ofSession;
             if (!(decision instanceof MergeChoices.Decision.Ours)) {
                 change.requireFit(decision);
                 taken.put(change, decision);
@@ -107,6 +114,26 @@ final class MergeOperations {
                 operations.reads,
                 new CommitOrigin(given.actor(), given.traceId(), labels),
                 true);
+    }
+
+    /**
+     * Returns the decisions for the index entries of pauses and runs, by the hash of their session's id. They follow the
+     * session's own keys, or the side that wins could lose the entries of its open pauses and unfinished runs.
+     */
+    private static Map<String, MergeChoices.Decision> indexDecisions(
+            MergeChoices choices, List<MergeService.Difference> changes) {
+        Map<String, MergeChoices.Decision> decisions = new HashMap<>();
+        for (MergeService.Difference change : changes) {
+            if (LayerKeys.followsEvents(change.key())) {
+                String id = change.key().agent().id().substring(LayerKeys.SESSION.length());
+                decisions.computeIfAbsent(
+                        SessionIndexKeys.hash(new JsonString(id)),
+                        hash -> choices.of(change) instanceof MergeChoices.Decision.Ours ours
+                                ? ours
+                                : new MergeChoices.Decision.Theirs());
+            }
+        }
+        return decisions;
     }
 
     /** Returns the ids of the transactions that wrote the merged values, as provenance that outlives the timeline. */

@@ -43,7 +43,16 @@ class ReservedAgentsMatrixTest {
                     Stream.of(DocumentAgent.values())
                             .map(agent ->
                                     "@" + agent.name().toLowerCase(Locale.ROOT).replace('_', '-')),
-                    Stream.of("@events:s", "@event-sessions", "@guild:g", "@global", "@timeline", "tool-results"))
+                    Stream.of(
+                            "@events:s",
+                            "@event-sessions",
+                            "@pauses",
+                            "@runs",
+                            "@workers",
+                            "@guild:g",
+                            "@global",
+                            "@timeline",
+                            "tool-results"))
             .flatMap(ids -> ids)
             .distinct()
             .sorted()

@@ -31,8 +31,8 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /** A node that asks for tokens, and callers that show them. */
-final class SecuredNode implements AutoCloseable {
-    static final String BOOTSTRAP = "0123456789abcdef0123456789abcdef";
+public final class SecuredNode implements AutoCloseable {
+    public static final String BOOTSTRAP = "0123456789abcdef0123456789abcdef";
 
     private static final long SECONDS_MAX = 30;
 
@@ -47,7 +47,7 @@ final class SecuredNode implements AutoCloseable {
         this(TestNode.start(secured(more)));
     }
 
-    SecuredNode(ReplicatedLog log) {
+    public SecuredNode(ReplicatedLog log) {
         this(TestNode.start(secured(Map.of()), log));
     }
 
@@ -64,7 +64,7 @@ final class SecuredNode implements AutoCloseable {
         channel = NettyChannelBuilder.forTarget(node.address()).usePlaintext().build();
     }
 
-    int httpPort() {
+    public int httpPort() {
         return node.httpPort();
     }
 
@@ -78,7 +78,7 @@ final class SecuredNode implements AutoCloseable {
     }
 
     /** Makes a token, and returns it. */
-    String token(String by, String name, AccessRole role, String namespace) {
+    public String token(String by, String name, AccessRole role, String namespace) {
         return token(by, name, List.of(grant(role, namespace)));
     }
 

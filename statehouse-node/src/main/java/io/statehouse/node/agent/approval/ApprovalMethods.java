@@ -75,7 +75,9 @@ public final class ApprovalMethods {
                 id,
                 action,
                 new ApprovalRequests.Origin(
-                        request.requester(), call.timelineName(), Recording.sessionOf(request.session(), request.record())),
+                        request.requester(),
+                        call.timelineName(),
+                        Recording.sessionOf(request.session(), request.record())),
                 request.reason(),
                 Defaults.ttl(request.ttlMs(), TTL_DEFAULT));
         Recording recording = Recording.of(call, request.record());

@@ -90,7 +90,8 @@ final class CallApproval {
         }
         // One approval covers all attempts with the same arguments, but not a claim that another call made in between.
         ToolRecord record = slot.record();
-        if (stored.status() == StoredApproval.Status.USED && (record == null || !record.approval().equals(stored.id()))) {
+        if (stored.status() == StoredApproval.Status.USED
+                && (record == null || !record.approval().equals(stored.id()))) {
             return requestNew(slot, run, reason);
         }
         call.setApproval(stored.id(), request.arguments().digest());
@@ -116,20 +117,25 @@ final class CallApproval {
         if (call.approval() != null) {
             return call.approvedDigest().equals(digest);
         }
-        DocumentBuilder shown = DocumentBuilder.of(approval.request().document()).object("arguments");
+        DocumentBuilder shown =
+                DocumentBuilder.of(approval.request().document()).object("arguments");
         return approval.digest().equals(action().digest())
-                || (approval.action().equals(request.tool()) && shown.text("@digest").equals(digest));
+                || (approval.action().equals(request.tool())
+                        && shown.text("@digest").equals(digest));
     }
 
     private ApprovedAction action() {
-        return ApprovedAction.of(request.tool(), ContractCodec.node(request.arguments().input()));
+        return ApprovedAction.of(
+                request.tool(), ContractCodec.node(request.arguments().input()));
     }
 
     private Verdict requestNew(LedgerSlot slot, StoredRun run, @Nullable String reason) {
         String id = freeId();
         var origin = new ApprovalRequests.Origin(request.call().agent(), withdrawals.timeline(), change.sessionId());
         DocumentBuilder document = ApprovalRequests.inRun(
-                ApprovalRequests.document(id, action(), origin, reason, request.policy().approvalTtlMs()), run);
+                ApprovalRequests.document(
+                        id, action(), origin, reason, request.policy().approvalTtlMs()),
+                run);
         ApprovalRequests.writes(change.call(), document).forEach(change::write);
         change.require(ApprovalRequests.isNew(change.call(), document));
         call.setApproval(id, request.arguments().digest());

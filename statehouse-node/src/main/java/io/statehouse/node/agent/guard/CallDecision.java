@@ -172,7 +172,8 @@ final class CallDecision {
         }
         DocumentBuilder guard = record.guard();
         boolean isEqual = guard == null
-                ? record.inputHash().equals(ToolClaims.inputHash(request.arguments().input()))
+                ? record.inputHash()
+                        .equals(ToolClaims.inputHash(request.arguments().input()))
                 : StoredArguments.read(guard).given().equals(request.arguments().given());
         return call.hasClaimed(record) || (isEqual && record.tool().equals(request.tool()))
                 ? null

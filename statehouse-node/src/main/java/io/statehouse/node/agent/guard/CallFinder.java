@@ -52,7 +52,8 @@ final class CallFinder {
         }
         String id = id();
         // A client without runs has begun this very step if the ledger or the approvals know its id.
-        if (record(id) == null && StoredApproval.find(change.view(), change.call().namespace(), id) == null) {
+        if (record(id) == null
+                && StoredApproval.find(change.view(), change.call().namespace(), id) == null) {
             Optional<Found> adopted = inEarlierAttempt().or(this::undelivered);
             if (adopted.isPresent()) {
                 return adopted.get();
@@ -93,8 +94,8 @@ final class CallFinder {
         if (run.attempt() == 1) {
             return Optional.empty();
         }
-        String prefix =
-                GuardedCall.listPrefix(run.id(), request.tool(), request.arguments().given());
+        String prefix = GuardedCall.listPrefix(
+                run.id(), request.tool(), request.arguments().given());
         List<NamedEntry> listed = Keys.entries(change.view(), change.keys().agent(), prefix, EQUAL_CALLS_MAX + 1);
         if (listed.size() > EQUAL_CALLS_MAX) {
             throw Refusals.limitExceeded("equalCallsMax", EQUAL_CALLS_MAX, listed.size());
@@ -102,7 +103,8 @@ final class CallFinder {
         List<GuardedCall> candidates = listed.stream()
                 .map(entry -> GuardedCall.find(change, Objects.requireNonNullElse(Keys.text(entry.entry()), "")))
                 .filter(Objects::nonNull)
-                .filter(call -> call.run().equals(run.id()) && !call.wasReachedBy(request.call().run()))
+                .filter(call -> call.run().equals(run.id())
+                        && !call.wasReachedBy(request.call().run()))
                 .filter(call -> isEqual(call) && isPlannedAgain(call))
                 .toList();
         return candidates.stream()

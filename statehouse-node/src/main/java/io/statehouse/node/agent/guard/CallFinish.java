@@ -69,7 +69,7 @@ final class CallFinish {
         }
         ToolStatus status = outcome == ToolOutcome.SUCCEEDED ? ToolStatus.SUCCEEDED : ToolStatus.FAILED;
         if (!record.isSettled() || (status == ToolStatus.SUCCEEDED && wasWronglyReconciled(record))) {
-            record.setOutcome(status, request.output(), request.error());
+            record.setOwnedOutcome(status, request.output(), request.error());
             LedgerPointers.unchanged(change.call(), change.view(), record).forEach(change::require);
             record.settlement(change.call()).forEach(change::write);
         }
@@ -101,7 +101,7 @@ final class CallFinish {
     private void reportUnknown(ToolRecord record) {
         if (!record.wasReportedUnknown()) {
             record.markReportedUnknown();
-            record.setOutcome(ToolStatus.AMBIGUOUS, null, request.error());
+            record.setOwnedOutcome(ToolStatus.AMBIGUOUS, null, request.error());
             DocumentBuilder guard = record.guard();
             if (guard != null && Defaults.isTrue(request.isErrorResult())) {
                 record.setGuard(guard.with(UnknownOutcome.ERROR_RESULT, true));
@@ -147,7 +147,8 @@ final class CallFinish {
     }
 
     private void withdraw(String id) {
-        StoredApproval approval = StoredApproval.find(change.view(), change.call().namespace(), id);
+        StoredApproval approval =
+                StoredApproval.find(change.view(), change.call().namespace(), id);
         if (approval != null) {
             withdrawals.withdraw(events(approval.action()), approval, "its call ended without it");
         }
@@ -159,6 +160,7 @@ final class CallFinish {
     }
 
     private StepEvents events(String tool) {
-        return new StepEvents(change, at.step(), at.agent(), at.parent(), at.run().id(), at.callId(), tool);
+        return new StepEvents(
+                change, at.step(), at.agent(), at.parent(), at.run().id(), at.callId(), tool);
     }
 }

@@ -43,7 +43,8 @@ record CallOwner(String agent, @Nullable String user) {
         }
         DocumentBuilder document = session == null
                 ? null
-                : Keys.document(change.view(), EventKeys.of(change.call(), session).session());
+                : Keys.document(
+                        change.view(), EventKeys.of(change.call(), session).session());
         String label = document == null ? null : document.object("labels").optionalText(StoredRun.USER_LABEL);
         return (isSameSession && user == null) || maySee(of(agent, label), isSameSession);
     }

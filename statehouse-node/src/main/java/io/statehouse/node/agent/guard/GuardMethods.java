@@ -44,7 +44,8 @@ public final class GuardMethods {
 
     public static Map<String, Method> all() {
         return Map.ofEntries(
-                Method.of(GuardContract.BEGIN, GuardMethods::begin), Method.of(GuardContract.FINISH, GuardMethods::finish));
+                Method.of(GuardContract.BEGIN, GuardMethods::begin),
+                Method.of(GuardContract.FINISH, GuardMethods::finish));
     }
 
     /** A request that waits may commit more than once. Each commit has a derived id, so a retry passes the same ones. */
@@ -88,7 +89,8 @@ public final class GuardMethods {
     }
 
     /** Returns the claim that a commit granted, if it and its attempt still hold. Any other verdict is decided again. */
-    private static Optional<Verdict> granted(MethodCall call, BeginGuard request, Decisions.Done done, StateView present) {
+    private static Optional<Verdict> granted(
+            MethodCall call, BeginGuard request, Decisions.Done done, StateView present) {
         SessionChange state = new SessionChange(call, present, request.call().sessionId());
         RunFences.require(state, request.call().run());
         GuardedCall known = GuardedCall.find(state, request.call().step());
@@ -123,7 +125,8 @@ public final class GuardMethods {
             throw Refusals.invalid("outcome", "missing; a claim needs one");
         }
         Withdrawals withdrawals = new Withdrawals(call);
-        SessionDecision.Result<None> result = new SessionDecision(call, request.call().sessionId(), request.record())
+        SessionDecision.Result<None> result = new SessionDecision(
+                        call, request.call().sessionId(), request.record())
                 .commit(
                         change -> {
                             new CallFinish(change, request, withdrawals).decide();

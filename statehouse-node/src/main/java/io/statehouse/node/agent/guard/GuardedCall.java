@@ -140,6 +140,12 @@ final class GuardedCall {
                 && document.number("claim") == record.token();
     }
 
+    /** Returns the plan under which the latest claim was made, which a later plan of the same call does not change. */
+    @Nullable
+    String claimPlan() {
+        return document.optionalText("claim_plan");
+    }
+
     /** Returns the attempt that made the latest claim. */
     RunFence claimant() {
         return new RunFence(document.text("claim_run"), document.text("claim_invocation"));
@@ -149,6 +155,7 @@ final class GuardedCall {
     void setClaim(ToolRecord record, @Nullable RunFence claimant) {
         document.with("key", record.key())
                 .with("claim", record.token())
+                .with("claim_plan", plan())
                 .with("claim_run", claimant == null ? null : claimant.id())
                 .with("claim_invocation", claimant == null ? null : claimant.invocation())
                 .with("failed", false);

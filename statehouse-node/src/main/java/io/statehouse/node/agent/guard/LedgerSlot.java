@@ -115,7 +115,7 @@ final class LedgerSlot {
     void reconcile(ToolStatus status, @Nullable RawJson output, @Nullable String error) {
         ToolRecord unknown = Objects.requireNonNull(record);
         unknown.markReconciled(change.call().callerName());
-        unknown.setOutcome(status, output, error);
+        unknown.setOwnedOutcome(status, output, error);
         unknown.settlement(change.call()).forEach(change::write);
     }
 

@@ -49,7 +49,8 @@ final class SessionEffects {
     /** Returns the run whose current attempt made the call's claim, or null if that attempt is over. */
     @Nullable
     StoredRun liveClaimant(GuardedCall call) {
-        StoredRun run = StoredRun.find(change.view(), change.keys(), call.claimant().id());
+        StoredRun run =
+                StoredRun.find(change.view(), change.keys(), call.claimant().id());
         return run != null && run.isOwnedBy(call.claimant().invocation()) ? run : null;
     }
 
@@ -65,7 +66,7 @@ final class SessionEffects {
             GuardedCall other = GuardedCall.find(change, claim.step());
             if (record.isSettled()
                     || ToolCallKey.recordName(record.key()).equals(ToolCallKey.recordName(ledgerKey))
-                    || (other != null && call.plan() != null && call.plan().equals(other.plan()))) {
+                    || (other != null && call.plan() != null && call.plan().equals(other.claimPlan()))) {
                 continue;
             }
             if (record.status() == ToolStatus.AMBIGUOUS) {
@@ -103,7 +104,8 @@ final class SessionEffects {
                 .map(step -> GuardedCall.find(change, step))
                 .filter(Objects::nonNull)
                 .filter(other -> !other.firstStep().equals(call.firstStep()))
-                .filter(other -> other.run().equals(attempt.id()) && isDisplaced(other) && !other.wasReachedBy(attempt));
+                .filter(other ->
+                        other.run().equals(attempt.id()) && isDisplaced(other) && !other.wasReachedBy(attempt));
     }
 
     private boolean mayHaveEffect(GuardedCall call) {

@@ -26,7 +26,8 @@ record StoredArguments(String given, List<DefaultArgument> defaults) {
     static StoredArguments read(DocumentBuilder stored) {
         List<DefaultArgument> defaults = stored.items("defaults").stream()
                 .map(DocumentBuilder::of)
-                .map(item -> new DefaultArgument(ContractCodec.raw(item.node("path")), ContractCodec.raw(item.node("value"))))
+                .map(item -> new DefaultArgument(
+                        ContractCodec.raw(item.node("path")), ContractCodec.raw(item.node("value"))))
                 .toList();
         return new StoredArguments(stored.text("given"), defaults);
     }
@@ -35,12 +36,14 @@ record StoredArguments(String given, List<DefaultArgument> defaults) {
         return stored.with("given", given)
                 .with(
                         "defaults",
-                        DocumentBuilder.list(defaults.stream().map(ContractCodec::encode).toList()));
+                        DocumentBuilder.list(
+                                defaults.stream().map(ContractCodec::encode).toList()));
     }
 
     /** Returns whether the two differ at most in the values of their defaults, which validation may generate anew. */
     boolean hasShapeOf(StoredArguments other) {
-        return given.equals(other.given) && values().keySet().equals(other.values().keySet());
+        return given.equals(other.given)
+                && values().keySet().equals(other.values().keySet());
     }
 
     boolean hasValuesOf(StoredArguments other) {

@@ -86,7 +86,8 @@ final class UnknownOutcome {
         // The expiry of this key is a commit, which advances the log's time even in an idle cluster.
         Key timer = change.keys().agent().key(LayerKeys.CALL + "settling/" + ToolCallKey.recordName(slot.key()));
         if (!Keys.hasValue(change.view(), timer)) {
-            change.write(new KeyOperation.Put(timer, DocumentBuilder.empty().toJson(), new Lifetime.Until(settledMillis)));
+            change.write(
+                    new KeyOperation.Put(timer, DocumentBuilder.empty().toJson(), new Lifetime.Until(settledMillis)));
         }
         return new Verdict.Wait(slot.key(), timer);
     }

@@ -61,7 +61,8 @@ public final class Keys {
         List<NamedEntry> found = new ArrayList<>();
         String after = null;
         do {
-            ListPage<NamedEntry> page = view.scan(agent, new PageRequest(prefix, after, max - found.size(), Long.MAX_VALUE));
+            ListPage<NamedEntry> page =
+                    view.scan(agent, new PageRequest(prefix, after, max - found.size(), Long.MAX_VALUE));
             found.addAll(page.items());
             after = page.next();
         } while (after != null && found.size() < max);

@@ -155,8 +155,9 @@ final class RunAdmission {
         Stream<Pauses.Open> pauses = paused == null
                 ? views.pauses().stream().filter(open -> RunScope.of(spec).containsRunless(table.change(), open))
                 : views.pausesOf(paused);
-        PausedCall pause =
-                pauses.min(Comparator.comparing(views::isReady)).map(views::describe).orElse(null);
+        PausedCall pause = pauses.min(Comparator.comparing(views::isReady))
+                .map(views::describe)
+                .orElse(null);
         RunInfo run = paused == null ? null : views.describe(paused, views.status(paused));
         return run == null && pause == null ? null : new RunAcquisition(AcquireVerdict.PAUSED, run, null, pause);
     }

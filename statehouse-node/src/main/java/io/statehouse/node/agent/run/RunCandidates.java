@@ -57,7 +57,8 @@ final class RunCandidates {
         return Stream.concat(table.unfinished().stream(), table.failed().stream())
                 .filter(matches)
                 .min(Comparator.comparing((StoredRun run) -> !Objects.equals(run.instructions(), spec.instructions()))
-                        .thenComparingInt(run -> PREFERENCE.indexOf(table.views().status(run)))
+                        .thenComparingInt(
+                                run -> PREFERENCE.indexOf(table.views().status(run)))
                         .thenComparing(StoredRun::order, Comparator.reverseOrder()));
     }
 
@@ -80,7 +81,9 @@ final class RunCandidates {
         RunScope scope = RunScope.of(spec);
         if (spec.history() != null) {
             return table.ended().stream()
-                    .filter(run -> scope.contains(run) && isOfSameUser(run) && spec.history().equals(run.history()))
+                    .filter(run -> scope.contains(run)
+                            && isOfSameUser(run)
+                            && spec.history().equals(run.history()))
                     .findFirst();
         }
         // A pause without a run is newer than the runs that have ended, so it is what the caller resumes.

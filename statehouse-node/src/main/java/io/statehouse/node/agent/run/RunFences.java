@@ -17,7 +17,8 @@ public final class RunFences {
         StoredRun run = StoredRun.find(change.view(), change.keys(), fence.id());
         if (run == null) {
             throw MethodCall.ruleBroken(
-                    "session " + change.sessionId() + " has no run " + fence.id() + "; nothing was applied", "run_missing");
+                    "session " + change.sessionId() + " has no run " + fence.id() + "; nothing was applied",
+                    "run_missing");
         }
         if (!run.isOwnedBy(fence.invocation())) {
             throw lost(fence.id());

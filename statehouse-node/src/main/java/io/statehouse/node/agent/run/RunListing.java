@@ -57,7 +57,8 @@ public final class RunListing {
         Agent agent = sessionId == null
                 ? call.agent(ReservedKeys.RUNS)
                 : EventKeys.of(call, sessionId).agent();
-        var scan = new PageRequest(sessionId == null ? "" : RunTable.ORDER, request.after(), EXAMINED_MAX, PAGE_BYTES_MAX);
+        var scan =
+                new PageRequest(sessionId == null ? "" : RunTable.ORDER, request.after(), EXAMINED_MAX, PAGE_BYTES_MAX);
         return call.read(view -> page(call, view, request, view.scan(agent, scan)));
     }
 
@@ -73,7 +74,9 @@ public final class RunListing {
             }
             last = entry.name();
             UnfinishedRuns.Indexed found = find(call, view, request.sessionId(), entry);
-            if (found == null || (request.agent() != null && !request.agent().equals(found.run().agent()))) {
+            if (found == null
+                    || (request.agent() != null
+                            && !request.agent().equals(found.run().agent()))) {
                 continue;
             }
             RunViews views = sessions.computeIfAbsent(found.sessionId(), id -> new RunViews(call, view, id));

@@ -55,7 +55,8 @@ public final class RunMethods {
         long end = call.endOfWait(Defaults.or(request.waitMs(), 0));
         RunAcquisition acquisition = tryAcquire(call, request);
         while (acquisition.verdict() == AcquireVerdict.WAIT && System.nanoTime() - end < 0) {
-            String worker = Objects.requireNonNull(Objects.requireNonNull(acquisition.run()).owner());
+            String worker = Objects.requireNonNull(
+                    Objects.requireNonNull(acquisition.run()).owner());
             long now = System.nanoTime();
             call.awaitRemoval(StoredRun.leaseKey(call, worker), now + Math.min(end - now, POLL.toNanos()));
             acquisition = tryAcquire(call, request);

@@ -80,7 +80,9 @@ public final class RunRecording {
             return recording.commit(decide, resultOf);
         }
         T result = commits.inTurn(
-                call, requested.sessionId, () -> Withdrawals.retryingLostGrants(() -> recording.commit(decide, resultOf)));
+                call,
+                requested.sessionId,
+                () -> Withdrawals.retryingLostGrants(() -> recording.commit(decide, resultOf)));
         sweep.finish();
         return result;
     }

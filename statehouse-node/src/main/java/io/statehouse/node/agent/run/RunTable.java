@@ -61,8 +61,9 @@ final class RunTable {
     }
 
     private static List<String> hashes(DocumentBuilder stored, String name) {
-        return new ArrayList<>(
-                stored.items(name).stream().map(hash -> ((JsonString) hash).value()).toList());
+        return new ArrayList<>(stored.items(name).stream()
+                .map(hash -> ((JsonString) hash).value())
+                .toList());
     }
 
     SessionChange change() {

@@ -62,7 +62,9 @@ final class RunViews {
         if (run.isAbandoned(call, view)) {
             return RunStatus.ABANDONED;
         }
-        return run.status() == RunStatus.PAUSED && pausesOf(run).anyMatch(this::isReady) ? RunStatus.READY : run.status();
+        return run.status() == RunStatus.PAUSED && pausesOf(run).anyMatch(this::isReady)
+                ? RunStatus.READY
+                : run.status();
     }
 
     RunInfo describe(StoredRun run, RunStatus status) {
@@ -70,8 +72,9 @@ final class RunViews {
     }
 
     RunInfo describeWithInput(StoredRun run) {
-        List<RawJson> input =
-                RunEvents.input(view, keys, run).stream().map(ContractCodec::raw).toList();
+        List<RawJson> input = RunEvents.input(view, keys, run).stream()
+                .map(ContractCodec::raw)
+                .toList();
         return run.describe(sessionId, status(run), context(run), input);
     }
 
@@ -80,17 +83,22 @@ final class RunViews {
         NewPause pause = open.pause();
         DocumentBuilder called = RunEvents.payload(view, keys, pause.id() + "/called");
         if (called != null) {
-            return new PausedCall(pause.kind(), pause.ref(), called.text("name"), ContractCodec.raw(called.node("arguments")));
+            return new PausedCall(
+                    pause.kind(), pause.ref(), called.text("name"), ContractCodec.raw(called.node("arguments")));
         }
         StoredApproval approval =
                 open.approval() == null ? null : StoredApproval.find(view, call.namespace(), open.approval());
         if (approval != null) {
-            JsonNode arguments = DocumentBuilder.of(approval.request().document()).node("arguments");
+            JsonNode arguments =
+                    DocumentBuilder.of(approval.request().document()).node("arguments");
             return new PausedCall(pause.kind(), pause.ref(), approval.action(), ContractCodec.raw(arguments));
         }
         ToolRecord record = ToolRecord.of(view.find(ToolRecord.ledgerKey(call, pause.ref())));
         return new PausedCall(
-                pause.kind(), pause.ref(), record == null ? "" : record.tool(), ContractCodec.raw(DocumentBuilder.NULL));
+                pause.kind(),
+                pause.ref(),
+                record == null ? "" : record.tool(),
+                ContractCodec.raw(DocumentBuilder.NULL));
     }
 
     private JsonNode context(StoredRun run) {

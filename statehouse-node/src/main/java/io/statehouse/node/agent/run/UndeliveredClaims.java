@@ -50,7 +50,8 @@ public final class UndeliveredClaims {
 
     /** Indexes the claim for which a pause waits, if the session made it through {@code tools.claim}. */
     void keep(Pauses.Open open) {
-        ToolRecord record = ownRecord(ToolRecord.ledgerKey(change.call(), open.pause().ref()));
+        ToolRecord record =
+                ownRecord(ToolRecord.ledgerKey(change.call(), open.pause().ref()));
         if (record != null && !record.isSettled() && !Keys.hasValue(change.view(), key(record.tool(), record.key()))) {
             add(record, open.pause().id());
         }
@@ -67,7 +68,8 @@ public final class UndeliveredClaims {
         int deletes = 0;
         for (NamedEntry entry : entries) {
             String name = entry.name().substring(prefix.length());
-            ToolRecord record = ownRecord(change.call().agent(ReservedKeys.TOOLS).key(name));
+            ToolRecord record =
+                    ownRecord(change.call().agent(ReservedKeys.TOOLS).key(name));
             if (record != null) {
                 claims.put(name, new Claim(Objects.requireNonNullElse(Keys.text(entry.entry()), ""), record));
             } else if (deletes++ < DELETES_MAX) {
@@ -90,7 +92,8 @@ public final class UndeliveredClaims {
     /** Returns a record unless it has expired, or another session has made its latest claim. */
     private @Nullable ToolRecord ownRecord(Key key) {
         ToolRecord record = ToolRecord.of(change.view().find(key));
-        return record == null || !(record.session() == null || change.sessionId().equals(record.session()))
+        return record == null
+                        || !(record.session() == null || change.sessionId().equals(record.session()))
                 ? null
                 : record.current(change.call(), change.view());
     }

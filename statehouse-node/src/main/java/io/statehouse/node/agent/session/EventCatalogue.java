@@ -76,7 +76,8 @@ public final class EventCatalogue {
                                     == (EventReads.totals(view, keys.totals()).number("errors") > 0))
                     && (request.status() == null
                             || request.status()
-                                    == SessionDocuments.summary(call, view, keys).status());
+                                    == SessionDocuments.summary(call, view, keys)
+                                            .status());
         }
 
         private boolean containsText(DocumentBuilder session) {

@@ -56,7 +56,8 @@ public final class FoldMethods {
      * @param last the number of the last event to fold
      * @param end the deadline, in terms of {@link System#nanoTime}
      */
-    private record Fold(MethodCall call, String id, LoadedReducer reducer, long before, long last, long end, CommitTs lastErasure) {
+    private record Fold(
+            MethodCall call, String id, LoadedReducer reducer, long before, long last, long end, CommitTs lastErasure) {
         StateCache.Key key() {
             return new StateCache.Key(EventKeys.of(call, id).agent(), reducer.name(), reducer.version(), lastErasure);
         }

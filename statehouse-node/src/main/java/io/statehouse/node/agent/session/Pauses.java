@@ -147,7 +147,8 @@ public final class Pauses {
         DocumentBuilder stored = Objects.requireNonNull(Keys.document(entry));
         NewPause pause = ContractCodec.decode(NewPause.class, Params.of(stored.toNode(), List.of()));
         String approval = pause.kind() == PauseKind.APPROVAL ? pause.ref() : stored.optionalText(APPROVAL);
-        return new Open(sessionId, pause, entry.wallMillis(), stored.optionalText(RUN), approval, stored.flag(DISPLACED));
+        return new Open(
+                sessionId, pause, entry.wallMillis(), stored.optionalText(RUN), approval, stored.flag(DISPLACED));
     }
 
     /** Returns the number of a session's open pauses, up to 1,000. */

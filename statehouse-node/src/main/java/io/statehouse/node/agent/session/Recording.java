@@ -101,6 +101,12 @@ public final class Recording {
         return new Recording(call.inSession(request.sessionId()), new Batch(request, keys, events));
     }
 
+    /** Returns a recording without events of the caller. Its commit is not labeled, since the session may have been erased. */
+    static Recording empty(MethodCall call, String sessionId) {
+        var request = new RecordEvents(sessionId, null, null, null, null, null, null, null);
+        return new Recording(call, new Batch(request, EventKeys.of(call, sessionId), List.of()));
+    }
+
     private static void requireAtMost(String limit, int count) {
         if (count > RunContract.BATCH_MAX) {
             throw Refusals.limitExceeded(limit, RunContract.BATCH_MAX, count);
@@ -123,8 +129,7 @@ public final class Recording {
             Function<StateView, Decisions.Step<T>> decide,
             BiFunction<Decisions.Done, @Nullable Recorded, T> resultOf,
             BiFunction<Decisions.Done, StateView, T> retried) {
-        T result = call.commit(
-                decide, done -> resultOf.apply(done, batch == null ? null : resultOf(done)), retried);
+        T result = call.commit(decide, done -> resultOf.apply(done, batch == null ? null : resultOf(done)), retried);
         if (isCreated) {
             SessionIndexer.catchUp(call);
         }
@@ -169,7 +174,9 @@ public final class Recording {
                 && isWrittenBy(done, present, KeyOperation.Append.item(batch.keys.events(), first - 1))) {
             first--;
         }
-        long length = Keys.version(present, batch.keys.events());
+        long length = appended.isEmpty()
+                ? Keys.version(present, batch.keys.events())
+                : done.versions().getLast();
         return recorded(appended, first, length, SessionDocuments.firstSequence(present, batch.keys));
     }
 
@@ -185,7 +192,8 @@ public final class Recording {
         for (int index = 0; index < appended.size(); index++) {
             sequences[appended.get(index)] = firstAppended + index;
         }
-        return new Recorded(Arrays.asList(sequences), length, firstOfSession == 1 ? null : Long.valueOf(firstOfSession));
+        return new Recorded(
+                Arrays.asList(sequences), length, firstOfSession == 1 ? null : Long.valueOf(firstOfSession));
     }
 
     /** Throws if the caller built its events on those of a session that has been purged since. */

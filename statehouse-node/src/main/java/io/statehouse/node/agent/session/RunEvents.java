@@ -62,7 +62,8 @@ public final class RunEvents {
 
     /** Returns the user messages that precede a run's first model request. */
     public static List<JsonNode> input(StateView view, EventKeys keys, StoredRun run) {
-        String after = KeyOperation.Append.item(keys.events(), run.eventsBefore()).name();
+        String after =
+                KeyOperation.Append.item(keys.events(), run.eventsBefore()).name();
         var request = new PageRequest(keys.events().name() + "/", after, INPUT_EVENTS_MAX, INPUT_BYTES_MAX);
         List<JsonNode> messages = new ArrayList<>();
         for (NamedEntry item : view.scan(keys.agent(), request).items()) {

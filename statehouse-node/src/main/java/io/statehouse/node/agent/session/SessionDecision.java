@@ -36,8 +36,7 @@ public final class SessionDecision {
         this.call = call;
         this.sessionId = sessionId;
         this.hasRecord = record != null;
-        this.recording = Recording.of(
-                call, record == null ? new RecordEvents(sessionId, null, null, null, null, null, null, null) : record);
+        this.recording = record == null ? Recording.empty(call, sessionId) : Recording.of(call, record);
     }
 
     /**

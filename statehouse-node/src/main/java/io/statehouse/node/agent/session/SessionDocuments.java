@@ -61,7 +61,8 @@ public final class SessionDocuments {
      * Like {@link #creation}, but also starts a session again whose keys have all been purged. Versions never restart, so
      * its sequence numbers continue.
      */
-    static <T> Decisions.Step.Proposed<T> creationOrRestart(MethodCall call, StateView view, SessionSeed seed, String id) {
+    static <T> Decisions.Step.Proposed<T> creationOrRestart(
+            MethodCall call, StateView view, SessionSeed seed, String id) {
         EventKeys keys = EventKeys.of(call, id);
         StoredEntry before = view.find(keys.session());
         if (before == null || !SessionRemoval.isEmpty(view, keys)) {
@@ -129,7 +130,8 @@ public final class SessionDocuments {
         return MethodCall.notFound("event session", id);
     }
 
-    static SessionInfo describe(MethodCall call, StateView view, EventKeys keys, DocumentBuilder session, boolean withSummary) {
+    static SessionInfo describe(
+            MethodCall call, StateView view, EventKeys keys, DocumentBuilder session, boolean withSummary) {
         StoredEntry newest = view.find(keys.events());
         SessionSummary summary = withSummary ? summary(call, view, keys) : null;
         return newest == null || newest.isTombstone()

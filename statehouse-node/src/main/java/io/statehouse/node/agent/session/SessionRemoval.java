@@ -100,8 +100,8 @@ public final class SessionRemoval {
             return ContractCodec.raw(DocumentBuilder.NULL);
         }
         // A session that exists again has started after this purge was complete.
-        Outcome outcome = purge(
-                call, id, 0, view -> !Keys.hasValue(view, keys.session()), call.endOfWait(PURGE_TIME.toMillis()));
+        Outcome outcome =
+                purge(call, id, 0, view -> !Keys.hasValue(view, keys.session()), call.endOfWait(PURGE_TIME.toMillis()));
         return ContractCodec.raw(ContractCodec.encode(new Purge(outcome != Outcome.UNFINISHED)));
     }
 
@@ -162,7 +162,8 @@ public final class SessionRemoval {
         long next = page.size() < PRUNE_SESSIONS_MAX ? 0 : page.getLast().number() + 1;
         for (SessionIndex.Listed listed : page) {
             EventKeys keys = EventKeys.of(call, listed.id());
-            Predicate<StateView> isOld = view -> lastActiveMillis(view, keys) < cutoff && !isInUse(call, view, listed.id());
+            Predicate<StateView> isOld =
+                    view -> lastActiveMillis(view, keys) < cutoff && !isInUse(call, view, listed.id());
             if (!call.query(ReadPoint.HERE, isOld::test)) {
                 continue;
             }

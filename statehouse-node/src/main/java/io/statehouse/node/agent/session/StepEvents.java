@@ -33,11 +33,15 @@ public record StepEvents(
                 .findFirst()
                 .orElseGet(DocumentBuilder::empty);
         String agent = Objects.requireNonNullElse(open.pause().agent(), "");
-        return new StepEvents(change, step, agent, known.optionalText("parent"), open.run(), known.text("call_id"), tool);
+        return new StepEvents(
+                change, step, agent, known.optionalText("parent"), open.run(), known.text("call_id"), tool);
     }
 
     public void approvalRequested(String id) {
-        add("approval_requested", "requested" + ordinal(id), DocumentBuilder.empty().with("id", id));
+        add(
+                "approval_requested",
+                "requested" + ordinal(id),
+                DocumentBuilder.empty().with("id", id));
     }
 
     /** Returns whether the session lacks the event that reports this status of an approval. */

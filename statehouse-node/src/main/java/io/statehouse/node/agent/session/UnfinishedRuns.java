@@ -31,7 +31,8 @@ public final class UnfinishedRuns {
 
     /** Returns the unfinished runs of a session, in no particular order. */
     public static List<StoredRun> of(MethodCall call, StateView view, String sessionId) {
-        return Keys.entries(view, call.agent(ReservedKeys.RUNS), Pauses.indexPrefix(sessionId), PER_SESSION_MAX).stream()
+        return Keys.entries(view, call.agent(ReservedKeys.RUNS), Pauses.indexPrefix(sessionId), PER_SESSION_MAX)
+                .stream()
                 .map(entry -> find(call, view, entry))
                 .filter(Objects::nonNull)
                 .map(Indexed::run)

@@ -137,9 +137,7 @@ public final class ToolMethods {
                     ToolRecord record = require(entry, key).current(call, view);
                     change.accept(record, view);
                     return recording.propose(
-                            view,
-                            record.settlement(call),
-                            List.of(Keys.unchanged(ledgerKey(call, key), entry)));
+                            view, record.settlement(call), List.of(Keys.unchanged(ledgerKey(call, key), entry)));
                 },
                 (done, recorded) -> {
                     ToolRecord written = new ToolRecord(MethodCall.written(done));

@@ -5,6 +5,7 @@ import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.method.ToolCallKey;
+import io.statehouse.node.reserved.LayerKeys;
 import io.statehouse.proto.agent.RawJson;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.proto.agent.ToolContract.ToolInfo;
@@ -236,6 +237,15 @@ public final class ToolRecord {
         document.with("reconciled", true);
         if (!by.isEmpty()) {
             document.with(RECONCILED_BY, by);
+        }
+    }
+
+    /** Like {@link #setOutcome}, but adds no text to an erased record, which has no owner and answers every caller. */
+    public void setOwnedOutcome(ToolStatus status, @Nullable RawJson output, @Nullable String error) {
+        if (isErased()) {
+            setOutcome(status, null, status == ToolStatus.SUCCEEDED ? LayerKeys.RESULT_ERASED : null);
+        } else {
+            setOutcome(status, output, error);
         }
     }
 

@@ -146,7 +146,7 @@ class RecordingTest {
         assertThat(pauses("{}")).isEmpty();
         assertThat(connect("StatehouseService/ListKeys", "{'namespace':'" + rpc.namespace() + "','agentId':'@pauses'}"))
                 .doesNotContain("/", "code");
-        assertThat(error("events.record", record("a"))).contains("was deleted");
+        assertThat(error("events.create_session", "{'id':'s'}")).contains("was deleted");
     }
 
     @Test

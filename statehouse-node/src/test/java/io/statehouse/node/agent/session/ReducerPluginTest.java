@@ -132,6 +132,18 @@ class ReducerPluginTest {
     }
 
     @Test
+    void sessionThatStartedAgainIsFoldedFromItsNewFirstEvent() {
+        imported(rpc, 1, 200);
+        assertThat(state(rpc, "held")).isEqualTo("200");
+        rpc.call("events.delete_session", "{\"id\":\"s\",\"purge\":true}");
+
+        rpc.call(
+                "events.record", "{\"session_id\":\"s\",\"create\":{},\"events\":[{\"key\":\"k\",\"type\":\"note\"}]}");
+
+        assertThat(state(rpc, "held")).isEqualTo("1");
+    }
+
+    @Test
     void cachedFoldIsNotUsedAfterAnEventIsErased() throws Exception {
         imported(rpc, 1, 200);
         assertThat(state(rpc, "held")).isEqualTo("200");
