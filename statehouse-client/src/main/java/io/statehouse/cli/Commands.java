@@ -4,6 +4,7 @@ import io.statehouse.cli.agent.ApprovalCommand;
 import io.statehouse.cli.agent.BudgetCommand;
 import io.statehouse.cli.agent.LeasesCommand;
 import io.statehouse.cli.agent.McpCommand;
+import io.statehouse.cli.agent.RunsCommand;
 import io.statehouse.cli.agent.SessionCommand;
 import io.statehouse.cli.agent.SessionsCommand;
 import io.statehouse.cli.agent.ToolCommand;
@@ -93,6 +94,7 @@ public final class Commands {
         ALL.put("namespaces", NamespacesCommand::new);
         ALL.put("sessions", SessionsCommand::new);
         ALL.put("session", SessionCommand::new);
+        ALL.put("runs", RunsCommand::new);
         ALL.put("leases", LeasesCommand::new);
         ALL.put("approval", ApprovalCommand::new);
         ALL.put("budget", BudgetCommand::new);

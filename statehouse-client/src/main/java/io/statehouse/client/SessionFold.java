@@ -4,6 +4,9 @@ import io.statehouse.proto.agent.EventContract;
 import io.statehouse.proto.agent.EventContract.EventInfo;
 import io.statehouse.proto.agent.EventContract.EventsPage;
 import io.statehouse.proto.agent.EventContract.ReadEvents;
+import io.statehouse.proto.agent.SessionContract;
+import io.statehouse.proto.agent.SessionContract.GetSession;
+import io.statehouse.proto.agent.SessionContract.SessionInfo;
 
 /** Reads a session's events page by page and folds them, so that no more than a page is held at once. */
 final class SessionFold {
@@ -20,13 +23,16 @@ final class SessionFold {
 
     /** Folds from an earlier result up to the current last event. Events appended meanwhile are left to the next fold. */
     <S> Folded<S> fold(Reducer<S> reducer, Folded<S> earlier) {
-        long last = agents.sessions().get(sessionId).eventCount();
+        SessionInfo session = agents.call(SessionContract.GET, new GetSession(sessionId, null));
+        long last = session.eventCount();
         if (earlier.sequence() > last) {
             throw new IllegalArgumentException(
                     "session " + sessionId + " has " + last + " events, but the earlier result covers "
                             + earlier.sequence() + ", so it belongs to another session");
         }
-        Folded<S> folded = earlier;
+        long purged = session.firstSequence() == null ? 0 : session.firstSequence() - 1;
+        // A session that started again after a purge no longer has the events that an earlier result covers.
+        Folded<S> folded = earlier.sequence() < purged ? new Folded<>(reducer.initial(), purged) : earlier;
         while (folded.sequence() < last) {
             folded = foldPage(reducer, folded, Math.min(PAGE_EVENTS_MAX, last - folded.sequence()));
         }

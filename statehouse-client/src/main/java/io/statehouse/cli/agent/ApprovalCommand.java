@@ -20,10 +20,10 @@ import io.statehouse.proto.agent.ApprovalContract.ListApprovals;
 import io.statehouse.proto.agent.ApprovalContract.RequestApproval;
 import io.statehouse.proto.agent.ApprovalContract.RequestedApproval;
 import io.statehouse.proto.agent.ApprovalContract.Verdict;
+import io.statehouse.proto.agent.ApprovalContract.WithdrawalInfo;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -94,9 +94,7 @@ public final class ApprovalCommand {
                     ApprovalContract.REQUEST,
                     new RequestApproval(id, action, given::text, requester, reason, ttl, sessionId, null));
             ApprovalInfo approval = response.value().approval();
-            printResult(
-                    response.json(),
-                    "Approval " + approval.id() + " is " + approval.status().word());
+            printResult(response.json(), "Approval " + approval.id() + " is " + statusWithReason(approval));
         }
     }
 
@@ -105,7 +103,7 @@ public final class ApprovalCommand {
             description = "Lists pending approvals.",
             footer = {"", "Example:", "  statehousectl approval list --all"})
     static final class ListAll extends CliCommand {
-        @Option(names = "--all", description = "Include decided and expired approvals.")
+        @Option(names = "--all", description = "Include decided, withdrawn and expired approvals.")
         boolean isAll;
 
         @Override
@@ -117,23 +115,30 @@ public final class ApprovalCommand {
                             after -> new ListApprovals(filter, null, after),
                             ApprovalPage::approvals,
                             ApprovalPage::next);
+            List<String> columns =
+                    List.of("ID", "STATUS", "ACTION", "REQUESTER", "EXPIRES", "TIMELINE", "SESSION", "LABELS");
+            boolean hasLabels = approvals.stream()
+                    .anyMatch(approval ->
+                            !DetailLines.labels(approval.value().labels()).isEmpty());
+            int shown = hasLabels ? columns.size() : columns.size() - 1;
             list(
                     approvals,
                     Response::json,
                     "No " + (isAll ? "" : "pending ") + "approvals in namespace '" + session.namespace() + "'",
-                    List.of("ID", "STATUS", "ACTION", "REQUESTER", "EXPIRES", "TIMELINE", "SESSION"),
-                    approval -> row(approval.value()));
+                    columns.subList(0, shown),
+                    approval -> row(approval.value()).subList(0, shown));
         }
 
         private static List<String> row(ApprovalInfo approval) {
             return List.of(
                     approval.id(),
-                    approval.status().word(),
+                    statusWithReason(approval),
                     approval.action(),
                     requireNonNullElse(approval.requester(), ""),
                     approval.expiresAt(),
                     requireNonNullElse(approval.timeline(), ""),
-                    requireNonNullElse(approval.session(), ""));
+                    requireNonNullElse(approval.session(), ""),
+                    DetailLines.labels(approval.labels()));
         }
     }
 
@@ -172,22 +177,39 @@ public final class ApprovalCommand {
     }
 
     private static List<String> lines(ApprovalInfo approval) {
+        DetailLines lines = new DetailLines()
+                .add("Approval", approval.id())
+                .add("Status", status(approval))
+                .add("Action", action(approval))
+                .add(
+                        "Requested",
+                        approval.requestedAt()
+                                + optional(" by ", approval.requester())
+                                + optional(": ", approval.reason()))
+                .add("Timeline", approval.timeline())
+                .add("Session", approval.session())
+                .add("Run", approval.run())
+                .add("Labels", DetailLines.labels(approval.labels()))
+                .add("Expires", approval.expiresAt());
+        WithdrawalInfo withdrawal = approval.withdrawal();
         DecisionInfo decision = approval.decision();
-        return Stream.of(
-                        "Approval: " + approval.id(),
-                        "Status: " + approval.status().word(),
-                        "Action: " + action(approval),
-                        "Requested: " + approval.requestedAt() + optional(" by ", approval.requester())
-                                + optional(": ", approval.reason()),
-                        optional("Timeline: ", approval.timeline()),
-                        optional("Session: ", approval.session()),
-                        "Expires: " + approval.expiresAt(),
-                        decision == null
-                                ? ""
-                                : "Decided: " + decision.at() + optional(" by ", decision.by())
-                                        + optional(": ", decision.reason()))
-                .filter(line -> !line.isEmpty())
-                .toList();
+        if (withdrawal != null) {
+            lines.add("Approved by", withdrawal.approvedBy())
+                    .add("Withdrawn", withdrawal.at() + optional(": ", withdrawal.reason()));
+        } else if (decision != null) {
+            lines.add("Decided", decision.at() + optional(" by ", decision.by()) + optional(": ", decision.reason()));
+        }
+        return lines.toList();
+    }
+
+    /** A withdrawn approval is refused on the wire, for the clients that know no other status. */
+    private static String status(ApprovalInfo approval) {
+        return approval.withdrawal() == null ? approval.status().word() : "withdrawn";
+    }
+
+    private static String statusWithReason(ApprovalInfo approval) {
+        WithdrawalInfo withdrawal = approval.withdrawal();
+        return status(approval) + (withdrawal == null ? "" : " (" + withdrawal.reason() + ")");
     }
 
     private static String action(ApprovalInfo approval) {

@@ -74,7 +74,12 @@ final class Conversation {
     }
 
     private static List<String> message(String payload) {
-        return items(JsonText.field(JsonText.field(payload, "message"), "parts")).stream()
+        return parts(JsonText.field(payload, "message"));
+    }
+
+    /** Returns the lines of one message. */
+    static List<String> parts(String message) {
+        return items(JsonText.field(message, "parts")).stream()
                 .flatMap(Conversation::part)
                 .toList();
     }

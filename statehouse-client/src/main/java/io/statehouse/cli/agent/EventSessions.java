@@ -47,6 +47,11 @@ final class EventSessions {
         }
     }
 
+    /** Returns how many sequence numbers precede the first event of a session that started again after a purge. */
+    static long purgedEvents(SessionInfo session) {
+        return session.firstSequence() == null ? 0 : session.firstSequence() - 1;
+    }
+
     /** Reads the ids of all sessions, oldest first. */
     void ids(Reader<String> reader) throws IOException {
         Long next = 1L;

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -204,24 +205,42 @@ public final class SessionCommand {
             // The state is read first, so that the snapshot is never newer than the exported events.
             Response<StateInfo> state = AgentCalls.of(session).read(EventContract.STATE, new GetState(id));
             Response<SessionInfo> found = sessions.get(id);
-            long events = found.value().eventCount();
-            var exported = EventSessions.Selection.upTo(events);
+            long purged = EventSessions.purgedEvents(found.value());
+            long events = found.value().eventCount() - purged;
+            var exported = new EventSessions.Selection(purged + 1, found.value().eventCount(), null, null, null);
             CompleteFile.write(
-                    files.events(id).toString(), out -> sessions.events(id, exported, event -> out.add(event.json())));
-            CompleteFile.write(files.snapshot(id).toString(), out -> out.add(snapshot(id, state)));
-            CompleteFile.write(files.session(id).toString(), out -> out.add(found.json()));
+                    files.events(id).toString(),
+                    out -> sessions.events(id, exported, event -> out.add(renumbered(event.json(), purged))));
+            CompleteFile.write(files.snapshot(id).toString(), out -> out.add(snapshot(id, state, purged)));
+            CompleteFile.write(files.session(id).toString(), out -> out.add(renumbered(found.json(), purged)));
             printResult(
                     new JsonLine().text("id", id).number("events", events),
                     "Exported session " + id + " to " + directory + ": " + events + " events");
         }
 
-        private static String snapshot(String id, Response<StateInfo> state) {
+        /** Returns an event, a session or a state with its numbers counted from 1, as an import requires. */
+        private static String renumbered(String json, long purged) {
+            if (purged == 0) {
+                return json;
+            }
+            JsonLine line = new JsonLine();
+            AgentJson.members(json).forEach((name, value) -> {
+                if (Set.of("sequence_number", "event_count", "version").contains(name)) {
+                    line.number(name, Long.parseLong(value.text()) - purged);
+                } else if (!name.equals("first_sequence")) {
+                    line.json(name, value.text());
+                }
+            });
+            return line.toString();
+        }
+
+        private static String snapshot(String id, Response<StateInfo> state, long purged) {
             return new JsonLine()
                     .text("session_id", id)
-                    .number("version", state.value().version())
-                    .json("state", state.json())
+                    .number("version", state.value().version() - purged)
+                    .json("state", renumbered(state.json(), purged))
                     .text("created_at", Instant.now().toString())
-                    .number("event_count", state.value().eventCount())
+                    .number("event_count", state.value().eventCount() - purged)
                     .toString();
         }
 

@@ -102,7 +102,7 @@ public final class SessionsCommand extends CliCommand {
         return List.of(
                 info.id(),
                 Objects.requireNonNullElse(info.name(), "(unnamed)"),
-                Long.toString(info.eventCount()),
+                Long.toString(info.eventCount() - EventSessions.purgedEvents(info)),
                 info.createdAt());
     }
 

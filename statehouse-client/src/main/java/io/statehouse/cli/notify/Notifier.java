@@ -67,7 +67,8 @@ final class Notifier {
         this.delivery = delivery;
         this.warn = warn;
         this.leases = client.agentLayer().leases("notify-" + UUID.randomUUID());
-        this.sources = List.of(new ApprovalRequests(client), new UnknownOutcomes(client));
+        this.sources =
+                List.of(new ApprovalRequests(client), new ApprovalWithdrawals(client), new UnknownOutcomes(client));
     }
 
     /**

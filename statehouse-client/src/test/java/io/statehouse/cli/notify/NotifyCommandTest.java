@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import com.sun.net.httpserver.HttpServer;
 import io.statehouse.cli.CommandShell;
 import io.statehouse.cli.SteppedClockNode;
+import io.statehouse.cli.agent.ScriptedRun;
 import io.statehouse.cli.command.CommandExit;
 import io.statehouse.client.AgentClient;
 import io.statehouse.client.Budgets;
@@ -105,6 +106,21 @@ class NotifyCommandTest {
         approvals.approve(approvals.request("brief", "delete", Json.of(1), "", DAY), "dana", "");
         notifyOnce("shop");
         assertThat(received("summary")).containsExactly("support requests approval for delete.");
+    }
+
+    @Test
+    void withdrawnApprovalIsReportedWithItsReason() {
+        ScriptedRun run = new ScriptedRun(client.inNamespace("runs").agentLayer(), "chat", "r1");
+        run.start("ada", "Refund me");
+        run.begin(Map.of("approval", true));
+        notifyOnce("runs");
+
+        run.release("completed");
+        notifyOnce("runs");
+
+        assertThat(received("type")).containsExactly("approval.withdrawn");
+        assertThat(received("summary"))
+                .containsExactly("The approval for refund was withdrawn: its run completed without it.");
     }
 
     @Test

@@ -1,0 +1,108 @@
+package io.statehouse.cli.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.statehouse.cli.CommandShell;
+import io.statehouse.cli.SteppedClockNode;
+import io.statehouse.cli.command.CommandExit;
+import io.statehouse.cli.output.JsonText;
+import io.statehouse.client.AgentClient;
+import io.statehouse.client.Folded;
+import io.statehouse.client.SessionState;
+import io.statehouse.client.StatehouseClient;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs, withdrawn approvals and restarted sessions on the command line, against a real node. */
+class RunCommandsTest {
+    private final SteppedClockNode node = SteppedClockNode.start();
+    private final StatehouseClient db = StatehouseClient.connect(node.address());
+    private final AgentClient agents = db.agentLayer();
+    private final CommandShell shell = CommandShell.on(node.address());
+    private final ScriptedRun run = new ScriptedRun(agents, "chat", "r1");
+
+    @AfterEach
+    void close() {
+        db.close();
+        node.close();
+    }
+
+    private void pause() {
+        run.start("ada", "Refund me");
+        run.begin(Map.of("approval", true));
+        run.release("paused");
+    }
+
+    @Test
+    void listsUnfinishedRunsOrThoseOfASession() {
+        pause();
+        ScriptedRun next = new ScriptedRun(agents, "chat", "r2");
+        next.start("ada", "Any news?");
+
+        assertThat(shell.run("runs", "list").out())
+                .containsPattern("chat +r2 +support +running +1 .* user=ada")
+                .doesNotContain("r1");
+        assertThat(shell.run("runs", "list", "--session", "chat", "--json")
+                        .out()
+                        .lines()
+                        .map(line -> JsonText.text(line, "status")))
+                .containsExactly("superseded", "running");
+        assertThat(shell.run("runs", "list", "--status", "ready").out())
+                .isEqualTo("No ready runs in namespace 'default'\n");
+        assertThat(shell.run("runs", "list", "--status", "failed").err()).contains("add --session ID");
+    }
+
+    @Test
+    void showsARunWithItsInputAndItsPause() {
+        pause();
+
+        assertThat(shell.run("runs", "show", "chat", "r1").out())
+                .contains(
+                        "Status: paused\n",
+                        "Labels: user=ada\n",
+                        "Context: {\"customer\":\"ada\"}\n",
+                        "Input: Refund me\n")
+                .endsWith("Paused for: approval refund@chat (pending)\n");
+        assertThat(JsonText.text(
+                        shell.run("runs", "show", "chat", "r1", "--json").out().strip(), "id"))
+                .isEqualTo("r1");
+        assertThat(shell.run("runs", "show", "chat", "none").err()).contains("run none not found");
+    }
+
+    @Test
+    void withdrawnApprovalIsShownWithItsReasonAndItsLabels() {
+        pause();
+        shell.run("approval", "decide", "refund@chat", "--approve", "--by", "dana");
+        new ScriptedRun(agents, "chat", "r2").start("ada", "Any news?");
+
+        assertThat(shell.run("approval", "show", "refund@chat").out())
+                .contains("Status: withdrawn\n", "Run: r1\n", "Labels: user=ada\n", "Approved by: dana\n")
+                .endsWith(": a new message superseded its run\n");
+        assertThat(shell.run("approval", "list", "--all").out())
+                .contains("withdrawn (a new message superseded its run)", "user=ada");
+        assertThat(shell.run("session", "events", "chat").out())
+                .contains(
+                        "refund waits for approval refund@chat", "refund withdrawn: a new message superseded its run");
+    }
+
+    @Test
+    void restartedSessionIsFoldedAndExportedFromItsFirstEvent(@TempDir Path directory) {
+        pause();
+        Folded<SessionState> earlier = agents.fold("chat", SessionState.REDUCER);
+        agents.execute("events.delete_session", Map.of("id", "chat", "purge", true));
+        run.start("ada", "Hello again");
+
+        assertThat(agents.fold("chat", SessionState.REDUCER, earlier).state().eventCount())
+                .isEqualTo(1);
+        assertThat(shell.run("session", "export", directory.toString(), "chat").out())
+                .endsWith(": 1 events\n");
+        assertThat(shell.run("session", "import", directory.toString(), "--namespace", "copy")
+                        .code())
+                .isEqualTo(CommandExit.OK);
+        assertThat(shell.run("session", "events", "chat", "--namespace", "copy").out())
+                .contains("Hello again");
+    }
+}
