@@ -17,11 +17,18 @@ import { Box, isShownWhole } from "./value.js";
 const LIVE_MS = 2_000;
 
 /** The class and label of each status. */
-const CHIPS = { pending: ["past", "needs approval"], approved: ["plus", "approved"], refused: ["minus", "rejected"], used: ["plus", "approved and used"], expired: ["", "expired"] };
+const CHIPS = { pending: ["past", "needs approval"], approved: ["plus", "approved"], refused: ["minus", "rejected"], used: ["plus", "approved and used"], expired: ["", "expired"], withdrawn: ["", "withdrawn"] };
+
+/** @param {{ at: string }} props */
+const At = ({ at }) => html`<time datetime=${at}>at ${new Date(at).toISOString().slice(0, 16).replace("T", " ")} UTC</time>`;
+
+/** @param {{ withdrawal: any }} props */
+const Withdrawal = ({ withdrawal: { at, reason, approved_by: approver } }) =>
+    html`<p role="status">${approver ? html`Approved by <b>${printable(approver)}</b>, then withdrawn` : "Withdrawn"} <${At} at=${at} />: ${printable(reason)}</p>`;
 
 /** @param {{ decision: any }} props */
 const Decision = ({ decision: { decision, by, token, at, reason } }) =>
-    html`<p role="status">${decision === "approved" ? "Approved" : "Rejected"} by <b>${printable(by)}</b>${token && token !== by ? ` (token ${printable(token)})` : ""} <time datetime=${at}>at ${new Date(at).toISOString().slice(0, 16).replace("T", " ")} UTC</time>${reason && `: ${printable(reason)}`}</p>`;
+    html`<p role="status">${decision === "approved" ? "Approved" : "Rejected"} by <b>${printable(by)}</b>${token && token !== by ? ` (token ${printable(token)})` : ""} <${At} at=${at} />${reason && `: ${printable(reason)}`}</p>`;
 
 /**
  * The commands that decide, for a read-only dashboard. The digest binds them to the arguments shown.
@@ -62,7 +69,9 @@ export function Approval({ ns, id, known, isListed = false, isInline = false, ma
     if (!approval) {
         return fetched.problem ? html`<${ErrorState} response=${fetched} />` : html`<${Loading} />`;
     }
-    const { status, requester, decision, timeline, session } = approval;
+    const { requester, decision, withdrawal, timeline, session } = approval;
+    const status = withdrawal ? "withdrawn" : approval.status;
+    const labels = Object.entries(approval.labels ?? {});
     const [chip, label] = CHIPS[/** @type {keyof typeof CHIPS} */ (status)];
     const left = Date.parse(approval.expires_at) - now.value - aheadMs.value;
     // Nobody may approve arguments that are not on the screen.
@@ -74,10 +83,11 @@ export function Approval({ ns, id, known, isListed = false, isInline = false, ma
     return html`<article class=${`card request ${status}`} aria-label=${`Approval for ${printable(approval.action)}`}>
         <header><b class="mono">${printable(approval.action)}</b><span class=${`chip ${chip}`}>${label}</span>${timeline && timeline !== "main" && html`<span class="chip accent">on timeline ${printable(timeline)}</span>`}<span class="grow" />${status === "pending" && html`<span class="soft">${left > 0 ? `expires in ${duration(left)}` : "expiring"}</span>`}</header>
         <p class="soft">${requester ? printable(requester) : "An agent"} asked <${Ago} ms=${Date.parse(approval.requested_at)} />${session && !isInline && html` in <a class="link" href=${href("conversation", { ns, id: session })}>${printable(session)}</a>`}${approval.reason && `: ${printable(approval.reason)}`}</p>
+        ${labels.length > 0 && html`<div class="facts">${labels.map(([name, value]) => html`<span class="chip"><span class="cut">${printable(`${name}=${value}`)}</span></span>`)}</div>`}
         <${Box} text=${approval.arguments} name=${approval.action} isUnlimited=${true} isWhole=${isExpanded} />
         ${!isAllShown && html`<div class="form"><button class="button" onClick=${() => setExpanded(true)}>Show all arguments</button></div>`}
-        ${decision && html`<${Decision} decision=${decision} />`}
-        <${ActionError} error=${action.error} lostRace=${action.error?.kind === "FENCED" && decision ? "Your decision was not recorded, because this request was already decided." : ""} />
+        ${withdrawal ? html`<${Withdrawal} withdrawal=${withdrawal} />` : decision && html`<${Decision} decision=${decision} />`}
+        <${ActionError} error=${action.error} lostRace=${action.error?.kind === "FENCED" && decision ? `Your decision was not recorded, because this request was ${withdrawal ? "withdrawn" : "already decided"}.` : ""} />
         ${buttons && mayAct("OPERATOR", ns) && html`<div class="form"><input class="field" value=${reason} placeholder="Reason (optional)" aria-label="Reason" maxlength="1000" onInput=${(/** @type {any} */ event) => setReason(event.currentTarget.value)} /><${NameField} /><span class="buttons">${buttons}</span></div>`}
         ${status === "pending" && isAllShown && isReadOnly && hasRole("OPERATOR", ns) && html`<${Commands} ns=${ns} approval=${approval} />`}
     </article>`;

@@ -14,7 +14,7 @@ import { ToolCall } from "./toolcall.js";
 const TITLES = new Map(Object.entries({ user: "User", assistant: "Assistant", system: "System", tool: "Tool", error: "Error", event: "Event" }));
 
 /** The class and label of a step's status; a plain success has none. */
-const STATUSES = new Map(Object.entries({ error: ["minus", "error"], rejected: ["minus", "rejected"], conflict: ["minus", "conflict"], duplicate: ["", "duplicate, not used"], reused: ["accent", "stored result reused"] }));
+const STATUSES = new Map(Object.entries({ error: ["minus", "error"], rejected: ["minus", "rejected"], conflict: ["minus", "conflict"], duplicate: ["", "duplicate, not used"], reused: ["accent", "stored result reused"], withdrawn: ["", "approval withdrawn"] }));
 
 /** Within this distance of the end, the transcript follows new steps. */
 const FOLLOW_PX = 40;
@@ -37,7 +37,7 @@ function ToolBody({ ns, step }) {
     const { input, parts, decision } = step;
     const verdict = decision && { approved: "Approved", refused: "Rejected" }[decision.status];
     return html`${awaitsApproval(step) ? html`<${Approval} ns=${ns} id=${step.approvalId} isInline=${true} />` : input !== undefined && html`<${Data} value=${input} name="arguments" />`}
-        ${decision && html`<p class="prose">${verdict ? html`${verdict} by <b>${printable(decision.by)}</b>` : "The approval expired"}${decision.reason && `: ${printable(decision.reason)}`}</p>`}
+        ${decision && html`<p class="prose">${verdict ? html`${verdict} by <b>${printable(decision.by)}</b>` : decision.status === "withdrawn" ? "The approval was withdrawn" : "The approval expired"}${decision.reason && `: ${printable(decision.reason)}`}</p>`}
         ${awaitsOutcome(step) ? html`<${ToolCall} ns=${ns} name=${step.unknownKey} isInline=${true} />` : parts.length > 0 && html`<div class="result"><span class="label">Result</span><${Parts} parts=${parts} /></div>`}`;
 }
 
@@ -45,7 +45,7 @@ function ToolBody({ ns, step }) {
 function StepView({ ns, step, isSelected }) {
     const { id, role, name, agent, status, ms } = step;
     const isTool = role === "tool";
-    const [chip, label] = STATUSES.get(status ?? "") ?? (isTool && !status && !awaitsApproval(step) && !awaitsOutcome(step) ? ["", "no result yet"] : []);
+    const [chip, label] = STATUSES.get(status ?? (step.decision?.status === "withdrawn" ? "withdrawn" : "")) ?? (isTool && !status && !awaitsApproval(step) && !awaitsOutcome(step) ? ["", "no result yet"] : []);
     const subject = name ?? (role === "assistant" ? agent : "");
     return html`<li class=${`turn ${TITLES.has(role) ? `role-${role}` : ""} ${step.isNested ? "nested" : ""}`} id=${`step-${id}`} aria-current=${isSelected ? "true" : undefined}>
         <header><b class="role">${titleOf(role)}</b>${subject && html`<span class=${name ? "mono subject" : "soft"}>${printable(subject)}</span>`}${label && html`<span class=${`chip ${chip}`}>${label}</span>`}

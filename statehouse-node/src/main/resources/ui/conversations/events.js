@@ -8,6 +8,9 @@ import { PARTS_BYTES_MAX, joinParts } from "./store.js";
 /** The prefix of the system agent that stores a session. */
 export const EVENTS_AGENT = "@events:";
 
+/** Returns the number of a session's first event, which is above 1 if the session started again after a purge. */
+export const firstSequenceOf = (/** @type {any} */ session) => Number(session?.first_sequence ?? 1);
+
 /**
  * @param {string} ns
  * @param {any} event as events.read returns it
@@ -68,7 +71,8 @@ export class EventCache {
             readEvents(this.ns, this.id, first, (known[0]?.sequence ?? last + 1) - 1, signal),
             readEvents(this.ns, this.id, (known.at(-1)?.sequence ?? last) + 1, last, signal),
         ]);
-        const all = [...before, ...known, ...after];
+        // A read that begins before a restarted session's first event runs into the known ones.
+        const all = [...before.filter(event => event.sequence < (known[0]?.sequence ?? Infinity)), ...known, ...after];
         this.events = all.length > this.events.length ? all : this.events;
         return all.filter(event => event.sequence >= first && event.sequence <= last);
     }

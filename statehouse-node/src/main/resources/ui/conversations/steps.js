@@ -109,7 +109,8 @@ function updateCall(step, { type, payload, metadata, sequence, ref }) {
     step.lastId = sequence;
     step.refs = [...new Set([...step.refs, ref])];
     if (type === "approval_requested") {
-        step.approvalId = firstText(payload?.id);
+        // A call can request another approval after a withdrawal, or after an unknown outcome was settled.
+        Object.assign(step, { approvalId: firstText(payload?.id), decision: undefined, unknownKey: undefined });
     } else if (type === "approval_decided") {
         step.decision = { status: firstText(payload?.status), by: firstText(payload?.by), reason: firstText(payload?.reason) };
     } else if (type === "tool_outcome_unknown") {

@@ -3,7 +3,7 @@ import { DownloadTest } from "../components/download.js";
 import { Layout } from "../components/layout.js";
 import { Empty, ErrorState, LOAD_FAILURE, Loaded, Loading } from "../components/states.js";
 import { Transcript } from "../components/transcript.js";
-import { EventCache } from "../conversations/events.js";
+import { EventCache, firstSequenceOf } from "../conversations/events.js";
 import { stepsOfEvents, stepsOfItems } from "../conversations/steps.js";
 import { readThread, threadsAmong } from "../conversations/threads.js";
 import { useQuery, useRequest } from "../hooks.js";
@@ -88,8 +88,8 @@ function SessionPage({ ns, id, query }) {
     const session = useQuery(ns, "events.get_session", { id, summary: true }, LIVE_MS);
     const count = Number(session.data?.event_count ?? 0);
     const { firstOf, showEarlier } = useWindow(query.step);
-    const first = session.data ? Math.max(1, firstOf(count)) : 1;
-    const onEarlier = first > 1 ? showEarlier : undefined;
+    const first = session.data ? Math.max(firstSequenceOf(session.data), firstOf(count)) : 1;
+    const onEarlier = first > firstSequenceOf(session.data) ? showEarlier : undefined;
     // A session that was erased and created again has other events under the same numbers.
     const cache = useMemo(() => new EventCache(ns, id), [session.data?.created_at]);
     const events = useRequest(session.data ? JSON.stringify([session.data.created_at, first, count]) : "", signal => cache.range(first, count, signal));

@@ -6,6 +6,7 @@ import { List } from "../components/list.js";
 import { Empty, ErrorState, Loading } from "../components/states.js";
 import { ToolCall } from "../components/toolcall.js";
 import { Box } from "../components/value.js";
+import { firstSequenceOf } from "../conversations/events.js";
 import { preview } from "../conversations/messages.js";
 import { contentOf } from "../conversations/steps.js";
 import { useCall, useKeys, useQuery, useRequest } from "../hooks.js";
@@ -130,10 +131,10 @@ const EventRow = ({ event, start, isChosen }) => {
         <span class="many number">${tokens ? tokens.toLocaleString("en") : ""}</span></button>`;
 };
 
-/** @param {any} props count = the number of events, begun = the session's creation time */
-function Events({ data, query, count, begun }) {
+/** @param {any} props oldest and count = the first and last sequence numbers, begun = the session's creation time */
+function Events({ data, query, count, oldest, begun }) {
     const { first } = data;
-    const start = first > 1 ? begun : (data.events[0]?.ms ?? 0);
+    const start = first > oldest ? begun : (data.events[0]?.ms ?? 0);
     const select = (/** @type {number} */ event) => setQuery({ event, run: undefined });
     const off = new Set((query.hide ?? "").split(",").filter(Boolean));
     const counts = Object.keys(KINDS).map(kind => ({ kind, count: data.events.filter((/** @type {any} */ event) => kindOf(event.type) === kind).length }));
@@ -156,7 +157,7 @@ function Events({ data, query, count, begun }) {
     const onlyErrors = () => setQuery({ hide: query.hide ? undefined : Object.keys(KINDS).filter(kind => kind !== "error").join(",") }, false);
     return html`<section class="card panel"><header><div class="filters grow">${counts.filter(({ count }) => count > 0).map(({ kind, count }) => html`<button class=${`chip t-${kind} ${off.has(kind) ? "off" : ""}`} aria-pressed=${!off.has(kind)} onClick=${() => toggle(kind)}><i /><b>${KINDS[/** @type {Kind} */ (kind)].title}</b> ${count}</button>`)}
             ${counts.some(({ kind, count }) => kind === "error" && count > 0) && html`<button class="button small" onClick=${onlyErrors}>${query.hide ? "Show all" : "Only errors"}</button>`}</div>
-            ${count > PAGE && html`<span class="soft">from event ${first.toLocaleString("en")} on</span><button class="button small" disabled=${first === 1} onClick=${() => select(first - 1)}>Earlier</button><button class="button small" disabled=${first + PAGE > count} onClick=${() => select(first + PAGE)}>Later</button>`}</header>
+            ${count - oldest >= PAGE && html`<span class="soft">from event ${first.toLocaleString("en")} on</span><button class="button small" disabled=${first === oldest} onClick=${() => select(first - 1)}>Earlier</button><button class="button small" disabled=${first + PAGE > count} onClick=${() => select(first + PAGE)}>Later</button>`}</header>
         <div class="event names" aria-hidden="true"><span class="at">since start</span><span /><span>event</span><span /><span class="many">duration</span><span class="many">tokens</span></div>
         <${List} kind="events" label="Events" count=${rows.length} height=${isNarrow.value ? NARROW_ROW_PX : ROW_PX} chosen=${chosen} row=${(/** @type {number} */ at) => {
             const row = rows[at];
@@ -271,7 +272,7 @@ async function eventSession(ns, id, signal) {
  */
 async function aboutOf(ns, id, signal) {
     const [state, session] = await Promise.all([agentQuery(ns, "events.state", { id }, signal), agentQuery(ns, "events.get_session", { id }, signal)]);
-    return { ...state, labels: session.labels, name: session.name, begun: Date.parse(session.created_at) };
+    return { ...state, labels: session.labels, name: session.name, oldest: firstSequenceOf(session), begun: Date.parse(session.created_at) };
 }
 
 /** @param {{ query: Record<string, string> }} props */
@@ -284,7 +285,8 @@ export function Session({ query }) {
     const audit = useQuery(ns, "session.audit", UUID.test(owner) ? { id: owner } : null, LIVE_MS);
     const count = Number(about.data?.event_count ?? -1);
     // Show the page of the selected event, or else the last page.
-    const first = firstOnPage(Math.min(Number(query.event) || count, count), PAGE);
+    const oldest = about.data?.oldest ?? 1;
+    const first = Math.max(oldest, firstOnPage(Math.min(Number(query.event) || count, count) - oldest + 1, PAGE) + oldest - 1);
     const read = useRequest(count >= 0 ? JSON.stringify([ns, own.data, count, first]) : "", signal => eventsOf(ns, own.data, first, signal));
     const { data } = read;
     const goals = audit.data?.goals ?? [];
@@ -294,7 +296,7 @@ export function Session({ query }) {
     const total = tokens ? Number(tokens.in) + Number(tokens.out) : 0;
     const calls = (data?.events ?? []).filter(isMetered).filter((/** @type {any} */ one) => one.metadata.tokens_in || one.metadata.tokens_out).map((/** @type {any} */ one) => ({ ms: one.ms, tokensIn: Number(one.metadata.tokens_in ?? 0), tokensOut: Number(one.metadata.tokens_out ?? 0), cost: Number(one.metadata.cost_usd ?? 0) }));
     const head = html`<h1 class="cut"><span class="faint">${printable(ns)} /</span> ${printable(about.data?.name || own.data || id)}</h1>${audit.data && html`<span class="chip accent">${audit.data.session.status}</span>`}
-        <div class="facts">${audit.data && html`<span>${printable(audit.data.user.username ?? "")}</span>`}${about.data && html`<span>${plural(count, "event")}</span>${Number(about.data.tool_calls) > 0 && html`<span>${plural(Number(about.data.tool_calls), "tool call")}</span>`}${Number(about.data.errors) > 0 && html`<span>${plural(Number(about.data.errors), "error")}</span>`}`}</div>`;
+        <div class="facts">${audit.data && html`<span>${printable(audit.data.user.username ?? "")}</span>`}${about.data && html`<span>${plural(count - oldest + 1, "event")}</span>${Number(about.data.tool_calls) > 0 && html`<span>${plural(Number(about.data.tool_calls), "tool call")}</span>`}${Number(about.data.errors) > 0 && html`<span>${plural(Number(about.data.errors), "error")}</span>`}`}</div>`;
     // An event session need not belong to a goal session.
     const failed = [own, about, read, ...(own.data === "" ? [audit] : [])].find(response => response.problem);
     return html`<${Layout} title=${`Session ${own.data || id}`} head=${head} tools=${about.data && html`<a class="button" href=${href("conversation", { ns, id: own.data })}>View as conversation</a>`} link=${href("session", { ...query, ns, id })} words=${own.data ? ["session events", [own.data]] : ["session replay", [id]]}>
@@ -302,7 +304,7 @@ export function Session({ query }) {
             ${goals.length > 0 && html`<${Goals} goals=${goals} chosen=${query.run ?? ""} />`}
             <div class="middle">${tokens && calls.length > 0 && html`<section class="card took"><div class="row"><span><b class="number">${total.toLocaleString("en")}</b> <span class="soft">tokens</span></span><span><b class="number">$${String(tokens.cost_usd)}</b> <span class="soft">cost</span></span><span class="grow" /><span class="faint"><i class="sample in" />in</span><span class="faint"><i class="sample out" />out</span><span class="faint"><i class="sample cost" />cost</span></div>
                     <${Chart} calls=${calls} start=${data.events[0].ms} end=${data.events.at(-1).ms} chosen=${event?.ms} /></section>`}
-                ${data ? html`<${Events} ...${{ data, query, count, begun: about.data?.begun }} />` : failed ? html`<${ErrorState} response=${failed} />` : own.isCurrent && !own.data ? html`<${Empty}>No event session has this id as its <code class="mono">session_id</code> label.<//>` : html`<${Loading} />`}</div>
+                ${data ? html`<${Events} ...${{ data, query, count, oldest, begun: about.data?.begun }} />` : failed ? html`<${ErrorState} response=${failed} />` : own.isCurrent && !own.data ? html`<${Empty}>No event session has this id as its <code class="mono">session_id</code> label.<//>` : html`<${Loading} />`}</div>
             ${event ? html`<${EventDetail} ns=${ns} event=${event} agent=${about.data?.labels?.agent} spent=${data.first === 1 ? spentUntil(data.events, event) : ""} />` : execution ? html`<${RunDetail} ns=${ns} execution=${execution} />` : html`<section class="card panel detail"><${Empty}>Select an event: <kbd>j</kbd> <kbd>k</kbd><//></section>`}
         </div><//>`;
 }

@@ -4,6 +4,7 @@ import { Ago, Namespaces } from "../components/controls.js";
 import { Layout } from "../components/layout.js";
 import { List, useRows } from "../components/list.js";
 import { Empty, Loaded } from "../components/states.js";
+import { firstSequenceOf } from "../conversations/events.js";
 import { useQuery, useRequest } from "../hooks.js";
 import { printable } from "../json.js";
 import { href, namespaceOf, setQuery } from "../router.js";
@@ -44,7 +45,7 @@ function joined(goals, events) {
 }
 
 /** @param {any} session an event session, if any */
-const aboutOf = session => session && { own: session.id, events: session.event_count, name: session.name || session.id, agent: session.labels?.agent };
+const aboutOf = session => session && { own: session.id, events: Number(session.event_count) - firstSequenceOf(session) + 1, name: session.name || session.id, agent: session.labels?.agent };
 
 /** @param {any} session */
 const rowOf = session => ({ id: session.id, name: session.id, ms: Date.parse(session.last_activity_at ?? session.updated_at ?? session.created_at) });
