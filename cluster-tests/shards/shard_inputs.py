@@ -13,9 +13,14 @@ from shard_tree import CHAOS_PREFIX, CHAOS_TEST, Tree, select, stem
 
 _JAVA_TEST_CODE = ("*/src/test/java/*.java", "cluster-tests/src/main/java/*.java")
 _CLIENT_TESTS = ("{clients,integrations}/*/test_*.py", "{clients,integrations}/*.test.{ts,js}")
-_CLIENT_TEST_CODE = ("{clients,integrations}/*/{test,tests}/*.{py,ts,js}", "integrations/testing/*.{py,js}")
+_CLIENT_TEST_CODE = ("{clients,integrations}/*/{test,tests}/*", "integrations/testing/*")
+_LANGUAGES = {
+    "*.py": re.compile(r"check-python|\.py\b"),
+    "*.{ts,js}": re.compile(r'check-typescript|testing(/|" / ")runs'),
+}
+"""Maps the files of each client language to the text with which other code can run that language's test helpers."""
 _CLIENTS = ("{clients,examples,integrations,packaging}/*", "cluster-tests/{soak,src/test/python}/*")
-_DEVELOPER_SCRIPTS = "scripts/{bench,chaos,compose-test,dev,mutants,package,set-version,simulate,soak}"
+_DEVELOPER_SCRIPTS = "scripts/{bank,bench,chaos,compose-test,dev,mutants,package,set-version,simulate,soak}"
 _NEVER_READ = ("{.ci,.github,cluster-tests/shards}/*", "scripts/test")
 """They select and start tests. The fingerprint covers the resulting commands instead."""
 
@@ -42,8 +47,10 @@ class Inputs:
         modules = {self._module(root) for root in roots if root.endswith(".java")}
         # JUnit loads extensions from service files, and Logback loads appenders from its configuration.
         roots.update(select(files, *(f"{module}/src/test/resources/{{META-INF/*,logback*}}" for module in modules)))
-        if runs_clients:
-            roots.update(set(select(files, *_CLIENT_TEST_CODE)) - self._optional)
+        helpers = set(select(files, *_CLIENT_TEST_CODE)) - self._optional
+        for language in _LANGUAGES:
+            if shard.commands or select(tests, language):
+                roots.update(select(helpers, language))
         used = self._closure(roots)
         text = "\n".join(self._code(file) for file in used)
 
@@ -56,6 +63,11 @@ class Inputs:
             excluded.update(file for file in select(files, *_CLIENTS) if self._module(file) == "")
             excluded.update(select(files, *(f"{module}/src/*" for module in self._modules.keys() - needed)))
             excluded.update(select(files, "cluster-tests/{soak,src/test/python}/*", "scripts/check-*"))
+        for language, mention in _LANGUAGES.items():
+            if not mention.search(text):
+                excluded.update(select(helpers, language))
+        if "scripts/bank" not in used:
+            excluded.update(select(files, "cluster-tests/bank/*"))
         if "compatibility" not in text:
             excluded.update(select(files, "compatibility/*"))
         for page in select(files, "*.md", "docs/*"):

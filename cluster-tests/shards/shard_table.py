@@ -39,6 +39,7 @@ SHARDS = (
             "*/test_{run,guard,released_run}*.py",
             "*/test/{run,guard}*.test.{ts,js}",
         ),
+        commands=("./scripts/bank --short",),
         in_ci=True,
     ),
     Shard(
@@ -100,7 +101,8 @@ SHARDS = (
     Shard("python-adapters", ("integrations/*.py",)),
     Shard("typescript", ("{clients,integrations}/*.test.{ts,js}",), tools=("chromium",)),
     Shard("chaos-1", ("chaos/F{0,1}*",)),
-    Shard("chaos-2", ("chaos/F{2,3,40,42}*",)),
-    Shard("chaos-3", ("chaos/F{4,5}*",)),
-    Shard("chaos-4", ("chaos/*",)),
+    Shard("chaos-2", ("chaos/F{2,33,35}*",)),
+    Shard("chaos-3", ("chaos/F{3,40,42,43}*",)),
+    Shard("chaos-4", ("chaos/F{4,5}*",)),
+    Shard("chaos-5", ("chaos/*",)),
 )

@@ -40,6 +40,8 @@ FILES = {
     "docs/other.md": "",
     "scripts/lib.sh": "",
     "scripts/mutants": "",
+    "scripts/bank": "",
+    "cluster-tests/bank/fleet.py": "",
     CHAOS_SUITES: 'PR = List.of("F01", "F02");',
     CHAOS_TEST: '@Tag("cluster")\nclass ChaosSuitesTest {}',
 }
@@ -170,6 +172,9 @@ def test_inventory_follows_inherited_tags_and_omits_release_tests(root: Path) ->
         ("docs/guide.md", "server"),
         ("docs/other.md", ""),
         ("scripts/mutants", ""),
+        ("cluster-tests/bank/fleet.py", ""),
+        ("clients/typescript/src/client.ts", "python"),
+        ("clients/typescript/test/nodes.ts", ""),
         ("core/target/output", ""),
         ("core/src/test/python/__pycache__/helper.pyc", ""),
     ],
@@ -181,10 +186,14 @@ def test_change_discards_only_results_that_depend_on_it(root: Path, file: str, d
 
 
 def test_command_and_its_script_are_part_of_the_fingerprint(root: Path) -> None:
-    with_command = replace(CORE, commands=("./scripts/mutants run all",))
+    with_command = replace(CORE, commands=("./scripts/bank --short",))
     sources = Sources(root, TABLE)
-    assert sources.fingerprint(with_command) != sources.fingerprint(replace(CORE, commands=("./scripts/mutants list",)))
-    assert {"scripts/mutants", "clients/python/src/client.py"} <= sources.inputs(with_command).keys()
+    assert sources.fingerprint(with_command) != sources.fingerprint(
+        replace(CORE, commands=("./scripts/bank --seed 1",))
+    )
+    assert {"scripts/bank", "cluster-tests/bank/fleet.py", "clients/python/src/client.py"} <= sources.inputs(
+        with_command
+    ).keys()
 
 
 def test_result_returns_when_a_change_is_reverted(
