@@ -79,7 +79,7 @@ export class StatehouseSession
     // Agent IDs cannot be empty, and those that start with @ are reserved.
     this.agent = String(sessionId).replace(/^[@%]/, encodeURIComponent) || "%";
     this.singleWriter = singleWriter;
-    this.db = client?.with(options) ?? new Statehouse(options);
+    this.db = (client?.with(options) ?? new Statehouse(options)).with({ role: "history" });
     this.runsNamespace = (client ?? new Statehouse({ ...given, namespace: undefined })).erasures.namespace;
     this.runs = new Runs(JSON.stringify([options.addresses, options.namespace, options.timeline, this.agent]));
   }

@@ -1,0 +1,49 @@
+/** The ambient state of one call of the runner. */
+
+import { AsyncLocalStorage } from "node:async_hooks";
+import { type RunContext, ToolCallError } from "@openai/agents";
+import { currentCall, GuardError } from "statehouse-client/runs";
+import type { NativeResponse } from "./conversion.js";
+
+/** What the recorded models and tools need to know about the call of the runner in which they run. */
+export interface ActiveRun {
+  readonly sessionId: string;
+  /** The name of the agent whose turn it is. */
+  agent: string;
+  /** The pending check of the guards against tools that only a run can list. */
+  checkGuards?: ((context: RunContext) => Promise<void>) | undefined;
+  /** The last response of a run that has already ended. It takes the place of the next model call. */
+  answer?: NativeResponse | undefined;
+  /** The tools that the latest response calls with arguments that are not a JSON object. */
+  malformed?: readonly string[];
+}
+
+export const activeRun = new AsyncLocalStorage<ActiveRun>();
+
+/** Returns the session of the tool call that the calling code runs in. A subagent records into that session. */
+export function enclosingSession(): string | undefined {
+  try {
+    return currentCall().sessionId;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns the active run, unless the calling code belongs to one of its subagents. */
+export function outermostRun(): ActiveRun | undefined {
+  return enclosingSession() === undefined ? activeRun.getStore() : undefined;
+}
+
+/** Returns the session into which a model call or a tool call is recorded. */
+export function activeSession(): string {
+  const session = enclosingSession() ?? activeRun.getStore()?.sessionId;
+  if (session === undefined) {
+    throw new GuardError("a wrapped agent must be run by StatehouseRunner, or as a tool of an agent that is");
+  }
+  return session;
+}
+
+/** Returns the error of a tool, which the SDK wraps once for each nested run. */
+export function innermost(error: unknown): unknown {
+  return error instanceof ToolCallError ? innermost(error.error) : error;
+}

@@ -1,0 +1,178 @@
+/** Makes the recorded copies of agents, and checks that guards can apply to them. */
+
+import { Agent, Handoff, type RunContext, type Tool } from "@openai/agents";
+import { GuardError, hasEnclosingGuard, isRerun, type Recorder, refuseIfGuarded } from "statehouse-client/runs";
+import { type ActiveRun, activeRun, outermostRun } from "./active.js";
+import { observeServers } from "./failures.js";
+import { recordedModel } from "./models.js";
+import { isAgentTool, isIntercepted, nestedTool, recordedTool } from "./tools.js";
+
+// biome-ignore lint/suspicious/noExplicitAny: the SDK's own runner takes agents with any context and output
+export type AnyAgent = Agent<any, any>;
+
+/** Tools that run in this process but are not functions, so that they cannot be intercepted. */
+const LOCAL_TOOLS = ["apply_patch", "computer", "shell"];
+
+const wrapped = new WeakMap<AnyAgent, { readonly original: AnyAgent; readonly recorder: Recorder }>();
+/** The wrapped agent behind each agent tool. */
+const subagents = new WeakMap<Tool, AnyAgent>();
+let areUnrecordedGuarded = false;
+
+/** Wraps the agents of one graph. Each is copied once, since handoffs may form a cycle. */
+export class Copies {
+  private readonly copies = new Map<AnyAgent, AnyAgent>();
+
+  constructor(private readonly recorder: Recorder) {}
+
+  wrap(agent: AnyAgent): AnyAgent {
+    const original = wrapped.get(agent)?.original ?? agent;
+    const known = this.copies.get(original);
+    if (known !== undefined) {
+      return known;
+    }
+    // Unlike `clone`, this keeps the agent's class and its event listeners.
+    const copy: AnyAgent = Object.assign(Object.create(Object.getPrototypeOf(original)), original);
+    this.copies.set(original, copy);
+    wrapped.set(copy, { original, recorder: this.recorder });
+    copy.model = typeof original.model === "string" ? original.model : recordedModel(original.model, this.recorder);
+    copy.tools = original.tools.map((tool) => this.tool(tool));
+    copy.handoffs = original.handoffs.map((one) => (one instanceof Handoff ? this.handoff(one) : this.wrap(one)));
+    // The SDK calls this at the start of each of the agent's turns.
+    copy.getMcpTools = async (context, ...rest) => {
+      await beginTurn(copy, context);
+      observeServers(copy.mcpServers);
+      return (await original.getMcpTools.call(copy, context, ...rest)).map((tool) => this.tool(tool));
+    };
+    copy.asTool = ((options: AsToolOptions) => subagentTool(copy, options)) as AnyAgent["asTool"];
+    return copy;
+  }
+
+  private tool(tool: Tool): Tool {
+    if (tool.type !== "function") {
+      return tool;
+    }
+    const [recorded, subagent] = [recordedTool(tool, this.recorder), subagents.get(tool)];
+    if (subagent === undefined) {
+      return recorded;
+    }
+    // The SDK knows an agent tool by its identity, and needs its agent to store a nested interruption.
+    const carrier = subagent.asTool({ toolName: tool.name });
+    return Object.defineProperties(carrier, Object.getOwnPropertyDescriptors(recorded));
+  }
+
+  private handoff(handoff: Handoff): Handoff {
+    const onInvokeHandoff = async (context: RunContext, input: string) =>
+      this.wrap(await handoff.onInvokeHandoff(context, input));
+    return handoff.clone({ agent: this.wrap(handoff.agent), agentName: handoff.agentName, onInvokeHandoff });
+  }
+}
+
+/** Returns whether `Copies` made an agent. */
+export function isWrapped(agent: AnyAgent): boolean {
+  return wrapped.has(agent);
+}
+
+/** Returns the agent with this name among those to which `root` can hand off, or else `root`. */
+export function findAgent(root: AnyAgent, name: string | undefined): AnyAgent {
+  return reachable(root, false).find((one) => one.name === name) ?? root;
+}
+
+/**
+ * Refuses a setup in which a guard, a budget or a rerun would not apply. Returns the rest of the check if there are MCP
+ * tools, which only a run can list.
+ */
+export function checkSetup(root: AnyAgent, recorder: Recorder, hasBudget: boolean): ActiveRun["checkGuards"] {
+  const agents = reachable(root, true);
+  for (const agent of agents) {
+    for (const tool of agent.tools) {
+      requireInterceptable(agent, tool, recorder, hasBudget);
+    }
+  }
+  const names = agents.flatMap(({ tools }) => tools.flatMap((tool) => (tool.type === "function" ? tool.name : [])));
+  const served = agents.filter(({ mcpServers }) => mcpServers.length > 0);
+  if (recorder.guards.size === 0 || served.length === 0) {
+    recorder.requireTools(names, "Hosted tools cannot be guarded");
+    return undefined;
+  }
+  return async (context) => {
+    const listed = await Promise.all(served.map((agent) => wrapped.get(agent)?.original.getMcpTools(context) ?? []));
+    recorder.requireTools([...names, ...listed.flat().map(({ name }) => name)]);
+  };
+}
+
+/**
+ * Applies the guards of a recorded run to the agents that its tools and hooks pass to the SDK's own `run`.
+ *
+ * The SDK has no hook that such a run inherits, so this extends the method that lists an agent's tools. It changes nothing
+ * outside recorded runs.
+ */
+export function guardUnrecordedAgents(): void {
+  if (areUnrecordedGuarded) {
+    return;
+  }
+  areUnrecordedGuarded = true;
+  const listTools = Agent.prototype.getAllTools;
+  Agent.prototype.getAllTools = async function (this: AnyAgent, ...args) {
+    return (await listTools.apply(this, args)).map((tool) => {
+      if (tool.type !== "function") {
+        refuseIfGuarded(tool.name, "only function tools can be guarded");
+        return tool;
+      }
+      if (isIntercepted(tool) || !hasEnclosingGuard(tool.name)) {
+        return tool;
+      }
+      observeServers(this.mcpServers);
+      return nestedTool(tool);
+    });
+  };
+}
+
+type AsToolOptions = Parameters<AnyAgent["asTool"]>[0];
+
+function subagentTool(agent: AnyAgent, options: AsToolOptions): Tool {
+  const { customOutputExtractor: extract } = options;
+  // Without an extractor, the SDK's tool also answers an interruption with an empty text.
+  const customOutputExtractor: typeof extract = (result) => (result.interruptions.length > 0 ? "" : (extract?.(result) ?? ""));
+  const tool = Agent.prototype.asTool.call(agent, extract ? { ...options, customOutputExtractor } : options);
+  subagents.set(tool, agent);
+  return tool;
+}
+
+async function beginTurn(agent: AnyAgent, context: RunContext): Promise<void> {
+  const run = activeRun.getStore();
+  if (run === undefined) {
+    return;
+  }
+  run.agent = outermostRun() ? agent.name : run.agent;
+  const check = run.checkGuards;
+  run.checkGuards = undefined;
+  await check?.(context);
+}
+
+function requireInterceptable(agent: AnyAgent, tool: Tool, recorder: Recorder, hasBudget: boolean): void {
+  const isGuarded = recorder.guards.has(tool.name);
+  if (isAgentTool(tool) && !subagents.has(tool) && (recorder.guards.size > 0 || hasBudget)) {
+    throw new GuardError(`guards and budgets would not apply to ${tool.name}; use runner.wrap(agent).asTool(...)`);
+  }
+  if (isGuarded && !wrapped.get(agent)?.recorder.guards.has(tool.name)) {
+    throw new GuardError(`${agent.name} was wrapped by a runner that has no guard for ${tool.name}`);
+  }
+  if (isGuarded && tool.type !== "function") {
+    throw new GuardError(`${tool.name} has the type ${tool.type}; only function tools can be guarded`);
+  }
+  if (LOCAL_TOOLS.includes(tool.type) && isRerun()) {
+    throw new GuardError(`a rerun would run ${tool.name} again, because it is not a function tool`);
+  }
+}
+
+/** Returns an agent and those to which it can hand off, and optionally those that it uses as tools. */
+function reachable(root: AnyAgent, withTools: boolean): AnyAgent[] {
+  const found = new Set([root]);
+  for (const { handoffs, tools } of found) {
+    const targets = handoffs.map((one) => (one instanceof Handoff ? one.agent : one));
+    for (const other of [...targets, ...(withTools ? tools.flatMap((tool) => subagents.get(tool) ?? []) : [])]) {
+      found.add(other);
+    }
+  }
+  return [...found];
+}

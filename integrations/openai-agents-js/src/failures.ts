@@ -1,0 +1,83 @@
+/** Recovers the failures that the SDK hides from a tool's caller, which a guard would otherwise store as successes. */
+
+import { AsyncLocalStorage } from "node:async_hooks";
+import { type MCPServer, MCPServerSSE, MCPServerStdio, MCPServerStreamableHttp, RunContext, tool } from "@openai/agents";
+import { GuardError } from "statehouse-client/runs";
+
+/** How one invocation of a tool went. */
+export interface Invocation {
+  /** What the SDK gives the model: the tool's output, or the text that stands for its error. */
+  readonly output: unknown;
+  /** The error that the SDK replaced with `output`. */
+  readonly thrown?: { readonly error: unknown } | undefined;
+  /** Whether an MCP server flagged its result with `isError`. */
+  readonly isErrorResult: boolean;
+}
+
+const mcpCall = new AsyncLocalStorage<{ isError: boolean }>();
+const observed = new WeakSet<object>();
+let selfTest: Promise<void> | undefined;
+
+/**
+ * Invokes a tool that the SDK's `tool()` built.
+ *
+ * `tool()` keeps `execute` and `errorFunction` in a closure, and joins them with `execute(...).catch(errorFunction)`. It offers
+ * no hook that sees the error, so this notes the promise on which `catch` is called last before `invoke` first yields.
+ */
+export async function observe(invoke: () => Promise<unknown>): Promise<Invocation> {
+  const [mcp, original] = [{ isError: false }, Promise.prototype.catch];
+  let execution: Promise<unknown> | undefined;
+  let thrown: Invocation["thrown"];
+  let invocation: Promise<unknown>;
+  Promise.prototype.catch = function (this: Promise<unknown>, handler) {
+    execution = this;
+    return original.call(this, handler);
+  } as typeof original;
+  try {
+    invocation = mcpCall.run(mcp, invoke);
+  } finally {
+    Promise.prototype.catch = original;
+  }
+  execution?.catch((error: unknown) => {
+    thrown = { error };
+  });
+  const output = await invocation;
+  return { output, thrown, isErrorResult: mcp.isError };
+}
+
+/** Throws `GuardError` unless `observe` works with the installed SDK and runtime. */
+export function requireObservable(): Promise<void> {
+  selfTest ??= (async () => {
+    const error = new Error("self-test");
+    const parameters = { type: "object" as const, properties: {}, required: [], additionalProperties: false as const };
+    const probe = tool({ name: "probe", description: "", parameters, execute: () => Promise.reject(error) });
+    const seen = await observe(() => probe.invoke(new RunContext(), "{}")).catch(() => undefined);
+    if (seen?.thrown?.error !== error) {
+      throw new GuardError("guards cannot see the errors of tools with this version of @openai/agents; install version 0.20");
+    }
+  })();
+  return selfTest;
+}
+
+/** Makes `observe` see the error results of these servers, and of all servers of the SDK's own classes. */
+export function observeServers(servers: readonly MCPServer[]): void {
+  const classes = [MCPServerStdio, MCPServerSSE, MCPServerStreamableHttp];
+  const custom = servers.filter((server) => !classes.some((one) => server instanceof one));
+  for (const target of [...classes.map(({ prototype }) => prototype), ...custom].filter((one) => !observed.has(one))) {
+    observed.add(target);
+    for (const method of ["callTool", "callToolResult"] as const) {
+      const call = target[method] as ((...args: unknown[]) => Promise<{ isError?: boolean }>) | undefined;
+      if (call === undefined) {
+        continue;
+      }
+      async function noting(this: MCPServer, ...args: unknown[]): Promise<unknown> {
+        const [current, result] = [mcpCall.getStore(), await call?.apply(this, args)];
+        if (current !== undefined) {
+          current.isError = result?.isError === true;
+        }
+        return result;
+      }
+      Object.assign(target, { [method]: noting });
+    }
+  }
+}

@@ -1,0 +1,202 @@
+/** Records, guards, explains and reruns agents built with the OpenAI Agents SDK. */
+
+import {
+  type Agent,
+  type AgentInputItem,
+  type NonStreamRunOptions,
+  type RunConfig,
+  Runner,
+  type RunResult,
+  RunState,
+  StreamedRunResult,
+  type StreamRunOptions,
+} from "@openai/agents";
+import { type Statehouse, StatehouseError } from "statehouse-client";
+import {
+  checkRunOptions,
+  currentRun,
+  type Ending,
+  GuardError,
+  isInsideRun,
+  isRerun,
+  type Mask,
+  maskSecrets,
+  Recorder,
+  type RecorderOptions,
+  type RunOptions,
+  RunScope,
+  resuming,
+} from "statehouse-client/runs";
+import { type ActiveRun, activeRun, enclosingSession, innermost } from "./active.js";
+import { type AnyAgent, Copies, checkSetup, guardUnrecordedAgents, isWrapped } from "./agents.js";
+import { observeServers } from "./failures.js";
+import { recordedModel, recordedProvider } from "./models.js";
+import { type AnyState, type Input, type Start, Starter, withoutDanglingCalls } from "./start.js";
+import { StateSlot } from "./states.js";
+import { whenStreamEnds } from "./streams.js";
+import { withSiblings } from "./tools.js";
+
+/** The options that `StatehouseRunner` takes in addition to those of the SDK's `run`. */
+export interface StatehouseRunOptions {
+  /** The id of the recorded session. Default: that of `session`. */
+  sessionId?: string | undefined;
+  /** The run's `labels`, `runId` and `context`. */
+  statehouse?: RunOptions | undefined;
+  /** The configuration of the SDK's `Runner`, or a runner whose configuration and listeners apply. */
+  runConfig?: Partial<RunConfig> | Runner | undefined;
+}
+
+// biome-ignore lint/suspicious/noExplicitAny: as in the SDK's own signatures
+type AgentOf<TContext> = Agent<TContext, any>;
+type RunInput<TContext, TAgent extends AnyAgent> = string | AgentInputItem[] | RunState<TContext, TAgent>;
+type Awaiting<TContext, TAgent extends AnyAgent> = NonStreamRunOptions<TContext, TAgent> & StatehouseRunOptions;
+type Streaming<TContext, TAgent extends AnyAgent> = StreamRunOptions<TContext, TAgent> & StatehouseRunOptions;
+type Options = Awaiting<unknown, AnyAgent> | Streaming<unknown, AnyAgent>;
+type Result = RunResult<unknown, AnyAgent> | StreamedRunResult<unknown, AnyAgent>;
+
+/**
+ * Replaces the SDK's `run`. It runs copies of the agents whose models and function tools are recorded and guarded.
+ *
+ * A pending approval ends a run with `interruptions`; an unknown outcome, or a pause inside a subagent, throws `RunPaused`.
+ */
+export class StatehouseRunner extends Recorder {
+  readonly #db: Statehouse;
+  readonly #mask: Mask;
+  readonly #hasBudget: boolean;
+
+  /**
+   * @param db the client whose namespace holds the sessions, approvals, budgets and tool results
+   * @param agent the agent's name, which labels its sessions and selects the budget `agent:NAME`
+   */
+  constructor(db: Statehouse, agent: string, options: RecorderOptions = {}) {
+    super(db, agent, options);
+    this.#db = db.with({ role: "recorder" });
+    this.#mask = options.mask ?? maskSecrets;
+    this.#hasBudget = (options.reserve ?? options.reserveTokens) !== undefined;
+    guardUnrecordedAgents();
+    observeServers([]);
+  }
+
+  /**
+   * Like the SDK's `run`. Input that repeats that of an unfinished run continues that run. A streamed run is released when
+   * it ends, whether or not its events are consumed.
+   */
+  run<TAgent extends AgentOf<TContext>, TContext = undefined>(
+    agent: TAgent,
+    input: RunInput<TContext, TAgent>,
+    options?: Awaiting<TContext, TAgent>,
+  ): Promise<RunResult<TContext, TAgent>>;
+  run<TAgent extends AgentOf<TContext>, TContext = undefined>(
+    agent: TAgent,
+    input: RunInput<TContext, TAgent>,
+    options: Streaming<TContext, TAgent>,
+  ): Promise<StreamedRunResult<TContext, TAgent>>;
+  run(agent: AnyAgent, input: Input | AnyState, options: Options = {}): Promise<Result> {
+    return this.#invoke(agent, input, options);
+  }
+
+  /**
+   * Continues a run after a crash, a failure, a decision on an approval, or the reconciliation of a tool call.
+   *
+   * `agent` is the agent with which the run began. The call waits while another worker owns the run. If the run has
+   * completed, it returns the same answer and leaves the session as it is.
+   *
+   * This method does not answer an approval that a tool requests with the SDK's `needsApproval`. Approve such a request on
+   * the result's state, and pass that state to `run`.
+   */
+  resume<TAgent extends AgentOf<TContext>, TContext = undefined>(
+    agent: TAgent,
+    options: Awaiting<TContext, TAgent>,
+  ): Promise<RunResult<TContext, TAgent>>;
+  resume<TAgent extends AgentOf<TContext>, TContext = undefined>(
+    agent: TAgent,
+    options: Streaming<TContext, TAgent>,
+  ): Promise<StreamedRunResult<TContext, TAgent>>;
+  resume(agent: AnyAgent, options: Options): Promise<Result> {
+    return resuming(() => this.#invoke(agent, undefined, options));
+  }
+
+  /** Returns the recorded copy of an agent. Use it for a subagent: `runner.wrap(agent).asTool(...)`. */
+  wrap<TAgent extends AnyAgent>(agent: TAgent): TAgent {
+    return new Copies(this).wrap(agent) as TAgent;
+  }
+
+  async #invoke(original: AnyAgent, input: Input | AnyState | undefined, given: Options): Promise<Result> {
+    const { sessionId: named, statehouse, runConfig, session, ...options } = given;
+    const sessionId = enclosingSession() ?? named ?? (await session?.getSessionId());
+    if (!sessionId) {
+      throw new TypeError("a recorded run needs a session; pass session or sessionId");
+    }
+    if (input instanceof RunState && !isWrapped(input._currentAgent)) {
+      throw new GuardError("the state's agents are not recorded; load it with runner.wrap(agent)");
+    }
+    const agent = this.wrap(original);
+    const active: ActiveRun = { sessionId, agent: agent.name, checkGuards: checkSetup(agent, this, this.#hasBudget) };
+    const isOwner = !(isRerun() || (isInsideRun() && currentRun().sessionId === sessionId));
+    const isContinuation = input === undefined || input instanceof RunState ? true : undefined;
+    const scope = new RunScope({ ...checkRunOptions(statehouse), session: sessionId, isContinuation, signal: options.signal });
+    const slot = new StateSlot(this.#db, sessionId);
+    const place = { recorder: this, db: this.#db, mask: this.#mask, scope, slot, agent, sessionId, session };
+
+    const begin = async (): Promise<Start> => {
+      const starter = new Starter({ ...place, context: options.context });
+      if (input === undefined) {
+        return starter.withoutInput();
+      }
+      if (input instanceof RunState) {
+        return isOwner ? starter.withState(input) : { agent, input, session };
+      }
+      return isOwner
+        ? starter.withInput(input)
+        : { agent, session, input: await withoutDanglingCalls(this, sessionId, input, session) };
+    };
+    const finish = async ({ interruptions, state }: Result): Promise<Ending> => {
+      if (isOwner && interruptions.length === 0) {
+        await slot.clear();
+      } else if (isOwner && this.guards.size > 0) {
+        await slot.save({ statehouse_run: scope.enter(currentRun).id, state: state.toString() });
+      }
+      return { isInterrupted: interruptions.length > 0 };
+    };
+    const fail = async (thrown: unknown): Promise<never> => {
+      const error = innermost(thrown) instanceof StatehouseError ? innermost(thrown) : thrown;
+      await scope.end({ error }).catch(() => undefined);
+      throw error;
+    };
+    const end = (result: Result): Promise<void> => finish(result).then((ending) => scope.end(ending), fail);
+
+    const execute = async (): Promise<Result> => {
+      const start = await begin();
+      active.answer = start.answer;
+      const all = { ...start.options, ...options, session: start.session } as NonStreamRunOptions<unknown, AnyAgent>;
+      return this.within(sessionId, () => this.#runner(runConfig).run(start.agent, start.input, all));
+    };
+    const result = await scope.enter(() => activeRun.run(active, () => withSiblings(execute))).catch(fail);
+    if (!(result instanceof StreamedRunResult)) {
+      await end(result);
+      return result;
+    }
+    const hasOutcome = (): boolean => !result.cancelled || result.interruptions.length > 0 || hasAnswer(result.state);
+    whenStreamEnds(
+      result,
+      () => (hasOutcome() ? end(result) : scope.end({ error: new Error("the stream was canceled") })),
+      fail,
+    );
+    return result;
+  }
+
+  #runner(given: StatehouseRunOptions["runConfig"]): Runner {
+    const base = given instanceof Runner ? given : new Runner(given);
+    const { model, modelProvider } = base.config;
+    const runner = new Runner(given instanceof Runner ? given.config : given);
+    Object.assign(runner.config, {
+      model: typeof model === "object" ? recordedModel(model, this) : model,
+      modelProvider: recordedProvider(modelProvider, this),
+    });
+    return Object.assign(runner, { emit: base.emit.bind(base) });
+  }
+}
+
+function hasAnswer(state: AnyState): boolean {
+  return state._currentStep?.type === "next_step_final_output" && !state._currentTurnInProgress;
+}

@@ -1,0 +1,305 @@
+/**
+ * Decides where an invocation begins: with new input, at a paused state, in the middle of a session, or at its answer.
+ *
+ * The SDK cannot tell a repeated write to the session from a new one. So the session is the record of a run's progress: a
+ * continued run starts where the session ends, and a state is used only while the session has not passed it.
+ */
+
+import { isDeepStrictEqual } from "node:util";
+import { type AgentInputItem, RunContext, RunState, type Session } from "@openai/agents";
+import { type Statehouse, Unavailable } from "statehouse-client";
+import { type AcquiredRun, type Mask, type Recorder, type RunScope, RunSuperseded } from "statehouse-client/runs";
+import { type AnyAgent, findAgent } from "./agents.js";
+import { argumentsOf, itemsOf, type NativeResponse, neutral, resultItem } from "./conversion.js";
+import { callsIn, hasRole, isAnswered, splitLastTurn, trailingResults, unanswered, unfinishedStep } from "./history.js";
+import type { StateSlot, StoredState } from "./states.js";
+
+export type AnyState = RunState<unknown, AnyAgent>;
+export type Input = string | AgentInputItem[];
+type Items = AgentInputItem[];
+
+/** The number of items that are read to see whether a session's last turn has ended. */
+const TAIL_ITEMS = 32;
+
+/** The arguments for the SDK's runner. */
+export interface Start {
+  readonly agent: AnyAgent;
+  readonly input: Input | AnyState;
+  readonly session: Session | undefined;
+  readonly options?: { readonly context?: unknown; readonly maxTurns?: number | null };
+  /** The last response, if the run has already ended. */
+  readonly answer?: NativeResponse;
+}
+
+/** The parts of an invocation. */
+export interface Place {
+  readonly recorder: Recorder;
+  readonly db: Statehouse;
+  readonly mask: Mask;
+  readonly scope: RunScope;
+  readonly slot: StateSlot;
+  readonly agent: AnyAgent;
+  readonly sessionId: string;
+  readonly session: Session | undefined;
+  /** The SDK's context, if the caller passed one. */
+  readonly context: unknown;
+}
+
+interface Recorded {
+  readonly native: NativeResponse;
+  readonly masked: boolean;
+}
+
+/** Acquires the run of an outermost invocation if its start depends on that, and brings the session in line. */
+export class Starter {
+  private acquired: AcquiredRun | undefined;
+
+  constructor(private readonly place: Place) {}
+
+  /** Starts a turn, unless the input repeats that of a run that can be continued. */
+  async withInput(input: Input): Promise<Start> {
+    const { recorder, scope, slot, agent, session, mask } = this.place;
+    const [tail, given] = [await this.items(TAIL_ITEMS), itemsOf(input)];
+    // The SDK may store the input only at the end of the turn, so `resume` takes it from the recording if it can.
+    const mustKeep = recorder.guards.size > 0 && !(typeof input === "string" && mask(input) === input);
+    const isAtRest = (tail.length === 0 || isAnswered(tail)) && unanswered(given).length === 0;
+    // After an ordinary turn, the run starts in the commit of its first request.
+    if (isAtRest && !mustKeep && scope.options.runId === undefined && (await this.stored()) === undefined) {
+      return { agent, input, session };
+    }
+    const items = await this.items();
+    await this.acquire(holds(items, given) ? splitLastTurn(items)[0] : [...items, ...given]);
+    if (this.acquired?.previous !== undefined) {
+      return this.continue(given);
+    }
+    await this.stored();
+    await (mustKeep && this.acquired ? slot.save({ statehouse_run: this.acquired.run.id, input: given }) : slot.clear());
+    return this.newTurn(input);
+  }
+
+  /** Continues from a state that the application has kept. */
+  async withState(state: AnyState): Promise<Start> {
+    const { agent, session, sessionId, scope, recorder } = this.place;
+    await this.acquire();
+    await this.stored();
+    const [items, responses, planned] = [await this.items(), await this.responses(), plannedIn(state)];
+    const isNew = this.acquired?.previous === undefined;
+    const recorded = responses.flatMap(({ native }) => callsIn(native.output).map(({ callId }) => callId));
+    const isOfOtherRun = recorded.length > 0 && planned.some((id) => !recorded.includes(id));
+    if (isOfOtherRun || (isNew && splitLastTurn(items)[1].length > 0 && hasPassed(items, state))) {
+      await (isNew ? scope.end() : this.keepStatus());
+      const superseded = (await recorder.runs(sessionId, { status: "superseded" })).at(-1);
+      throw superseded ? new RunSuperseded(superseded) : new TypeError(`session ${sessionId} has moved past this state`);
+    }
+    return isNew ? { agent, input: state, session } : this.fromState(state, items, responses);
+  }
+
+  /** Continues the session's unfinished run. */
+  async withoutInput(): Promise<Start> {
+    await this.acquire();
+    return this.continue(undefined);
+  }
+
+  private async continue(given: Items | undefined): Promise<Start> {
+    const { slot, session, sessionId } = this.place;
+    const [items, responses, found] = [await this.items(), await this.responses(), await slot.load()];
+    const stored = found?.statehouse_run === this.acquired?.run.id ? found : undefined;
+    const input = given ?? stored?.input ?? (await this.recordedInput());
+    const answer = this.fromAnswer(items, responses, input);
+    if (answer !== undefined) {
+      return answer;
+    }
+    if (stored?.state !== undefined) {
+      const start = await this.fromState(await this.load(stored.state), items, responses);
+      await (start.input instanceof RunState ? this.releaseDecided(start.input) : undefined);
+      return start;
+    }
+    if (input === undefined ? items.length > 0 && !isAnswered(items) : holds(items, input)) {
+      return this.fromSession(items, responses);
+    }
+    if (input !== undefined) {
+      return this.newTurn(input);
+    }
+    await this.keepStatus();
+    throw new TypeError(`session ${sessionId} has no paused run; ${session ? "" : "pass its session, or "}run its input again`);
+  }
+
+  /** Repeats the last response of a run that has ended, without a model call or a write to the session. */
+  private fromAnswer(items: Items, responses: readonly Recorded[], input: Items | undefined): Start | undefined {
+    const last = responses.at(-1);
+    if (last === undefined) {
+      return undefined;
+    }
+    const { output, agent: name } = last.native;
+    const [head, turn] = splitLastTurn(items);
+    const lastCall = callsIn(responses.flatMap(({ native }) => native.output)).at(-1);
+    const hasCall = lastCall === undefined || callsIn(turn).some(({ callId }) => callId === lastCall.callId);
+    const hasInput = input === undefined || isSame(head.slice(-input.length), input);
+    const hasOutput = callsIn(output).length === 0 && isSame(this.masked(turn.slice(-output.length), last), output);
+    const isStored = isAnswered(items) && hasCall && hasInput && hasOutput;
+    if (!(isStored || this.acquired?.previous === "completed")) {
+      return undefined;
+    }
+    const agent = Object.assign(findAgent(this.place.agent, name), { inputGuardrails: [] });
+    // The session has the items without the mask.
+    const answer = isStored ? { ...last.native, output: turn.slice(-output.length) as typeof output } : last.native;
+    return { agent, input: isStored ? items.slice(0, -output.length) : (input ?? []), session: undefined, answer };
+  }
+
+  private async fromState(state: AnyState, items: Items, responses: readonly Recorded[]): Promise<Start> {
+    if (hasPassed(splitLastTurn(items)[1], state)) {
+      const options = { context: state._context.context, maxTurns: state._maxTurns };
+      return this.fromAnswer(items, responses, undefined) ?? { ...(await this.fromSession(items, responses)), options };
+    }
+    // The SDK will write these results again.
+    const waiting = state.getInterruptions().flatMap(({ rawItem }) => (rawItem.type === "function_call" ? rawItem.callId : []));
+    await this.pop(trailingResults(items, waiting));
+    return { agent: this.place.agent, input: state, session: this.place.session };
+  }
+
+  private async fromSession(items: Items, responses: readonly Recorded[]): Promise<Start> {
+    const count = unfinishedStep(items);
+    await this.pop(count);
+    const lastCall = callsIn(splitLastTurn(items.slice(0, items.length - count))[1]).at(-1)?.callId;
+    const at = responses.findLastIndex(({ native }) => callsIn(native.output).some(({ callId }) => callId === lastCall));
+    // After a handoff, only the agent that had the turn makes the request whose response was recorded.
+    const name = (responses[at + 1] ?? responses[at])?.native.agent;
+    return { agent: findAgent(this.place.agent, name), input: [], session: this.place.session };
+  }
+
+  private async newTurn(input: Input): Promise<Start> {
+    const { recorder, sessionId, agent, session } = this.place;
+    const isOpen = unanswered(splitLastTurn(await this.items())[1]).length > 0;
+    // A run that is still in progress may write the results itself.
+    const running = isOpen ? await orNothing(recorder.runs(sessionId, { status: "running" })) : [];
+    const hasRival = running?.some(({ id }) => id !== this.acquired?.run.id);
+    return { agent, session, input: await withoutDanglingCalls(recorder, sessionId, input, hasRival ? undefined : session) };
+  }
+
+  private load(text: string): Promise<AnyState> {
+    const { agent, context } = this.place;
+    return context === undefined
+      ? RunState.fromString(agent, text)
+      : RunState.fromStringWithContext(agent, text, context instanceof RunContext ? context : new RunContext(context));
+  }
+
+  /** Lets the calls whose approval is no longer pending reach their guard, which runs or rejects them. */
+  private async releaseDecided(state: AnyState): Promise<void> {
+    for (const item of state.getInterruptions()) {
+      const call = item.rawItem;
+      if (call.type !== "function_call" || !this.place.recorder.guards.get(call.name)?.approval) {
+        continue;
+      }
+      const tool = (await item.agent.getAllTools(state._context)).find(({ name }) => name === call.name);
+      if (tool?.type === "function" && !(await tool.needsApproval(state._context, argumentsOf(call.arguments), call.callId))) {
+        state.approve(item);
+      }
+    }
+  }
+
+  private async acquire(items?: Items): Promise<void> {
+    const { recorder, scope, sessionId } = this.place;
+    this.acquired = await recorder.acquire(scope, sessionId, items && { messages: neutral(items) });
+  }
+
+  /** Returns the run's outermost responses that have not been replaced. */
+  private async responses(): Promise<Recorded[]> {
+    const { db, sessionId, recorder } = this.place;
+    const found = new Map<string, Recorded>();
+    if (this.acquired?.previous === undefined) {
+      return [];
+    }
+    for await (const event of db.sessions.events(sessionId, { types: ["llm_response"] })) {
+      const payload = event.payload as unknown as Recorded & Record<string, unknown> & { replaces?: string[] };
+      if (payload.run === this.acquired.run.id && payload.agent === recorder.agent && !payload.parent && !payload.duplicate) {
+        for (const key of payload.replaces ?? []) {
+          found.delete(key);
+        }
+        found.set(String(payload.key), payload);
+      }
+    }
+    return [...found.values()];
+  }
+
+  /** Returns the run's input if it was a text. One that the mask changes is in the slot instead. */
+  private async recordedInput(): Promise<Items | undefined> {
+    const { recorder } = this.place;
+    const [part, ...others] = (this.acquired?.previous && (await recorder.inputOf(this.acquired.run)).at(-1)?.parts) || [];
+    return part?.type === "text" && others.length === 0 ? itemsOf(String(part.content)) : undefined;
+  }
+
+  /** Keeps a mistaken call from marking the run as failed. */
+  private async keepStatus(): Promise<void> {
+    const previous = this.acquired?.previous;
+    if (previous === "completed" || previous === "paused" || previous === "ready") {
+      await this.place.scope.end({ isInterrupted: previous !== "completed" });
+    }
+  }
+
+  private masked(items: Items, { masked }: Recorded): Items {
+    return masked ? (this.place.mask(JSON.parse(JSON.stringify(items))) as unknown as Items) : items;
+  }
+
+  private async stored(): Promise<StoredState | undefined> {
+    return this.place.recorder.guards.size > 0 ? orNothing(this.place.slot.load()) : undefined;
+  }
+
+  private async items(limit?: number): Promise<Items> {
+    return (await this.place.session?.getItems(limit)) ?? [];
+  }
+
+  private async pop(count: number): Promise<void> {
+    for (let left = count; left > 0; left--) {
+      await this.place.session?.popItem();
+    }
+  }
+}
+
+/** Gives a result to each call that an earlier turn left open, in the session and in the input. */
+export async function withoutDanglingCalls(
+  recorder: Recorder,
+  sessionId: string,
+  input: Input,
+  session: Session | undefined,
+): Promise<Input> {
+  const resultsOf = async (items: Items): Promise<Map<string, AgentInputItem>> => {
+    const dangling = await recorder.danglingCalls(sessionId, neutral(items));
+    return new Map(dangling.map(({ id, name, result }) => [id, resultItem({ name, callId: id }, result.content)]));
+  };
+  const [given, [, turn]] = [itemsOf(input), splitLastTurn((await session?.getItems()) ?? [])];
+  const stored = await resultsOf([...turn, ...given]);
+  const results = unanswered(turn).flatMap(({ callId }) => stored.get(callId) ?? []);
+  await (results.length > 0 ? session?.addItems(results) : undefined);
+  const open = unanswered(splitLastTurn(given)[0]);
+  const waiting: Items = [];
+  const complete = given.flatMap((item) => {
+    waiting.push(...open.flatMap((call) => (call === item && stored.get(call.callId)) || []));
+    return hasRole(item, "user") ? [...waiting.splice(0), item] : [item];
+  });
+  return open.length > 0 ? complete : input;
+}
+
+/** Returns the ids of the calls in a state's last response. */
+function plannedIn(state: AnyState): string[] {
+  return callsIn(state._modelResponses.at(-1)?.output ?? []).map(({ callId }) => callId);
+}
+
+/** Returns whether the items have a result for every call at which a state stopped. */
+function hasPassed(items: Items, state: AnyState): boolean {
+  const isPlanned = ({ callId }: { callId: string }): boolean => plannedIn(state).includes(callId);
+  return callsIn(items).some(isPlanned) && !unanswered(items).some(isPlanned);
+}
+
+/** Returns whether the session's last turn is unfinished and began with this input. */
+function holds(items: Items, given: Items): boolean {
+  return given.length > 0 && !isAnswered(items) && isSame(splitLastTurn(items)[0].slice(-given.length), given);
+}
+
+function isSame(one: Items, other: Items): boolean {
+  return isDeepStrictEqual(neutral(one), neutral(other));
+}
+
+/** A run that reaches no guarded tool must work while the cluster is down. */
+function orNothing<T>(reading: Promise<T>): Promise<T | undefined> {
+  return reading.catch((error: unknown) => (error instanceof Unavailable ? undefined : Promise.reject(error)));
+}

@@ -1,0 +1,203 @@
+/** The function tools that a recorded agent uses in place of its own. */
+
+import { AsyncLocalStorage } from "node:async_hooks";
+import { type FunctionTool, invokeFunctionTool, type RunContext } from "@openai/agents";
+import {
+  hasDynamicFunctionToolApprovalPolicy,
+  prepareFunctionToolInput,
+  setFunctionToolPreparedInput,
+} from "@openai/agents-core/utils/internal";
+import { QuotaExceeded, StatehouseError } from "statehouse-client";
+import {
+  type CheckedArguments,
+  Diverged,
+  GuardError,
+  nestedToolCall,
+  RecordedError,
+  type Recorder,
+  RunLost,
+  RunPaused,
+  type ToolCall,
+  type ToolRequest,
+  type ToolResult,
+} from "statehouse-client/runs";
+import { activeSession, innermost, outermostRun } from "./active.js";
+import { argumentsOf, storedOutput } from "./conversion.js";
+import { type Invocation, observe, requireObservable } from "./failures.js";
+
+// biome-ignore lint/suspicious/noExplicitAny: the SDK's own `Tool` type leaves these parameters open
+export type AnyFunctionTool = FunctionTool<any, any, any>;
+type Details = Parameters<AnyFunctionTool["invoke"]>[2];
+type Begin = (request: ToolRequest) => ToolCall | undefined;
+
+/** The errors that end the run instead of reaching the model. */
+const FATAL = [RunPaused, RunLost, GuardError, QuotaExceeded, Diverged];
+
+const recordedInvokers = new WeakSet<object>();
+/** The guarded calls in progress beside the calling code, apart from those of enclosing and nested agents. */
+const siblings = new AsyncLocalStorage<Set<Promise<unknown>>>();
+
+/** An agent tool has stopped for one of the SDK's own approvals, so its output is not its result. */
+class Interrupted extends Error {}
+
+/** Returns a copy of a tool whose calls are recorded and guarded. */
+export function recordedTool(tool: AnyFunctionTool, recorder: Recorder): AnyFunctionTool {
+  const guard = recorder.guards.get(tool.name);
+  const begin = (request: ToolRequest): ToolCall => recorder.toolCall(activeSession(), request);
+  const outer = intercepted(tool, begin, guard !== undefined);
+  if (!guard?.approval) {
+    return outer;
+  }
+  const own = outer.needsApproval;
+  const mustWait: AnyFunctionTool["needsApproval"] = async (context, input, callId = "") =>
+    (await begin(requestOf(tool, callId, JSON.stringify(input))).pendingApproval()) !== undefined ||
+    own(context, input, callId);
+  // A subagent's pause must end the whole run, which `invoke` does. And if `needsApproval` is a function, the SDK interrupts
+  // a malformed call without asking it, so that no approver would ever see that call.
+  const canInterrupt = (run = outermostRun()): boolean => run !== undefined && !run.malformed?.includes(tool.name);
+  return Object.defineProperty(outer, "needsApproval", { get: () => (canInterrupt() ? mustWait : own), enumerable: true });
+}
+
+/** Returns a copy of an unrecorded agent's tool that passes the guard of an enclosing run. */
+export function nestedTool(tool: AnyFunctionTool): AnyFunctionTool {
+  return intercepted(tool, (request) => nestedToolCall(tool.invoke, request), true);
+}
+
+/** Returns whether a tool's calls reach a recorder. */
+export function isIntercepted(tool: AnyFunctionTool): boolean {
+  return recordedInvokers.has(tool.invoke);
+}
+
+/** Returns whether `Agent.asTool` made a tool. Only such a tool can take stream listeners. */
+export function isAgentTool(tool: object): boolean {
+  return typeof Reflect.get(tool, "on") === "function";
+}
+
+/** Runs a task whose tool calls are siblings. */
+export function withSiblings<T>(task: () => T): T {
+  return siblings.run(new Set(), task);
+}
+
+function intercepted(tool: AnyFunctionTool, begin: Begin, isGuarded: boolean): AnyFunctionTool {
+  const invoke: AnyFunctionTool["invoke"] = (context, input, details) => {
+    const call = begin(requestOf(tool, details?.toolCall?.callId ?? "", input));
+    return call ? new ToolRun(tool, call, context, input, details).run() : tool.invoke(context, input, details);
+  };
+  recordedInvokers.add(invoke);
+  // The SDK finds a tool's schema through `invoke`, so it now passes the model's arguments to the policy unparsed.
+  const needsApproval: AnyFunctionTool["needsApproval"] = (context, input, callId) => {
+    const result = prepareFunctionToolInput(tool, JSON.stringify(input))?.result;
+    return tool.needsApproval(context, result?.success ? result.value : input, callId);
+  };
+  const outer = Object.create(Object.getPrototypeOf(tool), Object.getOwnPropertyDescriptors(tool));
+  return Object.assign(outer, {
+    invoke,
+    ...(hasDynamicFunctionToolApprovalPolicy(tool) && { needsApproval }),
+    // The SDK's own timeout would tell the model, which might call the tool again.
+    ...(isGuarded && { timeoutMs: undefined }),
+  });
+}
+
+function requestOf(tool: AnyFunctionTool, id: string, input: string): ToolRequest {
+  const validate = (): unknown => {
+    const result = prepareFunctionToolInput(tool, input)?.result ?? { success: true, value: argumentsOf(input) };
+    if (!result.success) {
+      throw result.error;
+    }
+    return result.value;
+  };
+  return {
+    id,
+    name: tool.name,
+    arguments: argumentsOf(input),
+    validate,
+    isControlFlow: (error) => error instanceof Interrupted,
+  };
+}
+
+/** One call of a tool. */
+class ToolRun {
+  constructor(
+    private readonly tool: AnyFunctionTool,
+    private readonly call: ToolCall,
+    private readonly context: RunContext,
+    private readonly input: string,
+    private readonly details: Details,
+  ) {}
+
+  async run(): Promise<unknown> {
+    const [others, running] = [siblings.getStore(), this.outcome()];
+    if (this.call.guard !== undefined) {
+      others?.add(running);
+    }
+    try {
+      return await running.finally(() => others?.delete(running));
+    } catch (error) {
+      if (error instanceof Interrupted) {
+        return "";
+      }
+      if (error instanceof StatehouseError) {
+        // The SDK aborts the other calls of the response, which would leave their outcomes unknown.
+        await Promise.allSettled(others ?? []);
+      }
+      throw error;
+    }
+  }
+
+  private async outcome(): Promise<unknown> {
+    if (this.call.guard !== undefined) {
+      await requireObservable();
+    }
+    try {
+      const outcome = await this.call.run(
+        (checked) => withSiblings(() => this.execute(checked)),
+        (invocation) => this.describe(invocation),
+      );
+      if ("pause" in outcome) {
+        throw new RunPaused(outcome.pause);
+      }
+      return "output" in outcome ? outcome.output.output : structuredClone(outcome.substitute.content);
+    } catch (error) {
+      // The model has seen this error in an earlier attempt, so it was not fatal.
+      return error instanceof RecordedError ? error.message : Promise.reject(error);
+    }
+  }
+
+  private async execute(checked: CheckedArguments | undefined): Promise<Invocation> {
+    const { tool, call, context, input, details = {} } = this;
+    const prepared = prepareFunctionToolInput(tool, input);
+    if (prepared !== undefined) {
+      const result = checked ? { success: true as const, value: checked.validated } : prepared.result;
+      setFunctionToolPreparedInput(details, { ...prepared, result });
+    }
+    const limited = { ...tool, timeoutBehavior: "raise_exception" as const };
+    const invoke = (): Promise<unknown> =>
+      call.guard
+        ? invokeFunctionTool({ tool: limited, runContext: context, input, details })
+        : tool.invoke(context, input, details);
+    let invocation: Invocation;
+    try {
+      // A tool that `tool()` did not build has no handler that hides its errors.
+      invocation = prepared ? await observe(invoke) : { output: await invoke(), isErrorResult: false };
+    } catch (error) {
+      throw isFatal(innermost(error)) ? innermost(error) : error;
+    }
+    const error = innermost(invocation.thrown?.error);
+    if (invocation.thrown && (call.guard || isFatal(error))) {
+      throw error;
+    }
+    if (isAgentTool(tool) && invocation.output === "") {
+      throw new Interrupted("a subagent waits for the application's approval");
+    }
+    return invocation;
+  }
+
+  private describe({ output, thrown, isErrorResult }: Invocation): ToolResult {
+    const content = storedOutput(output, this.tool.outputSchema !== undefined);
+    return { content, status: thrown || isErrorResult ? "error" : "ok" };
+  }
+}
+
+function isFatal(error: unknown): boolean {
+  return FATAL.some((kind) => error instanceof kind);
+}

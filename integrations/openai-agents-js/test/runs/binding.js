@@ -1,0 +1,109 @@
+// The shared agents of the contract and of the conversations, built with the OpenAI Agents SDK.
+import { randomUUID } from "node:crypto";
+import { Agent, MemorySession, RunState, run, setTracingDisabled, tool, Usage } from "@openai/agents";
+import { RunPaused } from "statehouse-client/runs";
+import { StatehouseRunner, StatehouseSession } from "statehouse-openai-agents";
+import { z } from "zod";
+
+setTracingDisabled(true);
+
+/** Converts a request's items to the messages that the shared models take. */
+function messagesOf(input) {
+  const messages = [];
+  for (const item of typeof input === "string" ? [{ role: "user", content: input }] : input) {
+    if (item.type === "function_call_result") {
+      messages.push({ role: "tool", callId: item.callId, text: item.output.text ?? item.output[0].text });
+    } else if (item.type === "function_call" && messages.at(-1).role === "assistant") {
+      messages.at(-1).callIds.push(item.callId);
+    } else {
+      const text = item.content?.[0]?.text ?? item.content;
+      messages.push({ role: item.role ?? "assistant", text, callIds: item.callId ? [item.callId] : [] });
+    }
+  }
+  return messages;
+}
+
+/** Returns a model whose responses come from `answer`. */
+export function modelOf(answer) {
+  async function getResponse({ input }) {
+    const { calls, text } = await answer(messagesOf(input));
+    const content = [{ type: "output_text", text }];
+    const output = calls?.map(({ id, name, args, raw }) => ({
+      type: "function_call",
+      callId: id,
+      name,
+      arguments: raw ?? JSON.stringify(args),
+    })) ?? [{ type: "message", id: randomUUID(), role: "assistant", status: "completed", content }];
+    return { output, usage: new Usage({ inputTokens: 100, outputTokens: 10, totalTokens: 110 }) };
+  }
+  async function* getStreamedResponse(request) {
+    yield { type: "response_done", response: { id: randomUUID(), ...(await getResponse(request)) } };
+  }
+  return { model: "scripted", getResponse, getStreamedResponse };
+}
+
+/** Returns the answer of a run, or its pause. */
+export async function outcome(running) {
+  try {
+    const result = await running;
+    for await (const _ of result.completed ? result : []) {
+      // A stream reports the run's error to its reader.
+    }
+    return result.interruptions.length > 0 ? { kind: "approval", result } : result.finalOutput;
+  } catch (error) {
+    return error instanceof RunPaused ? error.pause : Promise.reject(error);
+  }
+}
+
+export function build({ db, options, instructions, plan, tools: given, isRerun = false, stream = false }) {
+  const house = new StatehouseRunner(db, "support", options);
+  const parameters = z.object({ order: z.string(), amount: z.number().default(0) });
+  const errorFunction = (_context, error) => error.message;
+  const tools = Object.entries(given).map(([name, one]) =>
+    tool({ name, description: one.description, parameters, execute: (args) => one.run(args), errorFunction }),
+  );
+  const model = modelOf(async (messages) => {
+    const results = messages.filter(({ role }) => role === "tool").map(({ text }) => text);
+    const next = await plan(messages[0].text, results);
+    return next.id ? { calls: [next] } : { text: next };
+  });
+  const agent = new Agent({ name: "support", instructions, model, tools });
+  const namespace = `${db.erasures.namespace}-threads`;
+  const place = (sessionId) => ({
+    session: isRerun ? new MemorySession({ sessionId }) : new StatehouseSession({ sessionId, client: db, namespace }),
+    stream,
+  });
+  let last;
+  const resume = async (sessionId) => (last = await outcome(house.resume(agent, place(sessionId))));
+  const forge = async (sessionId) => {
+    const state = await RunState.fromString(house.wrap(agent), last.result.state.toString());
+    state.approve(state.getInterruptions()[0]);
+    return outcome(house.run(agent, state, place(sessionId)));
+  };
+  return { house, resume, forge, ask: (sessionId, text) => outcome(house.run(agent, text, place(sessionId))) };
+}
+
+export function adapter({ db, options, instructions, answer, tools: given, subagent, memory, stream = false }) {
+  const [house, own] = ["support", "billing"].map((name) => new StatehouseRunner(db, name, options));
+  const model = modelOf(answer);
+  const [lookup, refund] = ["lookup", "refund"].map((name) =>
+    tool({ name, description: name, parameters: given[name].schema(z), execute: (args) => given[name].run(args) }),
+  );
+  const billing = new Agent({ name: "billing", model, tools: [refund] });
+  const delegate = tool({
+    name: "delegate",
+    description: "delegate",
+    parameters: z.object({ task: z.string() }),
+    execute: async ({ task }) => (await (subagent === "plain" ? run(billing, task) : own.run(billing, task))).finalOutput,
+  });
+  const agent = new Agent({ name: "support", instructions, model, tools: [lookup, refund, delegate] });
+  const place = (sessionId) => {
+    memory.set(sessionId, memory.get(sessionId) ?? new MemorySession({ sessionId }));
+    return { session: memory.get(sessionId), stream };
+  };
+  return {
+    house,
+    say: (sessionId, text, statehouse) => outcome(house.run(agent, text, { ...place(sessionId), statehouse })),
+    resume: (sessionId) => outcome(house.resume(agent, place(sessionId))),
+  };
+}
