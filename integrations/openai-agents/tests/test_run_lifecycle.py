@@ -10,7 +10,7 @@ from agents import Agent, Runner, SQLiteSession, function_tool
 from agents.mcp import MCPServerStdio
 from agents.testing.model import ModelStep, ScriptedModel, assistant_message, function_call
 from statehouse import Client
-from statehouse.runs import ErrorResult, Guard, RunPaused, current_run
+from statehouse.runs import ErrorResult, Guard, RunPaused, RunSuperseded, current_run
 
 from statehouse_openai_agents import StatehouseRunner
 from statehouse_openai_agents._conversion import items_of
@@ -132,6 +132,15 @@ async def test_a_message_during_a_pause_drops_the_state_and_answers_the_call(des
     assert (await desk.resume()).final_output == "hello"
     assert desk.requests[-1][2]["output"].startswith("Not executed: the user sent another message")
     assert await desk.history() == ["user", *STEP, "user", "assistant"]
+
+
+async def test_a_state_cannot_continue_a_superseded_run(desk):
+    desk.build(Guard(approval=True))
+    state = (await desk.say("refund A")).to_state()
+    await desk.say("refund B")
+    with pytest.raises(RunSuperseded):
+        await desk.say(state)
+    assert (await desk.history(), desk.statuses()[1]) == (["user", *STEP, "user", STEP[0]], "paused")
 
 
 async def test_an_open_call_in_an_input_list_gets_a_result(desk):

@@ -11,7 +11,7 @@ from typing import Any
 
 from agents import Agent, FunctionTool, RunContextWrapper, RunState, Session
 from statehouse import Unavailable
-from statehouse.runs import Recorder
+from statehouse.runs import Recorder, RunSuperseded
 from statehouse.runs.binding import RunScope, offload
 
 from ._agents import find_agent
@@ -68,9 +68,12 @@ class Starter:
         await self.scope.aacquire(neutral(items_of(state._original_input)))
         await self._has_state()
         items = await self._items()
-        if not self.scope.previous:
-            return Start(self.agent, state, self.session)
-        return await self._from_answer(items) or await self._from_state(state, items)
+        if self.scope.previous:
+            return await self._from_answer(items) or await self._from_state(state, items)
+        if split_last_turn(items)[1] and _has_passed(items, state):
+            await self.scope.arelease()
+            raise RunSuperseded(f"session {self.scope.session_id} has moved past this state; its run has ended")
+        return Start(self.agent, state, self.session)
 
     async def without_input(self) -> Start:
         """Continues the session's unfinished run."""
@@ -119,12 +122,7 @@ class Starter:
         return Start(agent, history, None, answer=answer)
 
     async def _from_state(self, state: RunState[Any], items: list[Item]) -> Start:
-        turn = split_last_turn(items)[1]
-        planned = {getattr(item, "call_id", None) for one in state._model_responses[-1:] for item in one.output} - {
-            None
-        }
-        is_stored = any(item.get("call_id") in planned for item in turn)
-        if is_stored and not any(call["call_id"] in planned for call in unanswered(turn)):
+        if _has_passed(split_last_turn(items)[1], state):
             start = await self._from_session(items)
             start.options = {"context": state._context and state._context.context, "max_turns": state._max_turns}
             return start
@@ -153,7 +151,7 @@ class Starter:
 
     async def _new_turn(self, input: Any) -> Start:
         start = Start(self.agent, input, self.session)
-        is_open = unanswered(split_last_turn(await self._items())[1])
+        is_open = bool(unanswered(split_last_turn(await self._items())[1]))
         if is_open and await offload(self._has_live_rival):
             return start
         return await without_dangling_calls(self.recorder, self.scope.session_id, start)
@@ -216,6 +214,13 @@ async def _with_results(recorder: Recorder, session_id: str, input: Any) -> Any:
             waiting.append(output_item(item["call_id"], results[item["call_id"]]))
         items.append(item)
     return items
+
+
+def _has_passed(items: list[Item], state: RunState[Any]) -> bool:
+    """Whether the items have an output for every call at which a state stopped."""
+    planned = {getattr(item, "call_id", None) for one in state._model_responses[-1:] for item in one.output} - {None}
+    is_stored = any(item.get("call_id") in planned for item in items)
+    return is_stored and not any(call["call_id"] in planned for call in unanswered(items))
 
 
 def _holds(items: list[Item], given: list[Item]) -> bool:

@@ -164,9 +164,9 @@ class StatehouseCapability(Recorder, AbstractCapability[Any]):
         """Whether a conversation without a guard's deferred request has open calls, or the answer of a run."""
         if conversation.deferred_tool_requests or not conversation.messages:
             return False
-        return bool(
-            open_calls(conversation.messages) or await offload(partial(self.runs, conversation.conversation_id))
-        )
+        if open_calls(conversation.messages):
+            return True
+        return bool(await offload(partial(self.runs, conversation.conversation_id)))
 
     def _check_guards(self, names: Iterable[str]) -> None:
         if not self._are_guards_checked:
