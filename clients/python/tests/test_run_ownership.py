@@ -110,7 +110,6 @@ def test_a_run_whose_scope_was_dropped_or_that_is_idle_ends_although_its_worker_
     model(house, HI, PLAN, "inferred")
     gc.collect()
     eventually(lambda: [run.status for name in ("s", "inferred") for run in house.runs(name)] == ["failed"] * 2)
-    assert house._settings.inferred == {}
 
 
 def test_a_dead_workers_run_is_listed_as_abandoned(db):
@@ -145,6 +144,22 @@ def test_a_run_that_only_records_works_during_an_outage(db, outage, mode):  # no
     outage.clear()
     house.flush()
     assert (statuses(house), types(db)) == (["completed"], ["user_message", "llm_request", "llm_response"])
+
+
+def test_a_message_that_is_sent_again_during_an_outage_cannot_repeat_an_effect(db, outage):  # noqa: F811
+    house, replan = (
+        recorder(db, guards={"refund": Guard()}),
+        {"role": "assistant", "parts": [call_part("d", "refund", {})]},
+    )
+    with pytest.raises(TimeoutError), RunScope("s", house):
+        model(house, HI, PLAN)
+        tool(house, lambda: outage.set() or "sent")
+        raise TimeoutError
+    with pytest.raises(RunLost), RunScope("s", house):
+        model(house, HI, replan, during=outage.clear)
+        tool(house, pytest.fail, call_id="d")
+    with RunScope("s", house):
+        assert (model(house, HI, replan), tool(house, pytest.fail)) == (PLAN, "sent")
 
 
 @pytest.mark.parametrize("is_between_turns", [True, False])

@@ -161,6 +161,12 @@ def _defaults(value: Any, sent: Any, place: Place, source: Place) -> Iterator[tu
         members = {one.name: getattr(value, one.name) for one in dataclasses.fields(value)}
     else:
         return
+    if given is None and not place and len(members) == 1:
+        ((name, part),) = members.items()
+        if _get(sent, (name,)) is _MISSING and (_fields_set(part) is not None or dataclasses.is_dataclass(part)):
+            # Pydantic AI presents the fields of a tool's only parameter as the tool's own.
+            yield from _defaults(part, sent, (name,), ())
+            return
     if given is None:
         # A name that validation did not keep may be an alias, whose value must not be taken for a default.
         given = set(sent) if isinstance(sent, dict) and sent.keys() <= members.keys() else set(members)

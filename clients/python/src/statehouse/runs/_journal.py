@@ -4,7 +4,7 @@ import logging
 import threading
 import time
 from collections import OrderedDict, deque
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any
@@ -50,6 +50,8 @@ class Write:
     """The fence or the start of the run that makes a model request."""
     first_sequence: int | None = None
     """Refuses a model request that was encoded against the events of a session that has since been removed."""
+    forfeit: Callable[[], None] | None = None
+    """If set, a buffered start is not forced. This is called if the invocation should have continued another run."""
     size: int = 0
     """The bytes that it takes in the outage buffer."""
 
@@ -206,7 +208,11 @@ class Journal:
         """Calls the write's method and returns its response, which has `recorded` only if the events were written."""
         with self.lock:
             self.flush()
-        response = self._send(write, wait)
+        try:
+            response = self._send(write, wait)
+        except Refused:
+            self._owner.is_down = False
+            raise
         self._owner.is_down = False
         with self.lock, suppress(*UNREACHABLE):
             # The method has taken effect, so its caller must get the response.
@@ -307,6 +313,10 @@ class Journal:
         try:
             return self._send(write)
         except Refused as refusal:
+            if write.run and write.forfeit and refusal.details.get("reason") == "run_exists":
+                write.run = None
+                write.forfeit()
+                return self._deliver(write)
             if not write.reads:
                 raise
             _log.warning("recording a step of session %s without its read set: %s", self.id, refusal)
@@ -386,8 +396,10 @@ class Journal:
 
 def _unfenced(write: Write) -> Write:
     """Makes a model request acceptable whatever happens to its run before it is sent."""
-    start = (write.run or {}).get("start")
-    write.run = write.run | {"start": start | {"force": True}} if write.run and start else None
+    if not (write.run and "start" in write.run):
+        write.run = None
+    elif not write.forfeit:
+        write.run = write.run | {"start": write.run["start"] | {"force": True}}
     write.first_sequence = None
     return write
 

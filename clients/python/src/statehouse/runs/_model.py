@@ -218,6 +218,7 @@ class ModelCall:
     def _record_request(self, events: list[Event], reads: _ambient.Reads, fence: Json) -> None:
         journal, run = self._journal, self._run
         write = Write(events, labels=run.labels(self._settings), run=fence, first_sequence=journal.first_sequence)
+        write.forfeit = run.forfeit if run.settings.guards else None
         if events:
             journal.attach_reads(write, events[-1], reads)
         if self._settings.reserve:

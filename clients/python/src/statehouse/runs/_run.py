@@ -135,7 +135,13 @@ class Run:
 
     def recreate(self) -> None:
         """Creates the run's record again after its session was removed."""
+        self.require_open()
         self.db.execute("runs.acquire", self._recreation())
+
+    def forfeit(self) -> None:
+        """Gives up a run that began during an outage in place of another, whose effects it could repeat."""
+        self.end = "failed"
+        self._worker.disown(self)
 
     def synchronize(self, journal: Journal) -> None:
         """Makes a subagent's journal, or one that was evicted, show what earlier attempts recorded."""

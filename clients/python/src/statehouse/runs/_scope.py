@@ -1,5 +1,6 @@
 """Marks the extent of a run, and finds the run to which a step belongs."""
 
+import os
 import threading
 import time
 import weakref
@@ -8,7 +9,7 @@ from contextlib import ExitStack, contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass
 from functools import partial
-from typing import TYPE_CHECKING, Any, Literal
+from typing import TYPE_CHECKING, Any, ClassVar, Literal
 
 from ._digest import digest, to_json
 from ._run import End, Mode, Run, is_idle
@@ -86,6 +87,11 @@ class RunScope:
         """The run's status before this attempt acquired it; None if the run is new or has not started."""
         run = self._main()
         return run.previous if run else None
+
+    @property
+    def is_released(self) -> bool:
+        """Whether the invocation has ended."""
+        return self._end is not None
 
     @property
     def pauses(self) -> list[Pause]:
@@ -194,10 +200,11 @@ class RunScope:
 class Membership:
     """Joins a step to its run. It reads the caller's context when it is created, and can then be used in any thread.
 
-    Without a scope, the run is inferred from the steps of the recorder in the session.
+    Without a scope, the run is inferred from the steps that the process makes for the agent in the session.
     """
 
     _inferring = threading.RLock()
+    _inferred: ClassVar[dict[tuple[object, ...], Run]] = {}
 
     def __init__(self, recorder: "Recorder", session_id: str) -> None:
         self._recorder, self._session_id = recorder, session_id
@@ -229,35 +236,44 @@ class Membership:
         with self._inferring:
             run.steps.discard(self)
             run.last_step = time.monotonic()
-            is_inferred = self._settings.inferred.get(self._session_id) is run and not self._inherited
+            place = _place(self._settings, self._session_id)
+            is_inferred = self._inferred.get(place) is run and not self._inherited
             if not (is_inferred and (end or run.pauses or not run.is_started)) or run.steps:
                 return
-            del self._settings.inferred[self._session_id]
+            del self._inferred[place]
         run.release(end or "failed", error_text(error) if error else None)
 
     def _infer(self, is_new_turn: bool) -> Run:
-        runs = self._settings.inferred
+        runs, place = self._inferred, _place(self._settings, self._session_id)
         with self._inferring:
-            old = runs.pop(self._session_id, None)
+            old = runs.pop(place, None)
             if old and not old.end and (old.steps or not is_new_turn):
                 run, old = old, None
             else:
                 run = Run(
                     self._settings, self._session_id, "resume" if self._is_resuming else None, {}, "agent", _expire
                 )
-            runs[self._session_id] = run
+            runs[place] = run
             run.steps.add(self)
         if old:
             old.release("failed", "the turn ended without an answer")
         return run
 
 
+def _place(settings: Settings, session_id: str) -> tuple[object, ...]:
+    """Identifies an inferred run. Equal recorders share it, since one would otherwise wait for the other's to be idle."""
+    journals = settings.journals
+    cluster = (settings.workers, os.getpid(), journals.db.options.addresses, settings.namespace)
+    return *cluster, frozenset(journals.labels.items()), session_id
+
+
 def _expire(run: Run) -> bool:
     """Forgets an inferred run if it is idle."""
+    place = _place(run.settings, run.info.session_id)
     with Membership._inferring:
-        is_expired = run.settings.inferred.get(run.info.session_id) is run and is_idle(run)
+        is_expired = Membership._inferred.get(place) is run and (is_idle(run) or run.db._calls.connections.is_closed)
         if is_expired:
-            del run.settings.inferred[run.info.session_id]
+            del Membership._inferred[place]
         return is_expired
 
 

@@ -33,8 +33,6 @@ class Settings:
     on_message: str
     version: str | None
     workers: Workers = PROCESS
-    inferred: dict[str, "Run"] = field(default_factory=dict)
-    """The runs of steps that are made outside a scope, by session."""
 
     @property
     def namespace(self) -> str:
