@@ -2,6 +2,7 @@
 
 import asyncio
 import uuid
+from concurrent.futures import ThreadPoolExecutor
 from decimal import Decimal
 
 import pytest
@@ -9,6 +10,7 @@ from langchain.agents import create_agent
 from langchain.agents.middleware import wrap_tool_call
 from langchain.tools import ToolRuntime, tool
 from langchain_core.messages import ToolMessage
+from langchain_core.runnables import RunnableConfig
 from langgraph.checkpoint.memory import InMemorySaver
 from pydantic import BaseModel, Field, SecretStr
 from refund_agent import Agent, Scripted, answer, thread
@@ -42,12 +44,15 @@ def test_a_deep_agents_built_in_subagent_passes_the_guard(shop, is_async):
     assert (say("t"), shop.payments) == ("Done: Done: sent 5", ["A 5"])
 
 
-def test_a_plain_subagent_is_guarded_only_inside_the_recorded_run(shop):
+@pytest.mark.parametrize("in_thread", [False, True])
+def test_a_plain_subagent_is_guarded_only_inside_the_recorded_run(shop, in_thread):
     plain = create_agent(Scripted(shop=shop), shop.tools())
 
-    def clerk(order: str) -> str:
+    def clerk(order: str, config: RunnableConfig) -> str:
         """Asks a subagent."""
-        return answer(plain.invoke({"messages": [("user", f"pay {order} 5")]}))
+        request = {"messages": [("user", f"pay {order} 5")]}
+        with ThreadPoolExecutor(1) as pool:
+            return answer(pool.submit(plain.invoke, request, config).result() if in_thread else plain.invoke(request))
 
     agent = Agent(shop, [clerk, *shop.tools()], in_memory=True, guards={"refund": Guard(approval=True)})
     assert (agent.say("s", "use clerk A"), shop.payments) == (PAUSED, [])

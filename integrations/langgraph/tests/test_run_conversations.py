@@ -1,13 +1,16 @@
 """The shared conversations, on `create_agent`."""
 
 import asyncio
+import re
+from operator import itemgetter
 
+import pytest
 from langchain.agents import create_agent
 from langchain.tools import tool
 from langgraph.checkpoint.memory import InMemorySaver
 from pydantic import Field, create_model
 from refund_agent import Scripted
-from run_conversations import Adapter, Conversations
+from run_conversations import CASES, Adapter, Conversations
 
 from langgraph_checkpoint_statehouse.middleware import StatehouseMiddleware, aresume, resume
 
@@ -75,3 +78,13 @@ class TestSync(Conversations):
 
 class TestAsync(Conversations):
     adapter = AsyncLangChain
+
+    @pytest.mark.long
+    @pytest.mark.parametrize(
+        "case",
+        [one for one in CASES["conversations"] if re.search("worker|subagent|message", one["name"])],
+        ids=itemgetter("name"),
+    )
+    def test_conversation(self, address, namespace, case):
+        """Only the cases in which the asynchronous path has code of its own."""
+        super().test_conversation(address, namespace, case)

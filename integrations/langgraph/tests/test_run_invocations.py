@@ -52,6 +52,17 @@ def test_a_dropped_stream_ends_its_run_and_can_be_resumed(shop):
     assert statuses(agent) == ["completed", "failed"]
 
 
+def test_event_streams_and_batches_are_runs(shop):
+    agent = Agent(shop, in_memory=True, guards={"refund": Guard(approval=True)})
+
+    async def events():
+        return {event["event"] async for event in agent.graph.astream_events(said("price A"), thread("s"))}
+
+    assert "on_tool_end" in asyncio.run(events())
+    agent.graph.batch([said("pay A 5"), said("hi")], [thread("s"), thread("t")])
+    assert (statuses(agent), [run.status for run in agent.house.runs("t")]) == (["completed", "paused"], ["completed"])
+
+
 def test_the_applications_interrupts_pause_one_run(shop):
     def confirm(order: str) -> str:
         """Asks the user."""
@@ -130,6 +141,25 @@ def test_the_input_is_stored_before_the_run_starts(shop, kind):
     shop.plan = lambda messages: order.append("asked") or asked.set() or plan(messages)
     agent.say("s", "hi")
     assert order[0] == "stored"
+
+
+@pytest.mark.parametrize("kind", [Agent, AsyncAgent])
+def test_no_run_starts_if_the_input_cannot_be_stored(shop, kind):
+    def fail(*arguments):
+        raise ConnectionError
+
+    agent = kind(shop, in_memory=True)
+    agent.graph.checkpointer.put = fail
+    with pytest.raises(ConnectionError):
+        agent.say("s", "hi")
+    assert (shop.model_calls, list(shop.db.sessions.list())) == (0, [])
+
+
+def test_a_graph_without_a_recorder_stores_what_it_stored_before(shop):
+    graph = create_agent(Scripted(shop=shop), shop.tools(), checkpointer=InMemorySaver())
+    graph.invoke(said("pay A 5"), thread("s"), interrupt_before=["tools"])
+    assert (answer(resume(graph, "s")), list(shop.db.sessions.list())) == ("Done: sent 5", [])
+    assert not any("statehouse_run" in one.metadata for one in graph.get_state_history(thread("s")))
 
 
 @pytest.mark.parametrize("earlier", [[], ["hi"]])

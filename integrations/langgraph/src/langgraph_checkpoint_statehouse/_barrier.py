@@ -5,34 +5,42 @@ LangGraph writes checkpoints in the background. A worker that died in between wo
 
 import asyncio
 import copy
-import threading
-from contextlib import suppress
+from collections.abc import Iterator
+from concurrent.futures import Future, InvalidStateError, wait
+from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from typing import Any
 
 from langgraph.checkpoint.base import BaseCheckpointSaver
 
-from statehouse.runs.binding import offload
+_WAIT_SECONDS_MAX = 60.0
 
-_WAIT_SECONDS_MAX = 30.0
+INPUT_STORED: ContextVar[Future[BaseException | None] | None] = ContextVar("statehouse_input_stored", default=None)
+"""Resolves to the error of the invocation's first checkpoint write, or to None if that succeeded."""
 
-INPUT_STORED: ContextVar[threading.Event | None] = ContextVar("statehouse_input_stored", default=None)
 
+def signaling(saver: BaseCheckpointSaver[Any], stored: Future[BaseException | None]) -> BaseCheckpointSaver[Any]:
+    """Returns a view of a checkpointer that resolves `stored` once its first write has ended."""
 
-def signaling(saver: BaseCheckpointSaver[Any], stored: threading.Event) -> BaseCheckpointSaver[Any]:
-    """Returns a view of a checkpointer that sets `stored` once its first write has ended."""
+    @contextmanager
+    def reported() -> Iterator[None]:
+        failure = None
+        try:
+            yield
+        except BaseException as error:
+            failure = error
+            raise
+        finally:
+            with suppress(InvalidStateError):
+                stored.set_result(failure)
 
     def put(*arguments: Any, **named: Any) -> Any:
-        try:
+        with reported():
             return saver.put(*arguments, **named)
-        finally:
-            stored.set()
 
     async def aput(*arguments: Any, **named: Any) -> Any:
-        try:
+        with reported():
             return await saver.aput(*arguments, **named)
-        finally:
-            stored.set()
 
     view = copy.copy(saver)
     vars(view).update(put=put, aput=aput)
@@ -40,16 +48,26 @@ def signaling(saver: BaseCheckpointSaver[Any], stored: threading.Event) -> BaseC
 
 
 def wait_for_input() -> None:
+    """Waits until the input is stored, or raises the error with which the invocation would end anyway."""
     stored = INPUT_STORED.get()
-    if stored and not stored.is_set():
-        with suppress(RuntimeError):
-            # Blocking an event loop would keep it from doing the write.
-            asyncio.get_running_loop()
-            return
-        stored.wait(_WAIT_SECONDS_MAX)
+    # Blocking an event loop would keep it from doing the write.
+    if stored and not stored.done() and not _is_in_event_loop():
+        wait([stored], _WAIT_SECONDS_MAX)
+    if stored and stored.done() and (failure := stored.result()):
+        raise failure
 
 
 async def await_input() -> None:
+    """Async version of `wait_for_input`."""
     stored = INPUT_STORED.get()
-    if stored and not stored.is_set():
-        await offload(lambda: stored.wait(_WAIT_SECONDS_MAX))
+    if stored and not stored.done():
+        await asyncio.wait([asyncio.wrap_future(stored)], timeout=_WAIT_SECONDS_MAX)
+    wait_for_input()
+
+
+def _is_in_event_loop() -> bool:
+    try:
+        asyncio.get_running_loop()
+    except RuntimeError:
+        return False
+    return True

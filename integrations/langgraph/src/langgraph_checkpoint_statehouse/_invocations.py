@@ -6,13 +6,14 @@ graph in which no recorder takes part behaves as before.
 """
 
 import copy
-import threading
-from collections.abc import AsyncIterator, Iterator, Mapping
-from contextlib import aclosing, closing, contextmanager
+from collections.abc import AsyncIterator, Callable, Generator, Iterator, Mapping
+from concurrent.futures import Future
+from contextlib import AbstractContextManager, aclosing, closing, contextmanager, nullcontext
 from contextvars import ContextVar
 from functools import wraps
 from typing import Any, Literal
 from uuid import UUID
+from weakref import ref
 
 from langchain_core.messages import HumanMessage, convert_to_messages
 from langchain_core.runnables import RunnableConfig
@@ -33,8 +34,13 @@ from ._conversion import decode, neutral
 from ._discovery import recorder_of
 from ._tool_calls import Backstop, Graph, with_enclosing_guards
 
+Entry = Callable[[], AbstractContextManager[None]]
+
 _RUN = "statehouse_run"
 """The checkpoint metadata that names the run, if that was known before the graph started."""
+
+_INVOCATION = "__statehouse_invocation"
+"""The configuration through which a graph finds its run in a thread that lacks the caller's context."""
 
 _AGENTS = ("langchain_create_agent", "deepagents")
 """The graphs whose input is the user's messages."""
@@ -70,10 +76,11 @@ class _Invocation:
             str(merged["thread_id"]), self._recorder, mode=self._mode, options=options, supersede="session"
         )
         self.config = merge_configs(config, {"callbacks": [_Interrupts(self.scope)]})
+        self._configure({_INVOCATION: ref(self)})
         saver = merged.get(CONFIG_KEY_CHECKPOINTER, graph.checkpointer)
         self._saver = saver if isinstance(saver, BaseCheckpointSaver) else None
         self._thread: RunnableConfig = {"configurable": {"thread_id": self.scope.session_id, "checkpoint_ns": ""}}
-        self._stored: threading.Event | None = None
+        self._stored: Future[BaseException | None] | None = None
 
     def begin(self) -> None:
         if self._is_eager:
@@ -97,10 +104,14 @@ class _Invocation:
         elif self._may_be_lost:
             self._restore_input(await self._graph.aget_state(self._state_config))
 
-    def watch_input(self, durability: str | None) -> None:
-        is_background = (durability or self._merged.get(CONFIG_KEY_DURABILITY, "async")) == "async"
-        if self._recorder and self._saver and self._mode == "new" and self.input is not None and is_background:
-            self._stored = threading.Event()
+    def watch_input(self, options: Json) -> None:
+        durability = options.get("durability") or self._merged.get(CONFIG_KEY_DURABILITY, "async")
+        # LangGraph stores no input for an invocation that repeats the `run_id` in its metadata, as its server does.
+        is_stored = (
+            durability != "exit" and options.get("checkpoint_during") is not False and not self._has_graph_run_id
+        )
+        if self._recorder and self._saver and self._mode == "new" and self.input is not None and is_stored:
+            self._stored = Future()
             self._configure({CONFIG_KEY_CHECKPOINTER: signaling(self._saver, self._stored)})
 
     @contextmanager
@@ -120,6 +131,10 @@ class _Invocation:
         if self._recorder is None or self._mode is None:
             return False
         return self._mode == "continue" or "run_id" in self.scope.options or self._recorder.on_message == "refuse"
+
+    @property
+    def _has_graph_run_id(self) -> bool:
+        return "run_id" in ensure_config(self._graph.config, self.config)["metadata"]
 
     @property
     def _is_repeated(self) -> bool:
@@ -195,31 +210,40 @@ def _read_only(saver: BaseCheckpointSaver[Any]) -> BaseCheckpointSaver[Any]:
     return view
 
 
-def _outermost(graph: Graph, input: Any, config: RunnableConfig | None) -> _Invocation | None:
-    """Returns None for a graph without a thread, and for one that runs inside a run of its session."""
+def _place(graph: Graph, input: Any, config: RunnableConfig | None) -> _Invocation | Entry:
+    """Returns an outermost invocation, or else the context in which the graph joins its caller's run, if it has one."""
     if enclosing_session():
-        return None
+        return nullcontext
     merged = ensure_config(graph.config, config)["configurable"]
     if merged.get("thread_id") is None or not RunScope(str(merged["thread_id"])).is_outermost:
-        return None
+        return nullcontext
+    caller: _Invocation | None = merged[_INVOCATION]() if _INVOCATION in merged else None
+    if caller and not caller.scope.is_released and caller.scope.session_id == str(merged["thread_id"]):
+        return caller.active
     return _Invocation(graph, input, config, merged)
 
 
+def _inside(enter: Entry, chunks: Generator[Any, None, None]) -> Iterator[Any]:
+    with closing(chunks):
+        while True:
+            with enter():
+                chunk = next(chunks, chunks)
+            if chunk is chunks:
+                return
+            yield chunk
+
+
 def _stream(original: Any, graph: Graph, input: Any, config: RunnableConfig | None, options: Json) -> Iterator[Any]:
-    run = _outermost(graph, input, config)
-    if run is None:
-        yield from original(with_enclosing_guards(graph), input, config, **options)
+    run = _place(graph, input, config)
+    if not isinstance(run, _Invocation):
+        with run():
+            graph = with_enclosing_guards(graph)
+        yield from _inside(run, original(graph, input, config, **options))
         return
     try:
         run.begin()
-        run.watch_input(options.get("durability"))
-        with closing(original(graph, run.input, run.config, **options)) as chunks:
-            while True:
-                with run.active():
-                    chunk = next(chunks, run)
-                if chunk is run:
-                    break
-                yield chunk
+        run.watch_input(options)
+        yield from _inside(run.active, original(graph, run.input, run.config, **options))
     except BaseException as error:
         run.scope.release(error)
         raise
@@ -229,26 +253,30 @@ def _stream(original: Any, graph: Graph, input: Any, config: RunnableConfig | No
 async def _astream(
     original: Any, graph: Graph, input: Any, config: RunnableConfig | None, options: Json
 ) -> AsyncIterator[Any]:
-    run = _outermost(graph, input, config)
-    if run is None:
-        async with aclosing(original(with_enclosing_guards(graph), input, config, **options)) as chunks:
-            async for chunk in chunks:
-                yield chunk
-        return
+    run, failure = _place(graph, input, config), None
     try:
-        await run.abegin()
-        run.watch_input(options.get("durability"))
-        async with aclosing(original(graph, run.input, run.config, **options)) as chunks:
+        if isinstance(run, _Invocation):
+            await run.abegin()
+            run.watch_input(options)
+            enter: Entry = run.active
+            input, config = run.input, run.config
+        else:
+            enter = run
+            with enter():
+                graph = with_enclosing_guards(graph)
+        async with aclosing(original(graph, input, config, **options)) as chunks:
             while True:
-                with run.active():
-                    chunk = await anext(chunks, run)
-                if chunk is run:
-                    break
+                with enter():
+                    chunk = await anext(chunks, chunks)
+                if chunk is chunks:
+                    return
                 yield chunk
     except BaseException as error:
-        await run.scope.arelease(error)
+        failure = error
         raise
-    await run.scope.arelease()
+    finally:
+        if isinstance(run, _Invocation):
+            await run.scope.arelease(failure)
 
 
 def install() -> None:
@@ -263,5 +291,5 @@ def install() -> None:
     def astream(self: Graph, input: Any, config: RunnableConfig | None = None, **options: Any) -> AsyncIterator[Any]:
         return _astream(async_original, self, input, config, options)
 
-    Pregel.stream, Pregel.astream = stream, astream  # type: ignore[method-assign, assignment]
+    Pregel.stream, Pregel.astream = stream, astream  # type: ignore[method-assign]
     register_configure_hook(_BACKSTOP, inheritable=False)
