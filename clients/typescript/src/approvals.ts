@@ -34,6 +34,12 @@ export interface Approval {
   readonly timeline?: string | undefined;
   /** The session that the requester named. */
   readonly session?: string | undefined;
+  /** The id of the run whose guard requested it. */
+  readonly run?: string | undefined;
+  /** The labels of that run. */
+  readonly labels?: Readonly<Record<string, string>> | undefined;
+  /** Set if the server withdrew it unused, for example because the user sent another message. The status is then `refused`. */
+  readonly withdrawal?: { readonly reason: string; readonly at: Date } | undefined;
 }
 
 const POLL_MS = 1000;
@@ -137,7 +143,7 @@ export class Approvals {
   }
 }
 
-function approval({ expires_at, decision, ...result }: contract.ApprovalInfo): Approval {
+function approval({ expires_at, decision, run, labels, withdrawal, ...result }: contract.ApprovalInfo): Approval {
   return {
     id: result.id,
     status: result.status,
@@ -146,6 +152,8 @@ function approval({ expires_at, decision, ...result }: contract.ApprovalInfo): A
     digest: result.digest,
     timeline: result.timeline ?? undefined,
     session: result.session ?? undefined,
+    ...(run !== undefined && { run, labels }),
+    ...(withdrawal && { withdrawal: { reason: withdrawal.reason, at: new Date(withdrawal.at) } }),
     expires: new Date(expires_at),
     decision:
       decision === null

@@ -5,6 +5,7 @@
  * `langgraph-checkpoint-statehouse/middleware`.
  */
 
+export type { RunStatus } from "./contract.js";
 export type { CheckedArguments } from "./runs/arguments.js";
 export { currentCall, currentSession, locateSessionWith } from "./runs/context.js";
 export type { DanglingCall } from "./runs/dangling.js";
@@ -38,10 +39,9 @@ export type { ModelCall } from "./runs/model-call.js";
 export type { RunInput } from "./runs/ownership.js";
 export { listPrice, type Price, type Usage } from "./runs/prices.js";
 export type { Progress } from "./runs/progress.js";
-export type { RunStatus } from "./runs/protocol.js";
 export { type AcquiredRun, Recorder, type RecorderOptions, type Source } from "./runs/recorder.js";
 export { Recording, type RerunInput, type RerunOptions } from "./runs/recording.js";
-export { Diverged, RecordedError } from "./runs/rerun.js";
+export { Diverged, isRerun, RecordedError } from "./runs/rerun.js";
 export type { Ending } from "./runs/run.js";
 export { checkRunOptions, type RunInfo, RunLost, type RunOptions, RunSuperseded } from "./runs/run-info.js";
 export { currentRun, RunScope, resuming, type ScopeOptions } from "./runs/scope.js";

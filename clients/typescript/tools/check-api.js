@@ -111,6 +111,15 @@ function typeFacts(type) {
       return [...type.types].flatMap(typeFacts);
     case SyntaxKind.ParenthesizedType:
       return typeFacts(type.type);
+    case SyntaxKind.FunctionType: {
+      // A function type that gains an optional parameter still fits the earlier callers and implementations.
+      const parameters = [...type.parameters];
+      const without = (index) => `(${parameters.slice(0, index).map(text).join(", ")}) => ${text(type.type)}`;
+      return [
+        text(type),
+        ...parameters.flatMap((one, index) => ((one.questionToken ?? one.dotDotDotToken) ? without(index) : [])),
+      ];
+    }
     case SyntaxKind.TypeLiteral:
       return [...type.members].flatMap((member) =>
         typeFacts(member.type).map((part) => `{${member.name ? text(member.name) : ""}: ${part}}`),

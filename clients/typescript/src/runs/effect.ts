@@ -37,7 +37,7 @@ export class Effect {
     this.claimMs = Math.ceil(guard.claimMs ?? CLAIM_MS);
     this.keepMs = Math.ceil(guard.keepMs ?? KEEP_MS);
     // A function with an optional second parameter must not receive the run in its place.
-    const key = guard.key as ((args: unknown, run?: RunInfo) => unknown) | undefined;
+    const { key } = guard;
     this.businessKey = key && this.checked(key.length > 1 ? key(args.real, run) : key(args.real));
   }
 

@@ -20,7 +20,7 @@ export interface Guard<Arguments = any> {
    * gets the stored result, and one with different arguments is rejected. A run of another agent or with another `user`
    * label learns only that the action was requested. A function that declares two parameters also receives the run.
    */
-  readonly key?: ((args: Arguments, run: RunInfo) => string | number) | undefined;
+  readonly key?: ((args: Arguments, ...run: RunInfo[]) => string | number) | undefined;
   /** Whether a person must approve the call first. The approval is valid for exactly these arguments. */
   readonly approval?: boolean | ((args: Arguments) => boolean | Promise<boolean>) | undefined;
   /** How long an approval can be decided and used. Default: 7 days. */

@@ -129,7 +129,7 @@ export class GuardedCall {
       return { output };
     }
     const error = new ErrorResult(result.content);
-    if (!this.isSafe(error)) {
+    if (!this.effect.isSafe(error)) {
       events.stageError(error);
       return this.inDoubt(this.text(error), key, { ...claimed, is_error_result: true });
     }
@@ -142,12 +142,12 @@ export class GuardedCall {
     const text = this.text(error);
     const isControlFlow = error instanceof RunPaused || (events.call.isControlFlow?.(error) ?? false);
     const failure = { ...claimed, outcome: "failed", error: text };
-    if (error instanceof NotStarted || events.call.hasStarted?.() === false || (isControlFlow && this.isSafe(error))) {
+    if (error instanceof NotStarted || (isControlFlow && this.effect.isSafe(error))) {
       await events.append(failure);
       throw error;
     }
     events.stageError(error);
-    if (this.isSafe(error)) {
+    if (this.effect.isSafe(error)) {
       return { substitute: await events.done({ content: errorText(error), status: "error" }, failure) };
     }
     const hint = " (if the tool throws this before its effect, add its class to safeErrors)";
@@ -179,10 +179,6 @@ export class GuardedCall {
   private lookUp(key: string): Promise<unknown> {
     this.events.run.pauses.onStep(this.events.key);
     return this.events.inside(() => this.effect.lookUp(key), this.effect.idempotencyKey(key));
-  }
-
-  private isSafe(error: unknown): boolean {
-    return this.events.call.hasStarted?.() === false || this.effect.isSafe(error);
   }
 
   private text(error: unknown): string {

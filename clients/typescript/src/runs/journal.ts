@@ -2,7 +2,7 @@
 
 import type { Calls, Params } from "../calls.js";
 import { uploadPayload } from "../commit.js";
-import type { ReadRef, Recorded } from "../contract.js";
+import type { ReadRef, Recorded, RecordingRun } from "../contract.js";
 import { NotFound, OutcomeUnknown, Refused, StatehouseError, Unavailable } from "../errors.js";
 import { newId } from "../ids.js";
 import { encode } from "../json.js";
@@ -25,7 +25,7 @@ export interface Write {
   call?: { readonly method: string; readonly params: Params } | undefined;
   reads?: readonly ReadRef[] | undefined;
   /** The run of a model request: its fence, and its start if this write creates it. */
-  run?: { readonly id: string; readonly invocation: string; readonly start?: Params | undefined } | undefined;
+  run?: RecordingRun | undefined;
   /** The run's labels, for a session that this write creates. */
   labels?: Readonly<Record<string, string>> | undefined;
   /** Whether the method is buffered during an outage without being tried first. */
@@ -36,7 +36,7 @@ export interface Write {
 
 /** The response of a method, which has `recorded` only if the events were written. */
 export type WithRecord<T> = T & {
-  readonly recorded?: Recorded & { readonly first_sequence?: number };
+  readonly recorded?: Recorded;
   readonly events?: readonly AddedEvent[];
 };
 

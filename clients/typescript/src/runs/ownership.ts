@@ -1,13 +1,13 @@
 /** Starts, acquires and releases the record of a run. */
 
-import type { Params } from "../calls.js";
+import type { AcquireMode, AcquireRun, ReleaseStatus, RunStart, RunStatus } from "../contract.js";
 import { Fenced, Refused } from "../errors.js";
 import { newId } from "../ids.js";
 import { digest, toJson } from "./digest.js";
 import { RunPaused } from "./guard.js";
 import { isUnreachable, type Journal, type Write } from "./journal.js";
 import { errorText, type ModelRequest } from "./messages.js";
-import { type Acquisition, type RunStatus, SERVER_WAIT_MS } from "./protocol.js";
+import { type Acquisition, SERVER_WAIT_MS } from "./protocol.js";
 import { type RunInfo, RunLost, type RunOptions, RunSuperseded, runInfo } from "./run-info.js";
 import type { Settings } from "./settings.js";
 import { Worker } from "./worker.js";
@@ -15,10 +15,10 @@ import { Worker } from "./worker.js";
 const ERROR_CHARS_MAX = 2000;
 
 /** Which unfinished runs an invocation may continue: one with equal input, any, or also one that has just ended. */
-export type Mode = "new" | "continue" | "resume";
+export type Mode = AcquireMode;
 
 /** The statuses with which a worker releases a run. */
-export type FinalStatus = "completed" | "failed" | "paused";
+export type FinalStatus = ReleaseStatus;
 
 /** The options of a run, and those that its binding adds. */
 export interface OwnershipOptions extends RunOptions {
@@ -31,8 +31,10 @@ export interface OwnershipOptions extends RunOptions {
 /** The part of a model request by which the server recognizes a repeated invocation. */
 export type RunInput = Pick<ModelRequest, "messages" | "instructions">;
 
+type InputDigests = Pick<RunStart, "input" | "history" | "instructions">;
+
 /** Returns the digests of a run's input, from the real values. */
-export function inputDigests({ messages, instructions }: RunInput): { input?: string; history?: string; instructions: string } {
+export function inputDigests({ messages, instructions }: RunInput): InputDigests {
   const spoken = messages.filter(({ role }) => role !== "system");
   const history = spoken.slice(0, spoken.findLastIndex(({ role }) => role === "user") + 1);
   const input = history.slice(history.findLastIndex(({ role }) => role !== "user") + 1);
@@ -50,7 +52,7 @@ export class Ownership {
   private invocation = newId();
   private isNamed: boolean;
   private worker: Worker;
-  private digests: Params = {};
+  private digests: InputDigests = {};
 
   constructor(
     private readonly settings: Settings,
@@ -90,7 +92,7 @@ export class Ownership {
     return { ...this.fence, start: this.isOwned ? undefined : this.spec() };
   }
 
-  identify(digests: Params): void {
+  identify(digests: InputDigests): void {
     this.digests = digests;
   }
 
@@ -172,13 +174,13 @@ export class Ownership {
     return this.settings.journals.get(this.info.sessionId);
   }
 
-  private request(mode: Mode): Params {
+  private request(mode: Mode): AcquireRun {
     const { sessionId, labels, agent } = this.info;
     const create = { labels: { ...labels, agent } };
     return { session_id: sessionId, ...this.fence, is_named: this.isNamed, mode, ...this.spec(), create };
   }
 
-  private spec(): Params {
+  private spec(): RunStart {
     const { agent, labels, context, version } = this.info;
     const { journals, leaseMs, onMessage } = this.settings;
     this.worker = this.isOwned ? this.worker : Worker.of(journals.calls, leaseMs);

@@ -2,7 +2,7 @@
 
 import { type CallOptions, pause } from "../calls.js";
 import { callsOf, type Statehouse } from "../client.js";
-import type { PausePage } from "../contract.js";
+import type { PausePage, RunPage, RunStatus } from "../contract.js";
 import { NotFound } from "../errors.js";
 import type { Json } from "../json.js";
 import { exact, type Money } from "../sessions.js";
@@ -18,7 +18,6 @@ import { ModelCall } from "./model-call.js";
 import type { RunInput } from "./ownership.js";
 import { listPrice, type Price } from "./prices.js";
 import { type Progress, progressOf } from "./progress.js";
-import type { RunStatus, StoredRun } from "./protocol.js";
 import { entryOf, runEvents } from "./recording.js";
 import { currentRerun } from "./rerun.js";
 import { checkLabels, type RunInfo, runInfo } from "./run-info.js";
@@ -179,11 +178,7 @@ export class Recorder {
     const runs: RunInfo[] = [];
     let after: string | undefined;
     do {
-      const page = await callsOf(this.db).query<{ runs: StoredRun[]; next: string | null }>(
-        "runs.list",
-        { ...filter, after },
-        o,
-      );
+      const page: RunPage = await callsOf(this.db).read("runs.list", { ...filter, after }, o);
       runs.push(...page.runs.map(runInfo));
       after = page.next ?? undefined;
     } while (after !== undefined);
@@ -272,15 +267,6 @@ export class Recorder {
   /** For bindings: returns the masked user messages with which a run began. */
   async inputOf({ sessionId, id }: RunInfo): Promise<Message[]> {
     return (await callsOf(this.db).query<{ input?: Message[] }>("runs.get", { session_id: sessionId, id })).input ?? [];
-  }
-
-  /** For bindings: returns the native form of a run's last outermost response, unless the mask has changed it. */
-  async lastResponse({ sessionId, id }: RunInfo): Promise<Json | undefined> {
-    const journal = this.settings.journals.get(sessionId);
-    await journal.locked(() => journal.catchUp(true));
-    const responses = journal.log.responsesOf(id).map((key) => journal.log.events.get(key)?.payload);
-    const last = responses.findLast((payload) => payload?.parent === undefined);
-    return last?.masked ? undefined : structuredClone(last?.native);
   }
 
   /** For bindings: returns how far a stored conversation has followed a run. */

@@ -64,6 +64,11 @@ export interface RerunScope {
 
 export const currentRerun = new AsyncLocalStorage<Rerun>();
 
+/** For bindings: returns whether the calling code runs against a recording, and so must not touch stored conversations. */
+export function isRerun(): boolean {
+  return currentRerun.getStore() !== undefined;
+}
+
 /** One rerun of a recording. */
 export class Rerun {
   readonly log = new Log();

@@ -1,9 +1,9 @@
 /** The description of a run, its options, and the errors that end an attempt at it. */
 
+import type { RunStatus, RunInfo as StoredRun } from "../contract.js";
 import { Fenced, StatehouseError } from "../errors.js";
 import type { Json } from "../json.js";
 import { canonical, toJson } from "./digest.js";
-import type { RunStatus, StoredRun } from "./protocol.js";
 
 const CONTEXT_BYTES_MAX = 64 << 10;
 
@@ -25,6 +25,7 @@ export interface RunInfo {
   readonly id: string;
   readonly sessionId: string;
   readonly agent: string;
+  /** A run is `abandoned` if its worker's lease has expired, and `ready` if its pause is over. */
   readonly status: RunStatus;
   readonly labels: Readonly<Record<string, string>>;
   readonly context: Json;
@@ -61,7 +62,7 @@ export function runInfo(run: StoredRun): RunInfo {
     agent: run.agent,
     status: run.status,
     labels: run.labels,
-    context: run.context ?? null,
+    context: run.context,
     version: run.version ?? undefined,
     attempt: run.attempt,
     owner: run.owner ?? undefined,

@@ -1,7 +1,7 @@
 /** Records one tool call and applies its guard. */
 
 import type { Json } from "../json.js";
-import { Arguments, requireComparable } from "./arguments.js";
+import { Arguments, type CheckedArguments, requireComparable } from "./arguments.js";
 import { digest, toJson } from "./digest.js";
 import { enclosingGuard, violation } from "./enclosing.js";
 import { resultOf } from "./events.js";
@@ -9,6 +9,7 @@ import { enclosingTools } from "./frames.js";
 import { type Guard, type Pause, RunPaused } from "./guard.js";
 import { GuardedCall } from "./guarded-call.js";
 import { afterStep, runOfStep } from "./inferred.js";
+import type { ToolResult } from "./messages.js";
 import { currentRerun, type Rerun, recordedError } from "./rerun.js";
 import { enclosingRuns, isSameStore } from "./scope.js";
 import { currentLane, type Settings } from "./settings.js";
@@ -40,7 +41,10 @@ export class ToolCall {
    * Runs the tool, unless its guard or its recorded result prevents that. Rethrows the error of an unguarded tool, or
    * throws `RecordedError` if the model has already seen one.
    */
-  run<T>(execute: Execution<T>["execute"], describe: Execution<T>["describe"]): Promise<ToolOutcome<T>> {
+  run<T>(
+    execute: (checked?: CheckedArguments) => PromiseLike<T> | T,
+    describe: (output: T) => ToolResult,
+  ): Promise<ToolOutcome<T>> {
     if (this.rerun !== undefined) {
       return this.replay(this.rerun, { execute, describe });
     }

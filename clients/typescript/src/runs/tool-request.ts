@@ -13,8 +13,6 @@ export interface ToolRequest {
   readonly validate?: (() => unknown) | undefined;
   /** Recognizes the errors with which the framework interrupts a tool. They are not recorded as errors. */
   readonly isControlFlow?: ((error: unknown) => boolean) | undefined;
-  /** Returns false if a layer between the binding and the tool answered in its place, so that its error had no effect. */
-  readonly hasStarted?: (() => boolean) | undefined;
   /** Tells apart the parallel branches of a graph that share an agent. */
   readonly branch?: string | undefined;
 }

@@ -57,6 +57,6 @@ export class Worker {
 
   private async heartbeat(signal: AbortSignal): Promise<void> {
     // A missed heartbeat loses nothing unless another worker acquires a run, and the fence reports that.
-    await this.calls.execute("runs.heartbeat", { worker: this.id, lease_ms: this.leaseMs }, { signal }).catch(() => undefined);
+    await this.calls.write("runs.heartbeat", { worker: this.id, lease_ms: this.leaseMs }, { signal }).catch(() => undefined);
   }
 }
