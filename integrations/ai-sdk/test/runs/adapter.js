@@ -31,7 +31,9 @@ export function modelOf(answer) {
 export function adapter({ db, options, instructions, answer, tools: given, subagent, memory, isStream = false }) {
   const [house, billing] = ["support", "billing"].map((name) => new StatehouseRecorder(db, name, options));
   const model = modelOf(answer);
-  const [lookup, refund] = [given.lookup, given.refund].map(({ schema, run }) => tool({ inputSchema: schema(z), execute: run }));
+  const [lookup, refund] = [given.lookup, given.refund].map(({ schema, run }) =>
+    tool({ inputSchema: schema(z), execute: run }),
+  );
   const delegate = tool({
     inputSchema: z.object({ task: z.string() }),
     async execute({ task }) {
