@@ -17,6 +17,7 @@ import {
   type Ending,
   isInsideRun,
   type Recorder,
+  type RunOptions,
   RunScope,
   RunSuperseded,
 } from "statehouse-client/runs";
@@ -48,9 +49,8 @@ export function followInvocations(graph: object | null): void {
 
 /** Runs a step. If the graph comes from another copy of LangGraph, the step's run is inferred. */
 export function inInvocation<T>(step: () => T): T {
-  return isFollowed.getStore()
-    ? step()
-    : new RunScope({ ...checkRunOptions(configurable().statehouse), isInferred: true }).enter(step);
+  const options = runOptions(configurable().statehouse);
+  return isFollowed.getStore() ? step() : new RunScope({ ...options, isInferred: true }).enter(step);
 }
 
 /** Returns the `configurable` values of the running node. */
@@ -107,7 +107,7 @@ class Invocation {
     this.session = thread_id?.toString() ?? currentSession();
     this.isContinuation = input === null || input === undefined || isCommand(input);
     this.scope = new RunScope({
-      ...checkRunOptions(statehouse),
+      ...validRunOptions(statehouse),
       session: this.session,
       supersede: "session",
       isContinuation: this.isContinuation,
@@ -204,6 +204,20 @@ class Invocation {
       throw new RunSuperseded(acquired.run);
     }
     return turn.kind === "earlier" ? turn : { input: turn.kind === "latest" ? null : input };
+  }
+}
+
+/** An application may pass its own object under this name, such as its client. */
+function runOptions(value: unknown): RunOptions {
+  return checkRunOptions(prototypes(Object(value)).length > 2 ? undefined : value);
+}
+
+/** Only a recorded step reports invalid options, since the graph may have none. */
+function validRunOptions(value: unknown): RunOptions {
+  try {
+    return runOptions(value);
+  } catch {
+    return {};
   }
 }
 

@@ -27,10 +27,10 @@ import {
 } from "statehouse-client/runs";
 import { decode, outputOf, replyOf, requestOf } from "./conversion.js";
 import { mark, register, soleRecorder } from "./graphs.js";
-import { configurable, currentBranch, followInvocations, inInvocation, resumingWith } from "./invocations.js";
 import { settled } from "./in-flight.js";
-import { Place } from "./places.js";
+import { configurable, currentBranch, followInvocations, inInvocation, resumingWith } from "./invocations.js";
 import { protectTools } from "./nested-tools.js";
+import { Place } from "./places.js";
 import { interceptTool, isControlFlow, type ToolOutput } from "./tool-calls.js";
 
 /** Options of the middleware. */

@@ -26,7 +26,12 @@ export class Answering extends BaseChatModel {
   async _generate(messages) {
     const spoken = messages.filter(({ type }) => type !== "system");
     const { calls = [], text = "" } = await this.answer(
-      spoken.map((one) => ({ role: ROLES[one.type], text: one.text, callId: one.tool_call_id, callIds: one.tool_calls?.map(({ id }) => id) })),
+      spoken.map((one) => ({
+        role: ROLES[one.type],
+        text: one.text,
+        callId: one.tool_call_id,
+        callIds: one.tool_calls?.map(({ id }) => id),
+      })),
       messages[0].text,
     );
     return { generations: [{ text, message: new AIMessage({ content: text, tool_calls: calls }) }] };
