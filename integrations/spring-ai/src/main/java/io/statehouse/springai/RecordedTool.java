@@ -3,7 +3,7 @@ package io.statehouse.springai;
 import io.statehouse.client.Json;
 import io.statehouse.client.runs.GuardException;
 import io.statehouse.client.runs.RecordedException;
-import io.statehouse.client.runs.Recorder;
+import io.statehouse.client.runs.RunLostException;
 import io.statehouse.client.runs.RunPausedException;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -13,7 +13,6 @@ import org.springframework.ai.tool.ToolCallback;
 import org.springframework.ai.tool.definition.ToolDefinition;
 import org.springframework.ai.tool.execution.ToolExecutionException;
 import org.springframework.ai.tool.metadata.ToolMetadata;
-import org.springframework.util.ReflectionUtils;
 
 /** Wraps a tool for one request, so that its calls are recorded and its guard applies. */
 final class RecordedTool implements ToolCallback {
@@ -21,7 +20,7 @@ final class RecordedTool implements ToolCallback {
     private final ToolCallback tool;
 
     RecordedTool(Turn turn, ToolCallback tool) {
-        requireGuardable(turn.recorder, tool);
+        GuardableTools.require(turn.run.guardedTools(), tool);
         this.turn = turn;
         this.tool = tool;
         if (tool.getToolMetadata().returnDirect()) {
@@ -31,18 +30,6 @@ final class RecordedTool implements ToolCallback {
 
     static String name(ToolCallback tool) {
         return tool.getToolDefinition().name();
-    }
-
-    /** Spring AI 2.1 runs a confirmed call outside the tool loop. The lookup is reflective because 2.0 lacks the method. */
-    static void requireGuardable(Recorder recorder, ToolCallback tool) {
-        var method = ReflectionUtils.findMethod(ToolMetadata.class, "requiresConfirmation");
-        if (recorder.guardedTools().contains(name(tool))
-                && method != null
-                && Boolean.TRUE.equals(ReflectionUtils.invokeMethod(method, tool.getToolMetadata()))) {
-            throw new GuardException(
-                    name(tool)
-                            + " requires Spring AI's confirmation, which runs it without its guard; use Guard.approval instead");
-        }
     }
 
     @Override
@@ -65,16 +52,16 @@ final class RecordedTool implements ToolCallback {
         Json arguments = RunMessages.arguments(input);
         var thrown = new AtomicReference<@Nullable ToolExecutionException>();
         try {
-            Json content = turn.run
-                    .callTool(
-                            turn.takeCallId(name(tool), arguments),
-                            name(tool),
-                            arguments,
-                            this::validate,
-                            () -> execute(input, context, thrown))
-                    .content();
-            return content.toJava() instanceof String text ? text : content.text();
-        } catch (RunPausedException | GuardException stop) {
+            String callId = turn.takeCallId(name(tool), arguments);
+            return RunMessages.resultText(turn.run
+                    .callTool(callId, name(tool), arguments, this::validate, () -> execute(input, context, thrown))
+                    .content());
+        } catch (RunPausedException pause) {
+            if (pause.kind() == RunPausedException.Kind.APPROVAL) {
+                turn.requestRemainingApprovals();
+            }
+            throw pause;
+        } catch (GuardException | RunLostException stop) {
             // As a ToolExecutionException, these would become a message to the model.
             throw stop;
         } catch (RecordedException recorded) {
@@ -93,8 +80,10 @@ final class RecordedTool implements ToolCallback {
         }
     }
 
-    private void validate(Json arguments) {
+    /** Spring AI adds no defaults, so the arguments stay as they are. */
+    Json validate(Json arguments) {
         SchemaCheck.require(Json.parse(getToolDefinition().inputSchema()), arguments);
+        return arguments;
     }
 
     /** Throws the tool's own exception instead of Spring AI's wrapper, because guards classify it by type. */

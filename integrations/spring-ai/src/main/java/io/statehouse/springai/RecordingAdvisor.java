@@ -1,6 +1,7 @@
 package io.statehouse.springai;
 
 import io.statehouse.client.Json;
+import io.statehouse.client.runs.GuardException;
 import io.statehouse.client.runs.ModelCall;
 import io.statehouse.client.runs.ModelReply;
 import java.util.concurrent.CancellationException;
@@ -21,10 +22,20 @@ import reactor.core.scheduler.Schedulers;
 
 /** Runs inside the tool loop, just before the model: records each model call, or returns its recorded response. */
 final class RecordingAdvisor implements CallAdvisor, StreamAdvisor {
+    private final boolean isInherited;
+
+    /** @param isInherited whether to serve the turns of {@link StatehouseRuns#inheritGuards} instead of a recorder's own */
+    RecordingAdvisor(boolean isInherited) {
+        this.isInherited = isInherited;
+    }
+
     @Override
     public ChatClientResponse adviseCall(ChatClientRequest given, CallAdvisorChain chain) {
-        Turn turn = Turn.of(given);
-        ChatClientRequest request = RunMessages.withoutRetriedInput(given);
+        Turn turn = turn(given);
+        if (turn == null) {
+            return chain.nextCall(given);
+        }
+        ChatClientRequest request = Histories.repaired(given, turn.run);
         ModelCall call = turn.run.modelCall(RunMessages.request(request));
         Json recorded = call.begin();
         if (recorded != null) {
@@ -49,9 +60,12 @@ final class RecordingAdvisor implements CallAdvisor, StreamAdvisor {
 
     @Override
     public Flux<ChatClientResponse> adviseStream(ChatClientRequest given, StreamAdvisorChain chain) {
+        Turn turn = turn(given);
+        if (turn == null) {
+            return chain.nextStream(given);
+        }
         return Flux.defer(() -> {
-                    Turn turn = Turn.of(given);
-                    ChatClientRequest request = RunMessages.withoutRetriedInput(given);
+                    ChatClientRequest request = Histories.repaired(given, turn.run);
                     ModelCall call = turn.run.modelCall(RunMessages.request(request));
                     Json recorded = call.begin();
                     return recorded == null
@@ -59,6 +73,17 @@ final class RecordingAdvisor implements CallAdvisor, StreamAdvisor {
                             : Flux.just(restored(turn, request, recorded));
                 })
                 .subscribeOn(Schedulers.boundedElastic());
+    }
+
+    private @Nullable Turn turn(ChatClientRequest request) {
+        if (request.context().get(Turn.CONTEXT_KEY) instanceof Turn turn) {
+            return turn.isInherited == isInherited ? turn : null;
+        }
+        if (isInherited) {
+            return null;
+        }
+        throw new GuardException(
+                "an advisor removed " + Turn.CONTEXT_KEY + " from the request's context; it must pass the context on");
     }
 
     /** Passes the chunks on, and records the whole response before the stream completes and its tools run. */
@@ -80,7 +105,7 @@ final class RecordingAdvisor implements CallAdvisor, StreamAdvisor {
                 }));
     }
 
-    private static Mono<ChatClientResponse> blocking(Runnable action) {
+    static Mono<ChatClientResponse> blocking(Runnable action) {
         return Mono.<ChatClientResponse>fromRunnable(action).subscribeOn(Schedulers.boundedElastic());
     }
 
@@ -95,7 +120,7 @@ final class RecordingAdvisor implements CallAdvisor, StreamAdvisor {
 
     @Override
     public String getName() {
-        return "Statehouse recorder";
+        return isInherited ? "Statehouse subagent recorder" : "Statehouse recorder";
     }
 
     @Override

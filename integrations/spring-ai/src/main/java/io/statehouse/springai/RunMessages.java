@@ -17,38 +17,17 @@ import org.springframework.ai.chat.messages.AssistantMessage;
 import org.springframework.ai.chat.messages.Message;
 import org.springframework.ai.chat.messages.SystemMessage;
 import org.springframework.ai.chat.messages.ToolResponseMessage;
-import org.springframework.ai.chat.messages.UserMessage;
 import org.springframework.ai.chat.metadata.ChatGenerationMetadata;
 import org.springframework.ai.chat.metadata.ChatResponseMetadata;
 import org.springframework.ai.chat.model.ChatResponse;
 import org.springframework.ai.chat.model.Generation;
 import org.springframework.ai.chat.prompt.ChatOptions;
-import org.springframework.ai.chat.prompt.Prompt;
 import org.springframework.ai.tool.ToolCallback;
 import org.springframework.ai.tool.definition.ToolDefinition;
 
 /** Converts Spring AI's prompts and responses to the framework-neutral form of recorded runs. */
 final class RunMessages {
     private RunMessages() {}
-
-    /** Collapses adjacent equal user messages: a chat memory stores the message again when a request is retried. */
-    static ChatClientRequest withoutRetriedInput(ChatClientRequest request) {
-        List<Message> kept = new ArrayList<>();
-        for (Message message : request.prompt().getInstructions()) {
-            boolean isRetry = message instanceof UserMessage
-                    && !kept.isEmpty()
-                    && kept.get(kept.size() - 1) instanceof UserMessage previous
-                    && parts(previous).equals(parts(message));
-            if (!isRetry) {
-                kept.add(message);
-            }
-        }
-        return kept.size() == request.prompt().getInstructions().size()
-                ? request
-                : request.mutate()
-                        .prompt(new Prompt(kept, request.prompt().getOptions()))
-                        .build();
-    }
 
     static ModelRequest request(ChatClientRequest request) {
         List<String> instructions = new ArrayList<>();
@@ -134,6 +113,11 @@ final class RunMessages {
                         .build());
     }
 
+    /** Returns a tool's result as Spring AI passes it to the model. */
+    static String resultText(Json content) {
+        return content.toJava() instanceof String text ? text : content.text();
+    }
+
     /** Parses the arguments of a tool call. Text that is not JSON stays a string. */
     static Json arguments(@Nullable String text) {
         try {
@@ -144,7 +128,7 @@ final class RunMessages {
     }
 
     /** Works on the stored form, which has reasoning parts under Spring AI 2.1 without linking to their classes. */
-    private static List<Json> parts(Message message) {
+    static List<Json> parts(Message message) {
         Map<String, @Nullable Object> stored = MessageCodec.encode(message).toMap();
         List<Json> parts = new ArrayList<>();
         for (Map<?, ?> part : MessageCodec.<Map<?, ?>>all(stored, "parts", part -> part)) {

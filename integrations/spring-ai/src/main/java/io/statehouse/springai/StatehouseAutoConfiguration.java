@@ -42,13 +42,13 @@ public class StatehouseAutoConfiguration {
         return new StatehouseChatMemoryRepository(timeline.isEmpty() ? client : client.onTimeline(timeline));
     }
 
-    /** Adds {@link ConversationIdAdvisor} to auto-configured chat clients. */
+    /** Adds {@link ConversationIdAdvisor} and {@link StatehouseRuns#inheritGuards} to auto-configured chat clients. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(ChatClientBuilderCustomizer.class)
     static class ChatClients {
         @Bean
         ChatClientBuilderCustomizer statehouseConversationIds() {
-            return builder -> builder.defaultAdvisors(new ConversationIdAdvisor());
+            return builder -> StatehouseRuns.inheritGuards(builder.defaultAdvisors(new ConversationIdAdvisor()));
         }
     }
 

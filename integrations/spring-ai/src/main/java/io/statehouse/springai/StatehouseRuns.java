@@ -1,9 +1,11 @@
 package io.statehouse.springai;
 
+import io.statehouse.client.Json;
 import io.statehouse.client.runs.GuardException;
 import io.statehouse.client.runs.Recorder;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.springframework.ai.chat.client.ChatClient;
 import org.springframework.ai.support.ToolCallbacks;
@@ -21,13 +23,26 @@ public final class StatehouseRuns {
      * @param recorder the recorder, with its guards
      * @param tools objects with {@code @Tool} methods, {@link ToolCallback}s, providers or collections of them
      * @return {@code builder}
-     * @throws GuardException if a guard names none of the tools, or its tool uses Spring AI's own confirmation
+     * @throws GuardException if a guard names none of the tools, or its tool has Spring AI's confirmation or a retry annotation
      */
     public static ChatClient.Builder install(ChatClient.Builder builder, Recorder recorder, Object... tools) {
         List<ToolCallback> callbacks = callbacks(List.of(tools));
         recorder.requireTools(callbacks.stream().map(RecordedTool::name).toList());
-        callbacks.forEach(tool -> RecordedTool.requireGuardable(recorder, tool));
-        return builder.defaultTools(tools).defaultAdvisors(new ToolWrappingAdvisor(recorder), new RecordingAdvisor());
+        callbacks.forEach(tool -> GuardableTools.require(recorder.guardedTools(), tool));
+        return builder.defaultTools(tools)
+                .defaultAdvisors(new ToolWrappingAdvisor(recorder), new RecordingAdvisor(false));
+    }
+
+    /**
+     * Makes a chat client without a recorder apply the guards of the run whose tool calls it. A request that has such a
+     * guarded tool is recorded as a subagent of that run; any other request is unchanged. The auto-configured
+     * {@link ChatClient.Builder} does this already.
+     *
+     * @param builder the chat client's builder
+     * @return {@code builder}
+     */
+    public static ChatClient.Builder inheritGuards(ChatClient.Builder builder) {
+        return builder.defaultAdvisors(new ToolWrappingAdvisor(null), new RecordingAdvisor(true));
     }
 
     /**
@@ -47,6 +62,37 @@ public final class StatehouseRuns {
      */
     public static Consumer<ChatClient.AdvisorSpec> resume(String sessionId) {
         return session(sessionId).andThen(advisors -> advisors.param(Turn.RESUME, true));
+    }
+
+    /**
+     * {@return the advisor parameters that label a request's run} The labels are added to the recorder's. They select
+     * budgets, appear on approvals and are not masked. A resumed run gets its labels back.
+     *
+     * @param labels the labels; {@code user} names the owner of the run's results
+     */
+    public static Consumer<ChatClient.AdvisorSpec> labels(Map<String, String> labels) {
+        var copy = new Turn.Labels(Map.copyOf(labels));
+        return advisors -> advisors.param(Turn.LABELS, copy);
+    }
+
+    /**
+     * {@return the advisor parameters that name a request's run} A request with the ID of an earlier run of the session
+     * continues that run, or repeats its answer.
+     *
+     * @param id an idempotency key, such as the ID of an HTTP request or a task
+     */
+    public static Consumer<ChatClient.AdvisorSpec> runId(String id) {
+        return advisors -> advisors.param(Turn.RUN_ID, id);
+    }
+
+    /**
+     * {@return the advisor parameters that store a context with a request's run} Tools read it from
+     * {@link io.statehouse.client.runs.RunInfo#current}, also after another process has resumed the run.
+     *
+     * @param context at most 64 KiB; no credentials
+     */
+    public static Consumer<ChatClient.AdvisorSpec> context(Json context) {
+        return advisors -> advisors.param(Turn.CONTEXT, context);
     }
 
     private static List<ToolCallback> callbacks(Object tools) {

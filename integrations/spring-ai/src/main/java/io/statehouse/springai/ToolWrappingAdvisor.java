@@ -3,6 +3,8 @@ package io.statehouse.springai;
 import io.statehouse.client.runs.GuardException;
 import io.statehouse.client.runs.Recorder;
 import java.util.List;
+import java.util.concurrent.CancellationException;
+import org.jspecify.annotations.Nullable;
 import org.springframework.ai.chat.client.ChatClientRequest;
 import org.springframework.ai.chat.client.ChatClientResponse;
 import org.springframework.ai.chat.client.advisor.api.Advisor;
@@ -17,36 +19,72 @@ import org.springframework.ai.model.tool.ToolCallingChatOptions;
 import org.springframework.ai.tool.ToolCallback;
 import org.springframework.core.Ordered;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
-/** Runs outside the tool loop: starts a request's {@link Turn} and replaces its tools with {@link RecordedTool}s. */
+/** Runs outside the tool loop: starts and ends a request's {@link Turn}, and replaces its tools with {@link RecordedTool}s. */
 final class ToolWrappingAdvisor implements CallAdvisor, StreamAdvisor {
-    private final Recorder recorder;
+    private final @Nullable Recorder recorder;
 
-    ToolWrappingAdvisor(Recorder recorder) {
+    /** @param recorder null to use that of the enclosing run, if it guards one of the request's tools */
+    ToolWrappingAdvisor(@Nullable Recorder recorder) {
         this.recorder = recorder;
     }
 
     @Override
     public ChatClientResponse adviseCall(ChatClientRequest request, CallAdvisorChain chain) {
-        return requireNoGuardedCall(chain.nextCall(wrap(request, chain.getCallAdvisors())));
+        Turn turn = start(request, chain.getCallAdvisors());
+        if (turn == null) {
+            return chain.nextCall(request);
+        }
+        ChatClientResponse response;
+        try {
+            response = requireNoGuardedCall(turn, chain.nextCall(wrap(turn, request, chain.getCallAdvisors())));
+        } catch (RuntimeException | Error failure) {
+            turn.run.fail(failure);
+            throw failure;
+        }
+        turn.run.complete();
+        return response;
     }
 
+    /** Ends the run before the subscriber learns of the stream's end, so that it can retry or send the next message. */
     @Override
     public Flux<ChatClientResponse> adviseStream(ChatClientRequest request, StreamAdvisorChain chain) {
-        return Flux.defer(() -> chain.nextStream(wrap(request, chain.getStreamAdvisors())))
-                .map(this::requireNoGuardedCall);
+        return Flux.defer(() -> {
+            Turn turn = start(request, chain.getStreamAdvisors());
+            if (turn == null) {
+                return chain.nextStream(request);
+            }
+            return Flux.usingWhen(
+                    Mono.just(turn.run),
+                    run -> chain.nextStream(wrap(turn, request, chain.getStreamAdvisors()))
+                            .map(response -> requireNoGuardedCall(turn, response)),
+                    run -> RecordingAdvisor.blocking(run::complete),
+                    (run, failure) -> RecordingAdvisor.blocking(() -> run.fail(failure)),
+                    run -> RecordingAdvisor.blocking(
+                            () -> run.fail(new CancellationException("the stream was canceled"))));
+        });
     }
 
-    private ChatClientRequest wrap(ChatClientRequest request, List<? extends Advisor> advisors) {
-        if (request.context().containsKey(Turn.CONTEXT_KEY)) {
+    private @Nullable Turn start(ChatClientRequest request, List<? extends Advisor> advisors) {
+        boolean isStarted = request.context().containsKey(Turn.CONTEXT_KEY);
+        if (recorder == null) {
+            boolean hasRecorder = advisors.stream()
+                    .anyMatch(one -> one instanceof ToolWrappingAdvisor other && other.recorder != null);
+            return isStarted || hasRecorder ? null : Turn.inherit(request);
+        }
+        if (isStarted) {
             throw new GuardException("StatehouseRuns.install was applied twice to this chat client; apply it once");
         }
-        Turn turn = Turn.start(recorder, request);
+        return Turn.start(recorder, request);
+    }
+
+    private ChatClientRequest wrap(Turn turn, ChatClientRequest request, List<? extends Advisor> advisors) {
         ChatClientRequest.Builder wrapped = request.mutate().context(Turn.CONTEXT_KEY, turn);
         List<ToolCallback> tools = Turn.tools(request);
         boolean hasLoop = advisors.stream()
                 .anyMatch(advisor -> advisor instanceof ToolAdvisor && advisor.getOrder() > getOrder());
-        if (!hasLoop && tools.stream().map(RecordedTool::name).anyMatch(recorder.guardedTools()::contains)) {
+        if (!hasLoop && tools.stream().map(RecordedTool::name).anyMatch(turn.run.guardedTools()::contains)) {
             throw new GuardException(
                     "guarded tools must run in the chat client's own tool loop; enable its ToolCallingAdvisor"
                             + " with an order above " + getOrder());
@@ -63,9 +101,9 @@ final class ToolWrappingAdvisor implements CallAdvisor, StreamAdvisor {
     }
 
     /** A call that leaves the loop, as under a confirmation policy, would be run by the application without its guard. */
-    private ChatClientResponse requireNoGuardedCall(ChatClientResponse response) {
+    private static ChatClientResponse requireNoGuardedCall(Turn turn, ChatClientResponse response) {
         for (AssistantMessage.ToolCall call : Turn.calls(response.chatResponse())) {
-            if (recorder.guardedTools().contains(call.name())) {
+            if (turn.run.guardedTools().contains(call.name())) {
                 throw new GuardException(
                         "the tool loop returned a call to " + call.name()
                                 + " without running it, so its guard cannot apply; use Guard.approval instead of a confirmation policy");
@@ -76,7 +114,7 @@ final class ToolWrappingAdvisor implements CallAdvisor, StreamAdvisor {
 
     @Override
     public String getName() {
-        return "Statehouse tools";
+        return recorder == null ? "Statehouse subagent tools" : "Statehouse tools";
     }
 
     /** Runs before advisors that switch threads, because the calling thread identifies an enclosing tool call. */

@@ -5,9 +5,10 @@ import io.statehouse.client.runs.CallInfo;
 import io.statehouse.client.runs.GuardException;
 import io.statehouse.client.runs.Recorder;
 import io.statehouse.client.runs.Run;
+import io.statehouse.client.runs.RunOptions;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -23,17 +24,40 @@ final class Turn {
     static final String SESSION_ID = "chat_memory_conversation_id";
 
     static final String RESUME = "statehouse_resume";
+    static final String LABELS = "statehouse_labels";
+    static final String RUN_ID = "statehouse_run_id";
+    static final String CONTEXT = "statehouse_context";
     static final String CONTEXT_KEY = "statehouse_turn";
 
-    final Recorder recorder;
     final Run run;
 
-    /** The calls of the last response that no tool has taken yet. Spring AI does not pass a tool its call's ID. */
-    private final List<AssistantMessage.ToolCall> planned = new ArrayList<>();
+    /** Whether the chat client has no recorder of its own. */
+    final boolean isInherited;
 
-    private Turn(Recorder recorder, Run run) {
-        this.recorder = recorder;
+    /** The calls of the last response. Spring AI does not pass a tool its call's ID. */
+    private final List<Planned> planned = new ArrayList<>();
+
+    /** The value of the advisor parameter {@link #LABELS}. */
+    record Labels(Map<String, String> values) {}
+
+    private static final class Planned {
+        final String id;
+        final String name;
+        final Json arguments;
+        final @Nullable RecordedTool tool;
+        boolean isTaken;
+
+        Planned(AssistantMessage.ToolCall call, @Nullable RecordedTool tool) {
+            this.id = Objects.toString(call.id(), "");
+            this.name = call.name();
+            this.arguments = RunMessages.arguments(call.arguments());
+            this.tool = tool;
+        }
+    }
+
+    private Turn(Run run, boolean isInherited) {
         this.run = run;
+        this.isInherited = isInherited;
     }
 
     static Turn start(Recorder recorder, ChatClientRequest request) {
@@ -46,16 +70,26 @@ final class Turn {
                     + " add .advisors(StatehouseRuns.session(id))");
         }
         String session = sessionId == null ? UUID.randomUUID().toString() : sessionId;
-        return new Turn(
-                recorder, request.context().containsKey(RESUME) ? recorder.resume(session) : recorder.run(session));
+        return new Turn(recorder.open(session, options(request.context())), false);
     }
 
-    static Turn of(ChatClientRequest request) {
-        if (request.context().get(CONTEXT_KEY) instanceof Turn turn) {
-            return turn;
+    /** Returns a subagent's turn if the request has a tool that an enclosing run guards. */
+    static @Nullable Turn inherit(ChatClientRequest request) {
+        return Run.ofEnclosingRecorder()
+                .filter(run -> tools(request).stream().map(RecordedTool::name).anyMatch(run.guardedTools()::contains))
+                .map(run -> new Turn(run, true))
+                .orElse(null);
+    }
+
+    private static RunOptions options(Map<String, ?> parameters) {
+        RunOptions options = parameters.containsKey(RESUME) ? RunOptions.DEFAULT.resuming() : RunOptions.DEFAULT;
+        if (parameters.get(LABELS) instanceof Labels labels) {
+            options = options.labels(labels.values());
         }
-        throw new GuardException(
-                "an advisor removed " + CONTEXT_KEY + " from the request's context; it must pass the context on");
+        if (parameters.get(RUN_ID) instanceof String id) {
+            options = options.runId(id);
+        }
+        return parameters.get(CONTEXT) instanceof Json context ? options.context(context) : options;
     }
 
     static List<ToolCallback> tools(ChatClientRequest request) {
@@ -76,28 +110,48 @@ final class Turn {
     synchronized void plan(ChatClientRequest request, @Nullable ChatResponse response) {
         planned.clear();
         for (AssistantMessage.ToolCall call : calls(response)) {
-            boolean isWrapped = tools(request).stream()
-                    .anyMatch(tool -> tool instanceof RecordedTool
-                            && RecordedTool.name(tool).equals(call.name()));
-            if (!isWrapped && (run.isRerun() || recorder.guardedTools().contains(call.name()))) {
+            RecordedTool wrapper = tools(request).stream()
+                    .filter(tool -> RecordedTool.name(tool).equals(call.name()))
+                    .findFirst()
+                    .map(tool -> tool instanceof RecordedTool recorded ? recorded : null)
+                    .orElse(null);
+            if (wrapper == null && (run.isRerun() || run.guardedTools().contains(call.name()))) {
                 throw new GuardException(
                         "the model called " + call.name() + ", which Statehouse cannot intercept because an"
                                 + " advisor or a resolver supplies it; pass it to StatehouseRuns.install or to the request's tools()");
             }
-            planned.add(call);
+            planned.add(new Planned(call, wrapper));
         }
     }
 
-    /** Returns the ID of the planned call that a tool is running for, or an empty string if it has none. */
+    /**
+     * Returns the ID of the planned call that a tool is running for, or an empty string if it has none. A call that a tool
+     * calling manager retries keeps its ID, so that its guard recognizes it.
+     */
     synchronized String takeCallId(String tool, Json arguments) {
-        for (Iterator<AssistantMessage.ToolCall> calls = planned.iterator(); calls.hasNext(); ) {
-            AssistantMessage.ToolCall call = calls.next();
-            if (call.name().equals(tool)
-                    && RunMessages.arguments(call.arguments()).equals(arguments)) {
-                calls.remove();
-                return Objects.toString(call.id(), "");
+        String id = "";
+        for (Planned call : planned) {
+            if (call.name.equals(tool) && call.arguments.equals(arguments)) {
+                if (!call.isTaken) {
+                    call.isTaken = true;
+                    return call.id;
+                }
+                id = call.id;
             }
         }
-        return "";
+        return id;
+    }
+
+    /** Spring AI stops at the first call that pauses. The approvals of the others are requested with it. */
+    void requestRemainingApprovals() {
+        List<Planned> remaining;
+        synchronized (this) {
+            remaining = planned.stream().filter(call -> !call.isTaken).toList();
+        }
+        for (Planned call : remaining) {
+            if (call.tool != null) {
+                run.requestApproval(call.id, call.name, call.arguments, call.tool::validate);
+            }
+        }
     }
 }

@@ -76,6 +76,7 @@ final class RefundWorker {
         // Without a business key, only the reused plan prevents a second payment.
         Guard guard = Guard.perCall()
                 .claim(Duration.ofSeconds(10))
+                .settleAfter(Duration.ofSeconds(1))
                 .reconcile(args -> Files.exists(folder.resolve("paid-" + args.text("order")))
                         ? Finding.done("\"sent\"")
                         : Finding.NOT_DONE);
@@ -86,6 +87,7 @@ final class RefundWorker {
                         ChatClient.builder(model),
                         Recorder.builder(client, "support")
                                 .guard("refund", guard)
+                                .lease(Duration.ofSeconds(10))
                                 .build(),
                         this)
                 .defaultAdvisors(MessageChatMemoryAdvisor.builder(memory).build(), new Stop())
