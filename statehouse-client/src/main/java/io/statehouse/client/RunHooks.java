@@ -1,6 +1,7 @@
 package io.statehouse.client;
 
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -85,6 +86,28 @@ public final class RunHooks {
     public static Json ledgerForm(StatehouseClient client, Json result) {
         var stored = new ToolResults(client.timelines().caller(), Ids.SHARED).recorded(result, "");
         return stored == null ? Json.NULL : Json.ofTrusted(stored.text());
+    }
+
+    /**
+     * {@return the form in which the tool ledger holds a result} A large result is stored separately first.
+     *
+     * @param client the client of the ledger
+     * @param result the tool's result
+     * @param keep how long the ledger keeps the call
+     */
+    public static Json ledgerForm(StatehouseClient client, Json result, Duration keep) {
+        var stored = new ToolResults(client.timelines().caller(), Ids.SHARED).recorded(result, "", keep);
+        return stored == null ? Json.NULL : Json.ofTrusted(stored.text());
+    }
+
+    /**
+     * {@return the result that an output in the tool ledger stands for} A large result is fetched.
+     *
+     * @param client the client of the ledger
+     * @param output the output, as {@link #ledgerForm} returned it
+     */
+    public static Json wholeResult(StatehouseClient client, Json output) {
+        return new ToolResults(client.timelines().caller(), Ids.SHARED).whole(output.raw());
     }
 
     /** Returns the timeline for the next call of a sender on this thread. */

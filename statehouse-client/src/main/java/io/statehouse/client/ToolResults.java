@@ -13,8 +13,11 @@ import org.jspecify.annotations.Nullable;
 /** Stores tool results that are too large for the record of a call under separate keys, and reads them back. */
 final class ToolResults {
 
-    /** A day longer than the server keeps the record. */
-    private static final Duration TIME_TO_LIVE = Duration.ofDays(31);
+    /** How long the server keeps the record of a call unless its claim says otherwise. */
+    private static final Duration DEFAULT_KEEP = Duration.ofDays(30);
+
+    /** How much longer than its record a result lives. */
+    private static final Duration MARGIN = Duration.ofDays(1);
 
     private final StatehouseClient client;
     private final UuidV7 ids;
@@ -33,6 +36,12 @@ final class ToolResults {
      */
     @Nullable
     RawJson recorded(Json result, String transactionId) {
+        return recorded(result, transactionId, DEFAULT_KEEP);
+    }
+
+    /** Returns the output to record for a call whose record is kept for {@code keep}. */
+    @Nullable
+    RawJson recorded(Json result, String transactionId, Duration keep) {
         Object plain = result.toJava();
         boolean isReference =
                 plain instanceof Map<?, ?> map && map.keySet().equals(Set.of(ReservedKeys.RESULT_REFERENCE));
@@ -43,7 +52,7 @@ final class ToolResults {
         StateKey key = StateKey.of(ReservedKeys.TOOL_RESULTS, name + "/0");
         try {
             client.commit(Commit.builder()
-                    .put(key, Json.of(result.text()), TIME_TO_LIVE)
+                    .put(key, Json.of(result.text()), keep.plus(MARGIN))
                     .build());
         } catch (StatehouseException.OutcomeUnknown e) {
             // This commit's ID says nothing about whether the outcome was recorded.

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class Digests {
     private static final int DIGEST_BYTES = 12;
 
+    /** The digests of a message with and without the mask. */
+    record OfMessage(String masked, String real) {}
+
     private Digests() {}
 
     /** Returns the first 96 bits of the SHA-256 of the canonical form, in hexadecimal. */

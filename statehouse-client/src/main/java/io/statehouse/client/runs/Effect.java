@@ -1,35 +1,40 @@
 package io.statehouse.client.runs;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.statehouse.proto.file.Checksums;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The identity of one guarded call in the tool ledger and among the approvals.
  *
- * @param key the key in the ledger
- * @param input the masked arguments
+ * @param step the call's key in the session's log
  */
-record Effect(
-        Guard guard, ToolArguments arguments, String key, String approvalId, JsonObject input, boolean needsApproval) {
-    /** @param call the digest of the session and the call's key */
-    static Effect of(Settings settings, Guard guard, String tool, ToolArguments arguments, String call) {
-        JsonElement real = Trees.of(arguments.json());
-        JsonObject input = settings.masked(arguments.json()).getAsJsonObject();
-        if (!input.equals(real)) {
-            // The digest binds the approval and the key to the real arguments.
-            input.addProperty("@digest", Digests.of(real));
+record Effect(Run run, Guard guard, String tool, Arguments arguments, String step) {
+    /** Applies the guard's functions, and returns the members of {@code guard.begin} that state identity and policy. */
+    JsonObject fields() {
+        RunInfo info = run.scope().info();
+        var values = new ToolArguments(arguments.json());
+        JsonObject fields = Trees.with(arguments.fields(), "id", tool + "@" + Digests.ofList(info.sessionId(), step));
+        if (guard.key != null) {
+            fields.add("key", businessKey(guard.key.apply(values, info)));
         }
-        String approvalId = tool + "@" + call;
-        String key = guard.key == null ? approvalId : businessKey(settings, tool, guard.key.apply(arguments));
-        return new Effect(guard, arguments, key, approvalId, input, guard.approval.test(arguments));
+        Trees.with(fields, "approval", guard.approval.test(values));
+        Trees.with(fields, "approval_ttl_ms", guard.approvalTimeToLive.toMillis());
+        Trees.with(fields, "claim_ms", guard.claim.toMillis(), "keep_ms", guard.keep.toMillis());
+        return Trees.with(
+                fields, "settle_after_ms", guard.settleAfter.toMillis(), "can_reconcile", guard.reconcile != null);
     }
 
-    private static String businessKey(Settings settings, String tool, @Nullable String key) {
+    /** Returns the key's masked name, and the hash by which it is found under any mask. */
+    private JsonObject businessKey(@Nullable String key) {
         if (key == null || key.isEmpty()) {
             throw new GuardException("the key of " + tool + " is null or empty; its guard must return a non-empty key");
         }
-        String shown = settings.maskedText(key);
-        return tool + "/" + shown + (shown.equals(key) ? "" : "#" + Digests.of(Trees.of(key)));
+        String shown = run.settings.maskedText(key);
+        String name = tool + "/" + shown + (shown.equals(key) ? "" : "#" + Digests.of(Trees.of(key)));
+        byte[] hash = Checksums.sha256().digest((tool + "/" + key).getBytes(StandardCharsets.UTF_8));
+        return Trees.object("name", name, "sha256", HexFormat.of().formatHex(hash));
     }
 }

@@ -3,6 +3,7 @@ package io.statehouse.client.runs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -12,11 +13,15 @@ import org.jspecify.annotations.Nullable;
 /** The rules under which a tool runs at most once. Immutable: each method returns a changed copy. */
 public final class Guard {
     @Nullable
-    Function<ToolArguments, String> key;
+    BiFunction<ToolArguments, RunInfo, String> key;
 
     Predicate<ToolArguments> approval = arguments -> false;
-    Function<ToolArguments, Finding> reconcile = arguments -> Finding.UNKNOWN;
+
+    @Nullable
+    Function<ToolArguments, Finding> reconcile;
+
     List<Class<? extends Exception>> safeErrors = List.of();
+    Duration approvalTimeToLive = Duration.ofDays(7);
     Duration settleAfter = Duration.ofSeconds(30);
     Duration claim = Duration.ofSeconds(30);
     Duration keep = Duration.ofDays(30);
@@ -31,11 +36,22 @@ public final class Guard {
     /**
      * {@return a guard that runs the tool at most once per business key, across sessions} A later call with the same
      * arguments gets the stored result, and one with different arguments is rejected. Use this guard for tools that
-     * move money.
+     * move money. A run of another agent, or with another {@code user} label, learns only that the action was already
+     * requested; runs without that label share their results.
      *
      * @param key returns the non-empty key of a call
      */
     public static Guard perKey(Function<ToolArguments, String> key) {
+        Objects.requireNonNull(key);
+        return perKey((arguments, run) -> key.apply(arguments));
+    }
+
+    /**
+     * {@return a guard like {@link #perKey(Function)} whose key may depend on the run, such as on its tenant label}
+     *
+     * @param key returns the non-empty key of a call
+     */
+    public static Guard perKey(BiFunction<ToolArguments, RunInfo, String> key) {
         return perCall().copy(guard -> guard.key = Objects.requireNonNull(key));
     }
 
@@ -46,6 +62,15 @@ public final class Guard {
      */
     public Guard approval(Predicate<ToolArguments> isNeeded) {
         return copy(guard -> guard.approval = isNeeded);
+    }
+
+    /**
+     * {@return a guard whose approvals expire after the given time}
+     *
+     * @param time how long a request for approval is valid; 7 days by default
+     */
+    public Guard approvalTimeToLive(Duration time) {
+        return copy(guard -> guard.approvalTimeToLive = positive("approvalTimeToLive", time));
     }
 
     /**
@@ -69,8 +94,8 @@ public final class Guard {
     }
 
     /**
-     * {@return a guard with the given settling time} If the tool threw and the reconcile function returns
-     * {@link Finding#NOT_DONE}, the guard waits this long and calls the function again before it lets the tool run.
+     * {@return a guard with the given settling time} {@link Finding#NOT_DONE} lets the tool run again only if the
+     * reconcile function was called at least this long after the outcome became unknown, by an exception or a crash.
      *
      * @param time how long a request that failed may still take effect; 30 seconds by default
      */
@@ -97,7 +122,7 @@ public final class Guard {
         return copy(guard -> guard.keep = positive("keep", time));
     }
 
-    private static Duration positive(String name, Duration time) {
+    static Duration positive(String name, Duration time) {
         if (time.toMillis() <= 0) {
             throw new IllegalArgumentException(name + " is " + time + "; it must be at least one millisecond");
         }
@@ -108,6 +133,7 @@ public final class Guard {
         var copy = new Guard();
         copy.key = key;
         copy.approval = approval;
+        copy.approvalTimeToLive = approvalTimeToLive;
         copy.reconcile = reconcile;
         copy.safeErrors = safeErrors;
         copy.settleAfter = settleAfter;

@@ -34,7 +34,7 @@ final class Heartbeat {
                     return;
                 }
                 calls.execute("tools.renew", renewal);
-            } catch (StatehouseException.Refused | InterruptedException lost) {
+            } catch (StatehouseException.Refused | InterruptedException | IllegalStateException lost) {
                 return;
             } catch (StatehouseException failure) {
                 Journals.LOG.log(

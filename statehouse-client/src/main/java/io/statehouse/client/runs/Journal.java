@@ -27,30 +27,39 @@ final class Journal {
     final Journals owner;
     final String sessionId;
 
-    /** The responses that this process has returned to the agent, and whether they came from the log. */
-    final Map<String, Boolean> returned = new HashMap<>();
-
-    /** The digests of masked messages, by a cheaper hash of the originals. */
-    final Map<String, String> messageDigests = new HashMap<>();
+    /** The digests of messages, by the recorder's mask and a cheaper hash. */
+    final Map<List<Object>, Digests.OfMessage> messageDigests = new HashMap<>();
 
     /** The reads outside tools since the last model request. */
-    final StepReads waitingReads = new StepReads();
+    final StepReads waitingReads;
 
     private final Settings settings;
     private final Deque<Write> outbox = new ArrayDeque<>();
-    private RunLog log = new RunLog();
+    private volatile RunLog log = new RunLog();
     private boolean isLoaded;
     private long storedCount;
+    private long firstSequence;
     private long droppedCount;
 
-    Journal(Journals owner, Settings settings, String sessionId) {
+    Journal(Journals owner, Settings settings, String sessionId, StepReads waitingReads) {
         this.owner = owner;
         this.settings = settings;
         this.sessionId = sessionId;
+        this.waitingReads = waitingReads;
     }
 
     RunLog log() {
         return log;
+    }
+
+    /** Returns the approximate bytes of the log. Needs no lock. */
+    long size() {
+        return log.size();
+    }
+
+    /** Returns the sequence number at which the session last began; 0 if no write has shown it yet. */
+    long firstSequence() {
+        return firstSequence;
     }
 
     boolean isLoaded() {
@@ -80,7 +89,7 @@ final class Journal {
     void append(Write write) {
         write.events.forEach(log::add);
         outbox.add(write);
-        if (owner.isDown() && write.method == null && !settings.isStrict()) {
+        if (owner.isDown() && write.isDeferrable() && !settings.isStrict()) {
             defer(write);
             return;
         }
@@ -105,10 +114,23 @@ final class Journal {
         }
     }
 
-    /** Calls the write's method and returns its response, which has {@code recorded} only if the events were written. */
+    /**
+     * Calls the write's method and returns its response, which has {@code recorded} only if the events were written. Takes
+     * the lock itself, and gives it up while the server may wait: the worker that it waits for may be in this process.
+     */
     JsonObject commit(Write write) {
-        flush();
-        JsonObject response = send(write);
+        JsonObject record;
+        synchronized (this) {
+            flush();
+            record = record(write);
+            if (!write.mayWait()) {
+                return accept(write, execute(write, record));
+            }
+        }
+        return accept(write, execute(write, record));
+    }
+
+    private synchronized JsonObject accept(Write write, JsonObject response) {
         owner.markUp();
         try {
             fold(write, response);
@@ -140,8 +162,8 @@ final class Journal {
         if (droppedCount > 0) {
             Lane lane = new Lane(settings.agent(), null);
             try {
-                send(new Write(List.of(
-                        RunEvent.of("gap", "gap/" + UUID.randomUUID(), lane, Trees.object("dropped", droppedCount)))));
+                send(new Write(List.of(RunEvent.of(
+                        "gap", "gap/" + UUID.randomUUID(), lane, null, Trees.object("dropped", droppedCount)))));
             } catch (Refused refusal) {
                 warn("recording the gap", refusal);
             }
@@ -161,7 +183,7 @@ final class Journal {
                 write.options.add("reads", readSet);
             } else {
                 String key = event.key() + "/reads/" + start / READS_PER_COMMIT;
-                var extra = new Write(List.of(RunEvent.of("state_read", key, event.lane(), fields)));
+                var extra = new Write(List.of(RunEvent.of("state_read", key, event.lane(), event.run(), fields)));
                 extra.options.add("reads", readSet);
                 append(extra);
                 event.after(key);
@@ -197,7 +219,9 @@ final class Journal {
         reset();
     }
 
-    private void reset() {
+    /** Forgets the log, which the next read loads again. */
+    void reset() {
+        firstSequence = 0;
         log = new RunLog();
         storedCount = 0;
         isLoaded = false;
@@ -237,13 +261,27 @@ final class Journal {
     }
 
     private JsonObject send(Write write) {
+        return execute(write, record(write));
+    }
+
+    private JsonObject record(Write write) {
         List<JsonObject> events = write.events.stream().map(this::encode).toList();
         JsonObject record =
                 Trees.object("session_id", sessionId, "events", events, "create", Map.of("labels", settings.labels()));
-        Trees.merge(record, write.options);
+        return Trees.merge(record, write.options);
+    }
+
+    private JsonObject execute(Write write, JsonObject record) {
         return write.method == null
                 ? Trees.object("recorded", settings.calls().execute("events.record", record))
-                : settings.calls().execute(write.method, Trees.merge(Trees.object("record", record), write.params));
+                : settings.calls()
+                        .execute(
+                                write.method,
+                                Trees.merge(
+                                        Trees.object(
+                                                "record",
+                                                write.events.isEmpty() && !write.options.has("run") ? null : record),
+                                        write.params));
     }
 
     private JsonObject encode(RunEvent event) {
@@ -271,17 +309,26 @@ final class Journal {
 
     /** Notes where the events were stored, and reads those that another worker stored before them. */
     private void fold(Write write, JsonObject response) {
+        List<RunEvent> added = Trees.objects(response, "events").stream()
+                .map(event -> RunEvent.stored(
+                        Trees.text(event, "type"), event.getAsJsonObject("payload"), Trees.number(event, "sequence")))
+                .toList();
         if (!Trees.has(response, "recorded")) {
+            added.forEach(log::add);
             return;
         }
         JsonObject recorded = response.getAsJsonObject("recorded");
         JsonArray sequences = recorded.getAsJsonArray("sequences");
         long count = Trees.number(recorded, "event_count");
-        long expected = storedCount + write.events.size();
-        if (sequences.contains(JsonNull.INSTANCE) || count < expected) {
-            // Another worker stored its own version of an event, or the session was erased.
+        long first = Math.max(Trees.number(recorded, "first_sequence"), 1);
+        long expected = Math.max(storedCount, first - 1) + write.events.size() + added.size();
+        boolean hasRestarted = firstSequence == 0 ? storedCount > 0 && storedCount < first : firstSequence != first;
+        if (sequences.contains(JsonNull.INSTANCE) || count < expected || hasRestarted) {
+            // Another worker stored its own version of an event, or the session was erased or pruned.
             reset();
+            firstSequence = first;
         } else {
+            firstSequence = first;
             for (int index = 0; index < sequences.size(); index++) {
                 write.events.get(index).sequence = sequences.get(index).getAsLong();
             }
@@ -289,6 +336,7 @@ final class Journal {
                 storedCount = count;
                 isLoaded = true;
                 write.events.forEach(log::add);
+                added.forEach(log::add);
                 return;
             }
         }

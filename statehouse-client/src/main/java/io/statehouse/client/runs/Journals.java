@@ -3,8 +3,9 @@ package io.statehouse.client.runs;
 import io.statehouse.client.StatehouseException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -14,32 +15,57 @@ final class Journals {
     static final System.Logger LOG = System.getLogger("io.statehouse.client.runs");
 
     private static final int CACHED_SESSIONS_MAX = 256;
+    private static final long CACHED_BYTES_MAX = 128 << 20;
     private static final long BUFFER_BYTES_MAX = 32 << 20;
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
 
     private final Settings settings;
     private final Map<String, Journal> cached = new LinkedHashMap<>();
-    private final Map<String, Journal> behind = new LinkedHashMap<>();
+
+    /** The journals with buffered writes, in order. A session can have two, because a run keeps an evicted one. */
+    private final Set<Journal> behind = new LinkedHashSet<>();
+
+    private final long cachedBytesMax;
     private final CountDownLatch closed = new CountDownLatch(1);
     private long bufferedBytes;
     private @Nullable Thread retrying;
     private volatile boolean isDown;
 
     Journals(Settings settings) {
+        this(settings, CACHED_BYTES_MAX);
+    }
+
+    Journals(Settings settings, long cachedBytesMax) {
         this.settings = settings;
+        this.cachedBytesMax = cachedBytesMax;
     }
 
     synchronized Journal get(String sessionId) {
         Journal journal = cached.remove(sessionId);
         if (journal == null) {
-            journal =
-                    Objects.requireNonNullElseGet(behind.get(sessionId), () -> new Journal(this, settings, sessionId));
+            journal = behind.stream()
+                    .filter(one -> one.sessionId.equals(sessionId))
+                    .reduce((earlier, later) -> later)
+                    .orElseGet(() -> new Journal(this, settings, sessionId, new StepReads()));
         }
+        evictLogs(cachedBytesMax - journal.size());
         cached.put(sessionId, journal);
         if (cached.size() > CACHED_SESSIONS_MAX) {
             cached.remove(cached.keySet().iterator().next());
         }
         return journal;
+    }
+
+    /** Drops the least recently used logs, which can be read again. The reads for the next request cannot, so they stay. */
+    private void evictLogs(long bytesMax) {
+        long excess = cached.values().stream().mapToLong(Journal::size).sum() - bytesMax;
+        for (Map.Entry<String, Journal> entry : cached.entrySet()) {
+            Journal journal = entry.getValue();
+            if (excess > 0 && journal.size() > 0 && !behind.contains(journal)) {
+                excess -= journal.size();
+                entry.setValue(new Journal(this, settings, journal.sessionId, journal.waitingReads));
+            }
+        }
     }
 
     /** Returns whether the last attempt failed. Runs then wait for the cluster only if a guard or a budget needs it. */
@@ -53,7 +79,7 @@ final class Journals {
 
     /** Schedules a retry for a journal whose buffer grew by {@code bytes}. Returns false if the buffers are full. */
     synchronized boolean defer(Journal journal, long bytes) {
-        behind.put(journal.sessionId, journal);
+        behind.add(journal);
         bufferedBytes += bytes;
         isDown = true;
         if (retrying == null || !retrying.isAlive()) {
@@ -83,14 +109,13 @@ final class Journals {
         }
     }
 
-    /** Ends the retry thread and all calls of {@link #awaitClose}. */
+    /** Ends the retry thread and the calls that wait for another worker. */
     void close() {
         closed.countDown();
     }
 
-    /** Waits for at most {@code timeout}, and returns whether the recorder was closed. */
-    boolean awaitClose(Duration timeout) throws InterruptedException {
-        return closed.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    boolean isClosed() {
+        return closed.getCount() == 0;
     }
 
     private synchronized @Nullable Journal nextBehind() {
@@ -99,11 +124,11 @@ final class Journals {
             isDown = false;
             return null;
         }
-        return behind.values().iterator().next();
+        return behind.iterator().next();
     }
 
     private synchronized void caughtUp(Journal journal) {
-        behind.remove(journal.sessionId);
+        behind.remove(journal);
     }
 
     private synchronized boolean isRetryThread() {
@@ -113,7 +138,7 @@ final class Journals {
     private void retry() {
         while (isRetryThread()) {
             try {
-                if (awaitClose(RETRY_INTERVAL)) {
+                if (closed.await(RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
                     return;
                 }
                 flush();

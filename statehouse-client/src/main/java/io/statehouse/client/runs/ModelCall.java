@@ -22,9 +22,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ModelCall {
     private static final int USER_EVENTS_MAX = 50;
+    private static final int TAG_LENGTH = 8;
+
+    /** A request may find that its session has restarted, and then that its run exists. */
+    private static final int ATTEMPTS_MAX = 4;
 
     private final Run run;
     private final Settings settings;
+    private final RunScope scope;
     private final Journal journal;
     private final ModelRequest request;
     private final JsonObject setup;
@@ -33,12 +38,14 @@ public final class ModelCall {
     private String digest = "";
     private String key = "";
     private @Nullable String reservation;
+    private List<String> replaces = List.of();
     private long beganNanos;
 
     ModelCall(Run run, ModelRequest request) {
         this.run = run;
         this.settings = run.settings;
-        this.journal = run.journal;
+        this.scope = run.scope();
+        this.journal = scope.journal;
         this.request = request;
         this.setup = settings.masked(Trees.object(
                         "model", request.model(),
@@ -46,9 +53,16 @@ public final class ModelCall {
                         "tool_definitions", request.tools(),
                         "settings", request.settings()))
                 .getAsJsonObject();
-        this.roles = request.messages().stream()
-                .map(message -> Trees.text(Trees.of(message).getAsJsonObject(), "role"))
-                .toList();
+        this.roles = request.messages().stream().map(ModelCall::role).toList();
+    }
+
+    static boolean endsWithUser(ModelRequest request) {
+        List<Json> messages = request.messages();
+        return !messages.isEmpty() && role(messages.get(messages.size() - 1)).equals("user");
+    }
+
+    private static String role(Json message) {
+        return Trees.text(Trees.of(message).getAsJsonObject(), "role");
     }
 
     /**
@@ -56,6 +70,9 @@ public final class ModelCall {
      *
      * @return the native form of a recorded response, or null if the model must be called
      * @throws StatehouseException if a budget is exhausted or cannot be checked
+     * @throws RunPausedException if the session has a paused run and the recorder refuses new messages
+     * @throws RunSupersededException if the run to resume was superseded
+     * @throws RunLostException if another worker has taken over
      * @throws DivergedError during a rerun, if the request differs from the recorded one
      */
     public @Nullable Json begin() {
@@ -63,29 +80,20 @@ public final class ModelCall {
             return run.replayer.respond(
                     run.lane, Trees.with(setup.deepCopy(), "messages", settings.masked(request.messages())));
         }
-        StepReads.Snapshot reads = run.lane.parent() == null ? journal.waitingReads.take() : StepReads.Snapshot.NONE;
-        synchronized (journal) {
-            digests = request.messages().stream().map(this::messageDigest).toList();
-            digest = Digests.ofList(run.lane.agent(), run.lane.parent(), Digests.of(setup), digests);
-            // Another worker may have recorded the user's message, or continued the turn that is being resumed.
-            if (!journal.isLoaded() || endsWithUser() || run.resumed != null) {
-                journal.catchUp(false);
-            }
-            for (RunEvent response = reusable(); ; response = reusable()) {
-                if (response != null) {
-                    noteReturned(response.key(), true);
-                    return response.nativeForm();
-                }
-                int responses = journal.log().responses(digest);
-                recordRequest(reads);
-                if (journal.log().responses(digest) <= responses) {
-                    beganNanos = System.nanoTime();
-                    return null;
-                }
-                // The commit revealed another worker's response to this request.
-                release(List.of());
-            }
+        run.beginStep();
+        RunEvent recorded;
+        try {
+            recorded = replayOrRecord();
+        } catch (RuntimeException failure) {
+            run.endStep(true, failure);
+            throw failure;
         }
+        if (recorded == null) {
+            beganNanos = System.nanoTime();
+            return null;
+        }
+        run.endStep(recorded.callDigests().isEmpty(), null);
+        return recorded.nativeForm();
     }
 
     /**
@@ -95,6 +103,106 @@ public final class ModelCall {
      * @return null, or the native form of a concurrent call's response, which must be used instead
      */
     public @Nullable Json finish(ModelReply reply) {
+        RunEvent used;
+        Json concurrent;
+        try {
+            RunEvent own = recordResponse(reply);
+            used = resolve(own);
+            concurrent = used.equals(own) ? null : used.nativeForm();
+        } catch (RuntimeException failure) {
+            run.endStep(true, failure);
+            throw failure;
+        }
+        run.endStep(used.callDigests().isEmpty(), null);
+        return concurrent;
+    }
+
+    /**
+     * Records that the call failed, and releases its reservation.
+     *
+     * @param error the cause
+     */
+    public void fail(Throwable error) {
+        try {
+            synchronized (journal) {
+                release(List.of(errorEvent(error)));
+            }
+        } finally {
+            run.endStep(true, error);
+        }
+    }
+
+    private @Nullable RunEvent replayOrRecord() {
+        StepReads.Snapshot reads = run.lane.parent() == null ? journal.waitingReads.take() : StepReads.Snapshot.NONE;
+        scope.requireOpen();
+        scope.pauses.close(run, null);
+        RunStart start = null;
+        synchronized (journal) {
+            List<Digests.OfMessage> both =
+                    request.messages().stream().map(this::messageDigests).toList();
+            digests = both.stream().map(Digests.OfMessage::masked).toList();
+            digest = Digests.ofList(run.lane.agent(), run.lane.parent(), Digests.of(setup), digests);
+            // Another worker may have recorded the user's message.
+            if (!journal.isLoaded() || endsWithUser(request) || !scope.isStarted()) {
+                journal.catchUp(false);
+            }
+            if (!scope.isStarted()) {
+                scope.identifyBy(RunStart.digests(request.instructions(), roles, both));
+                start = RunStart.of(run, compared(), endsWithUser(request));
+            }
+        }
+        for (int attempt = 1; ; attempt++) {
+            if (start != null && start.mode() != null) {
+                scope.acquire(
+                        start.mode(),
+                        start.known(),
+                        settings.reserve() != null || !settings.guards().isEmpty());
+            }
+            try {
+                return replayOrRecord(reads);
+            } catch (StatehouseException.Refused refusal) {
+                if (attempt == ATTEMPTS_MAX || !isRecoverable(refusal)) {
+                    throw refusal;
+                }
+                start = RunScope.hasReason(refusal, "run_exists") ? RunStart.REFUSED : null;
+            }
+        }
+    }
+
+    private static boolean isRecoverable(StatehouseException.Refused refusal) {
+        return RunScope.hasReason(refusal, "run_exists") || RunScope.hasReason(refusal, "session_restarted");
+    }
+
+    private @Nullable RunEvent replayOrRecord(StepReads.Snapshot reads) {
+        synchronized (journal) {
+            RunEvent recorded = scope.path.replay(compared());
+            if (recorded != null) {
+                return recorded;
+            }
+            replaces = scope.path.leftBehind(compared());
+            String tag = Digests.of(Trees.of(scope.info().id())).substring(0, TAG_LENGTH);
+            key = scope.path.takeRequestKey("llm/" + digest + "/" + tag + "-");
+            try {
+                recordRequest(reads);
+            } catch (RuntimeException failure) {
+                scope.path.returnRequestKey(key);
+                if (failure instanceof StatehouseException.Refused refusal
+                        && RunScope.hasReason(refusal, "session_restarted")) {
+                    journal.reset();
+                    journal.catchUp(true);
+                }
+                throw failure;
+            }
+            return null;
+        }
+    }
+
+    private RunPath.Request compared() {
+        return new RunPath.Request(
+                run.lane, run.branch, Digests.of(setup), digests, Math.max(roles.lastIndexOf("user"), 0));
+    }
+
+    private RunEvent recordResponse(ModelReply reply) {
         String model = reply.model().isEmpty() ? request.model() : reply.model();
         Usage usage = reply.usage();
         BigDecimal cost = cost(model, usage);
@@ -104,129 +212,89 @@ public final class ModelCall {
         if (cost != null) {
             metadata.addProperty("cost_usd", cost);
         }
-        RunEvent event = RunEvent.of(RunEvent.RESPONSE, key + "/response", run.lane, fields)
+        RunEvent event = run.event(RunEvent.RESPONSE, key + "/response", fields)
                 .describedBy(metadata)
                 .after(key);
         // Without a cost, the whole reservation is charged.
         JsonObject spent = Trees.object(
                 "id", reservation, "money", cost, "tokens", usage.input() + usage.output(), "model", orNull(model));
         synchronized (journal) {
-            journal.append(new Write(List.of(event)).calling(reservation == null ? null : "budget.settle", spent));
+            journal.append(scope.write(List.of(event)).calling(reservation == null ? null : "budget.settle", spent));
             reservation = null;
-            RunEvent stored = journal.log().get(event.key());
-            if (stored == null || Digests.of(stored.payload).equals(Digests.of(event.payload))) {
-                noteReturned(event.key(), false);
-                return null;
-            }
-            // A concurrent call was recorded first. Both count toward the cost, but only one plan may be carried out.
-            String duplicate = event.key() + "/" + UUID.randomUUID();
-            Trees.with(fields, "duplicate", true);
-            journal.append(new Write(List.of(
-                    RunEvent.of(RunEvent.RESPONSE, duplicate, run.lane, fields).describedBy(metadata))));
-            if (stored.isMasked() || stored.callDigests().isEmpty()) {
-                return null;
-            }
-            noteReturned(stored.key(), true);
-            return stored.nativeForm();
         }
+        return event;
     }
 
-    /**
-     * Records that the call failed, and releases its reservation.
-     *
-     * @param error the cause
-     */
-    public void fail(Throwable error) {
+    /** Returns the response to use. The worker that this one took over from may have answered the request first. */
+    private RunEvent resolve(RunEvent own) {
         synchronized (journal) {
-            release(List.of(errorEvent(error)));
+            RunEvent stored = journal.log().get(own.key());
+            if (stored == null || Digests.of(stored.payload).equals(Digests.of(own.payload))) {
+                scope.path.noteReturned(own, run.branch, false);
+                return own;
+            }
+            // Both count toward the cost, but only one plan may be carried out.
+            JsonObject fields =
+                    Trees.with(own.payload.deepCopy(), "key", own.key() + "/" + UUID.randomUUID(), "duplicate", true);
+            journal.append(scope.write(
+                    List.of(RunEvent.stored(RunEvent.RESPONSE, fields, 0).describedBy(own.metadata))));
+            if (stored.isMasked() || stored.callDigests().isEmpty()) {
+                return own;
+            }
+            scope.path.noteReturned(stored, run.branch, true);
+            return stored;
         }
     }
 
     /** Masks each message once per session, although every request repeats it. */
-    private String messageDigest(Json message) {
+    private Digests.OfMessage messageDigests(Json message) {
         return journal.messageDigests.computeIfAbsent(
-                Digests.ofText(message.text()), hash -> Digests.of(settings.masked(message)));
-    }
-
-    private boolean endsWithUser() {
-        return !roles.isEmpty() && roles.get(roles.size() - 1).equals("user");
-    }
-
-    /**
-     * Returns the recorded response if its turn is unfinished or being resumed: a new plan would have new call IDs and
-     * evade guards.
-     *
-     * <p>Java frameworks have no checkpoints, so a retry starts the turn again, and a memory window may have dropped messages
-     * since. A request therefore matches a recorded one that ends with its messages. When resuming, the memory may also hold
-     * the turn's own result, so only the messages from the user's last one on are compared.
-     */
-    private @Nullable RunEvent reusable() {
-        RunLog log = journal.log();
-        List<RunEvent> turn = log.lastTurn(run.lane);
-        List<String> compared =
-                digests.subList(run.resumed == null ? 0 : Math.max(roles.lastIndexOf("user"), 0), digests.size());
-        RunEvent response = turn.stream()
-                .filter(candidate -> endsWith(log.digests(candidate.step()), compared))
-                .reduce((earlier, later) -> later)
-                .orElse(null);
-        if (response == null || response.isMasked()) {
-            return null;
-        }
-        boolean isFinished = !log.isTurnOpen(run.lane) || hasReturnedDirectly(turn.get(turn.size() - 1));
-        // A request without a response after a finished turn belongs to the next turn.
-        boolean isLatest = !isFinished || log.has(log.lastRequest(run.lane) + "/response");
-        boolean isResumed = run.resumed != null && !run.resumed.contains(response.key()) && isLatest;
-        // An advisor that asks again because it rejects the response must get a new one.
-        boolean isAccepted = !journal.returned.containsKey(response.key())
-                || response.callDigests().stream().anyMatch(call -> log.has(log.callKey(call) + "/called"));
-        return isResumed || (!isFinished && isAccepted) ? response : null;
-    }
-
-    private static boolean endsWith(List<String> whole, List<String> end) {
-        return whole.subList(Math.max(whole.size() - end.size(), 0), whole.size())
-                .equals(end);
-    }
-
-    private boolean hasReturnedDirectly(RunEvent response) {
-        RunLog log = journal.log();
-        return response.callDigests().stream().map(log::callKey).allMatch(call -> {
-            RunEvent called = log.get(call + "/called");
-            return called != null && run.directTools.contains(called.text("name")) && log.has(call + "/result");
-        });
-    }
-
-    private void noteReturned(String responseKey, boolean isRecorded) {
-        journal.returned.put(responseKey, isRecorded);
-        if (run.resumed != null) {
-            run.resumed.add(responseKey);
-        }
+                List.of(settings.mask(), Digests.ofText(message.text())), hash -> {
+                    JsonElement real = Trees.of(message);
+                    JsonElement masked = settings.masked(message);
+                    String name = Digests.of(masked);
+                    return new Digests.OfMessage(name, masked.equals(real) ? name : Digests.of(real));
+                });
     }
 
     private void recordRequest(StepReads.Snapshot reads) {
-        key = "llm/" + digest + "/" + journal.log().responses(digest);
         List<RunEvent> events = journal.log().has(key) ? List.of() : requestEvents();
-        // The conversation has moved past any call that is still paused.
-        Write write = new Write(events).unpausing(journal.log().pauses(run.lane));
+        Write write = scope.write(events);
+        if (journal.firstSequence() > 0) {
+            write.options.addProperty("first_sequence", journal.firstSequence());
+        }
         journal.attachReads(write, reads);
         if (settings.reserve() == null) {
-            journal.append(write);
+            recordUnbudgeted(write);
             return;
         }
-        List<String> labels = settings.labels().entrySet().stream()
+        List<String> labels = scope.labels(settings).entrySet().stream()
                 .map(label -> label.getKey() + "=" + label.getValue())
                 .toList();
         JsonObject spender = Trees.object("agent", run.lane.agent(), "session", journal.sessionId, "labels", labels);
         Trees.with(spender, "model", orNull(request.model()), "money", settings.reserve(), "calls", 1);
         try {
-            reservation = Trees.text(journal.commit(write.calling("budget.reserve", spender)), "id");
+            reservation = Trees.text(scope.commitRequest(write.calling("budget.reserve", spender)), "id");
         } catch (StatehouseException.Refused refusal) {
             if (refusal.code() == RefusalCode.QUOTA_EXCEEDED) {
                 var refused = new Write(Stream.concat(events.stream(), Stream.of(errorEvent(refusal)))
                         .toList());
                 Trees.merge(refused.options, write.options);
-                journal.append(refused);
+                recordUnbudgeted(refused);
             }
             throw refusal;
+        }
+    }
+
+    /** Recording fails open: only a refusal that concerns the run itself stops the call. */
+    private void recordUnbudgeted(Write write) {
+        try {
+            scope.commitRequest(write);
+        } catch (StatehouseException.Refused refusal) {
+            if (isRecoverable(refusal)) {
+                throw refusal;
+            }
+            scope.buffer(write);
         }
     }
 
@@ -234,17 +302,21 @@ public final class ModelCall {
     private List<RunEvent> requestEvents() {
         RunLog log = journal.log();
         String base = log.lastRequest(run.lane);
-        Delta delta = Delta.of(log.digests(base), digests, endsWithUser() && log.has(base + "/response"));
+        RunEvent previous = log.get(base);
+        boolean isOver = log.has(base + "/response")
+                || (previous != null
+                        && previous.run() != null
+                        && !scope.info().id().equals(previous.run()));
+        Delta delta = Delta.of(log.digests(base), digests, endsWithUser(request) && isOver);
         List<Integer> input = delta.userInput(roles);
         List<Integer> users = input.subList(Math.max(input.size() - USER_EVENTS_MAX, 0), input.size());
         List<RunEvent> events = new ArrayList<>();
         Set<String> carried = new HashSet<>();
         for (int position : users) {
             carried.add(digests.get(position));
-            events.add(RunEvent.of(
+            events.add(run.event(
                     RunEvent.USER_MESSAGE,
                     key + "/user/" + position,
-                    run.lane,
                     Trees.object("message", maskedMessage(position))));
         }
         var added = new JsonArray();
@@ -253,7 +325,7 @@ public final class ModelCall {
         if (!log.hasSetup(setupDigest)) {
             fields.add("setups", Trees.object(setupDigest, setup));
         }
-        RunEvent event = RunEvent.of(RunEvent.REQUEST, key, run.lane, fields)
+        RunEvent event = run.event(RunEvent.REQUEST, key, fields)
                 .describedBy(Trees.object("model", setup.get("model")))
                 .after(base + "/response");
         for (int position : delta.literals()) {
@@ -286,7 +358,8 @@ public final class ModelCall {
                 "cache_write",
                 usage.cacheWrite());
         tokens.entrySet().removeIf(count -> count.getValue().getAsLong() == 0);
-        return Trees.with(fields, "masked", !fields.equals(original), "request", digest, "usage", tokens);
+        Trees.with(fields, "masked", !fields.equals(original), "request", digest, "usage", tokens);
+        return replaces.isEmpty() ? fields : Trees.with(fields, "replaces", replaces);
     }
 
     private @Nullable BigDecimal cost(String model, Usage usage) {
@@ -304,13 +377,14 @@ public final class ModelCall {
 
     private RunEvent errorEvent(Throwable error) {
         JsonObject fields = Trees.object("error", settings.maskedText(RunEvent.errorText(error)));
-        return RunEvent.of("error", journal.log().errorKey(key), run.lane, fields)
+        return run.event("error", journal.log().errorKey(key), fields)
                 .describedBy(Trees.object("model", request.model()))
                 .after(key);
     }
 
     private void release(List<RunEvent> events) {
-        Write write = new Write(events)
+        scope.path.returnRequestKey(key);
+        Write write = scope.write(events)
                 .calling(reservation == null ? null : "budget.release", Trees.object("id", reservation));
         reservation = null;
         journal.append(write);

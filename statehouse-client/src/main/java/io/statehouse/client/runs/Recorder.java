@@ -7,9 +7,12 @@ import io.statehouse.client.StateKey;
 import io.statehouse.client.StatehouseClient;
 import io.statehouse.client.StatehouseException;
 import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Set;
@@ -26,6 +29,15 @@ import org.jspecify.annotations.Nullable;
 public final class Recorder implements AutoCloseable {
     private final Settings settings;
     private final Journals journals;
+    private final InferredRuns inferredRuns;
+
+    /** What a new message does to a paused run of its session. */
+    public enum OnMessage {
+        /** The new run ends the paused one and withdraws its unused approvals. */
+        SUPERSEDE,
+        /** The new request throws {@link RunPausedException}. */
+        REFUSE
+    }
 
     /** Computes the cost of model calls. */
     @FunctionalInterface
@@ -43,6 +55,7 @@ public final class Recorder implements AutoCloseable {
     private Recorder(Settings settings) {
         this.settings = settings;
         this.journals = new Journals(settings);
+        this.inferredRuns = new InferredRuns(settings, journals);
     }
 
     /**
@@ -66,6 +79,39 @@ public final class Recorder implements AutoCloseable {
             request.add("after", page.get("next"));
         } while (Trees.has(request, "after"));
         return List.copyOf(sessions);
+    }
+
+    /**
+     * {@return the runs of a session, oldest first}
+     *
+     * @param sessionId the session
+     */
+    public List<RunInfo> runs(String sessionId) {
+        return list(Trees.object("session_id", sessionId));
+    }
+
+    /** {@return this agent's unfinished runs in all sessions} */
+    public List<RunInfo> runs() {
+        return list(Trees.object("agent", settings.agent()));
+    }
+
+    /**
+     * {@return this agent's unfinished runs that have a status, in all sessions}
+     *
+     * @param status the status, such as {@link RunInfo.Status#ABANDONED}
+     */
+    public List<RunInfo> runs(RunInfo.Status status) {
+        return list(Trees.object("agent", settings.agent(), "status", status.wireName()));
+    }
+
+    private List<RunInfo> list(JsonObject request) {
+        List<RunInfo> runs = new ArrayList<>();
+        do {
+            JsonObject page = settings.calls().query("runs.list", request);
+            Trees.objects(page, "runs").forEach(run -> runs.add(RunInfo.of(run)));
+            request.add("after", page.get("next"));
+        } while (Trees.has(request, "after"));
+        return List.copyOf(runs);
     }
 
     /**
@@ -151,25 +197,37 @@ public final class Recorder implements AutoCloseable {
     }
 
     /**
-     * For bindings: starts a request. If the session's last turn is unfinished and began with the same user message, its
-     * recorded responses and results are reused.
+     * For bindings: starts a request, which must end with {@link Run#complete} or {@link Run#fail}. If the session has an
+     * unfinished run with the same input and labels, the request continues it and reuses its responses and results.
+     *
+     * @param sessionId the session
+     * @param options the run's labels, ID and context; a subagent has those of its caller
+     * @return the run
+     */
+    public Run open(String sessionId, RunOptions options) {
+        return new Run(settings, journals, sessionId, options, null).releasedWhenUnreachable();
+    }
+
+    /**
+     * For bindings that cannot tell when a request ends; others use {@link #open}. The run is inferred from its steps, and
+     * ends at a response without tool calls, a pause, a model error, the next user message or one idle lease period.
      *
      * @param sessionId the session
      * @return the run
      */
     public Run run(String sessionId) {
-        return new Run(settings, journals.get(sessionId), false);
+        return new Run(settings, journals, sessionId, RunOptions.DEFAULT, inferredRuns);
     }
 
     /**
-     * For bindings: starts a request that repeats an interrupted one, so that recorded responses and results are reused
-     * even if the turn had finished.
+     * Like {@link #run}, for a request that repeats an interrupted one. Recorded responses and results are reused even if
+     * the run had finished.
      *
      * @param sessionId the session
      * @return the run
      */
     public Run resume(String sessionId) {
-        return new Run(settings, journals.get(sessionId), true);
+        return new Run(settings, journals, sessionId, RunOptions.DEFAULT.resuming(), inferredRuns);
     }
 
     /**
@@ -193,6 +251,9 @@ public final class Recorder implements AutoCloseable {
         private Prices prices = (model, usage) -> null;
         private UnaryOperator<Json> mask = Secrets::mask;
         private boolean isStrict;
+        private Duration lease = Duration.ofSeconds(15);
+        private OnMessage onMessage = OnMessage.SUPERSEDE;
+        private @Nullable String version;
 
         private Builder(StatehouseClient client, String agent) {
             if (agent.isEmpty()) {
@@ -231,7 +292,7 @@ public final class Recorder implements AutoCloseable {
         }
 
         /**
-         * Labels new sessions, which also selects the budget {@code label:NAME=VALUE}.
+         * Labels runs and new sessions, which also selects the budget {@code label:NAME=VALUE}.
          *
          * @param name the label's name
          * @param value its value
@@ -274,6 +335,39 @@ public final class Recorder implements AutoCloseable {
             return this;
         }
 
+        /**
+         * Sets how long a run stays with this process after its last heartbeat. Resuming a crashed run waits that long.
+         *
+         * @param time the length of the lease; 15 seconds by default
+         * @return this builder
+         */
+        public Builder lease(Duration time) {
+            lease = Guard.positive("lease", time);
+            return this;
+        }
+
+        /**
+         * Sets what a new message does to a paused run.
+         *
+         * @param policy {@link OnMessage#SUPERSEDE} by default
+         * @return this builder
+         */
+        public Builder onMessage(OnMessage policy) {
+            onMessage = policy;
+            return this;
+        }
+
+        /**
+         * Stores the application's release with each run.
+         *
+         * @param release any text, such as a version number
+         * @return this builder
+         */
+        public Builder version(String release) {
+            version = release;
+            return this;
+        }
+
         /** {@return the recorder} */
         public Recorder build() {
             labels.put("agent", agent);
@@ -285,7 +379,10 @@ public final class Recorder implements AutoCloseable {
                     reserve,
                     prices,
                     mask,
-                    isStrict));
+                    isStrict,
+                    lease,
+                    onMessage.name().toLowerCase(Locale.ROOT),
+                    version));
         }
     }
 }

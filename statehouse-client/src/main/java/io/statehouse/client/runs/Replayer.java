@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,7 @@ final class Replayer implements RunHooks.Scope {
     private final Set<String> liveTools;
     private final boolean usesCurrentState;
     private final RunLog log = new RunLog();
-    private final RunLog returned = new RunLog();
+    private final Map<String, String> plans = new HashMap<>();
     private final Map<String, Instant> times = new HashMap<>();
     private final List<RunEvent> requests;
     private final List<RunEvent> pending;
@@ -46,7 +47,9 @@ final class Replayer implements RunHooks.Scope {
                     event.key(),
                     OffsetDateTime.parse(Trees.text(stored, "time")).toInstant());
         }
-        requests = log.ofType(RunEvent.REQUEST);
+        requests = log.ofType(RunEvent.REQUEST).stream()
+                .filter(request -> !isLeftBehind(request))
+                .toList();
         pending = new ArrayList<>(requests);
         if (requests.isEmpty() || !log.ofType("gap").isEmpty()) {
             throw new IllegalArgumentException("session " + recording.sessionId() + " cannot be rerun: "
@@ -54,10 +57,21 @@ final class Replayer implements RunHooks.Scope {
         }
     }
 
-    /** Returns the text of each user message in a lane. */
+    /** Returns whether a later attempt of the request's run went another way. */
+    private boolean isLeftBehind(RunEvent request) {
+        String response = request.key() + "/response";
+        return log.isReplaced(log.has(response) ? response : request.text("base") + "/response");
+    }
+
+    /** Returns the text of each user message in a lane. Later attempts of a run may record its input again. */
     static List<String> inputs(RunLog log, Lane lane) {
+        Map<String, String> firstRequests = new HashMap<>();
         return log.ofType(RunEvent.USER_MESSAGE).stream()
                 .filter(event -> event.lane().equals(lane))
+                .filter(event -> event.run() == null
+                        || firstRequests
+                                .computeIfAbsent(event.text("run"), run -> event.step())
+                                .equals(event.step()))
                 .map(event -> event.parts().stream()
                         .filter(part -> Trees.text(part, "type").equals("text"))
                         .map(part -> Trees.text(part, "content"))
@@ -88,14 +102,22 @@ final class Replayer implements RunHooks.Scope {
         if (response == null) {
             throw recordedError(expected.key());
         }
-        returned.add(response);
+        response.callDigests().forEach(call -> plans.put(call, response.key()));
         return response.nativeForm();
+    }
+
+    synchronized Optional<Json> missingResult(Lane lane, String callId, String tool) {
+        return pending.stream()
+                .filter(one -> one.lane().equals(lane))
+                .findFirst()
+                .filter(next -> next.run() != null)
+                .map(next -> MissingResults.of(log, callId, tool));
     }
 
     /** Returns the key under which a tool call was recorded. */
     synchronized String callKey(String digest, JsonObject call) {
         requireNoDifference();
-        String key = returned.callKey(digest);
+        String key = log.callKey(digest, plans.get(digest));
         if (log.has(key + "/called")) {
             return key;
         }

@@ -1,35 +1,109 @@
 package io.statehouse.client.runs;
 
+import com.google.gson.JsonObject;
 import io.statehouse.client.Json;
-import io.statehouse.client.RunHooks;
 import io.statehouse.client.StatehouseException;
+import java.lang.ref.WeakReference;
 import java.util.HashSet;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** One request of an agent in a session. A framework binding passes each model call and tool call through it. */
+/**
+ * One request of an agent in a session. A framework binding passes each model call and tool call through it, and ends it
+ * with {@link #complete} or {@link #fail}. A request that a tool makes in its own session is part of that tool's run.
+ */
 public final class Run {
     final Settings settings;
-    final Journal journal;
+    final Journals journals;
     final Lane lane;
+
+    /** Empty outside {@link #inBranch}. */
+    final String branch;
+
     final @Nullable Replayer replayer;
 
-    /** When resuming, the keys of the responses that this run has returned. Guarded by the journal. */
-    final @Nullable Set<String> resumed;
+    /** The tool that made this request, in any session. */
+    final @Nullable RunningTool enclosing;
 
-    final Set<String> directTools = ConcurrentHashMap.newKeySet();
+    private final String sessionId;
+    private final Set<String> directTools;
+    private final AtomicBoolean isResuming;
 
-    Run(Settings settings, Journal journal, boolean isResumed) {
+    /** Null if each step finds its scope in {@link #inferredRuns}. */
+    private final @Nullable RunScope scope;
+
+    private final @Nullable InferredRuns inferredRuns;
+    private final InferredRuns.@Nullable Inferred inferred;
+
+    /** @param inferredRuns null if the binding ends the run itself */
+    Run(
+            Settings settings,
+            Journals journals,
+            String sessionId,
+            RunOptions options,
+            @Nullable InferredRuns inferredRuns) {
         this.settings = settings;
-        this.journal = journal;
-        this.resumed = isResumed ? new HashSet<>() : null;
-        RunningTool tool = RunHooks.current() instanceof RunningTool running ? running : null;
-        this.replayer = tool != null && tool.replayer() != null ? tool.replayer() : Rerun.active(journal.sessionId);
-        boolean isNested = tool != null && tool.info().sessionId().equals(journal.sessionId);
-        this.lane = new Lane(settings.agent(), tool != null && isNested ? tool.key() : null);
+        this.journals = journals;
+        this.sessionId = sessionId;
+        this.directTools = ConcurrentHashMap.newKeySet();
+        this.inferredRuns = inferredRuns;
+        this.inferred = null;
+        this.branch = "";
+        this.isResuming = new AtomicBoolean(options.isResuming);
+        RunningTool tool = RunningTool.current();
+        this.enclosing = tool;
+        this.replayer = tool != null && tool.run().replayer != null ? tool.run().replayer : Rerun.active(sessionId);
+        if (tool != null && tool.info().sessionId().equals(sessionId) && isSameStore(tool.run())) {
+            this.lane = new Lane(settings.agent(), tool.key());
+            this.scope = tool.scope();
+        } else {
+            this.lane = new Lane(settings.agent(), null);
+            boolean isInferred = inferredRuns != null && replayer == null;
+            this.scope = isInferred ? null : new RunScope(settings, journals.get(sessionId), options);
+        }
+    }
+
+    /** Creates a view of {@code request} for a branch, or for one step of an inferred run. */
+    private Run(Run request, String branch, InferredRuns.@Nullable Inferred inferred) {
+        this.settings = request.settings;
+        this.journals = request.journals;
+        this.sessionId = request.sessionId;
+        this.directTools = request.directTools;
+        this.inferredRuns = request.inferredRuns;
+        this.inferred = inferred;
+        this.isResuming = request.isResuming;
+        this.branch = branch;
+        this.enclosing = request.enclosing;
+        this.replayer = request.replayer;
+        this.lane = request.lane;
+        this.scope = inferred == null ? request.scope : inferred.scope;
+    }
+
+    /**
+     * {@return a request that the current tool makes without a recorder of its own, or empty outside a tool} It is recorded
+     * and guarded as a subagent of the tool's run.
+     */
+    public static Optional<Run> ofEnclosingRecorder() {
+        return Optional.ofNullable(RunningTool.current())
+                .map(tool -> new Run(
+                        tool.run().settings, tool.run().journals, tool.info().sessionId(), RunOptions.DEFAULT, null));
+    }
+
+    /**
+     * {@return a view for the steps of one of several conversations that the agent holds in this run at once} A branch gets
+     * no other branch's response unless its request is identical.
+     *
+     * @param name the same in every attempt, such as the path of a graph's node
+     */
+    public Run inBranch(String name) {
+        return new Run(this, name, inferred);
     }
 
     /**
@@ -46,13 +120,25 @@ public final class Run {
         return replayer != null;
     }
 
+    /** {@return the names of the tools that this run's recorder, or that of an enclosing run, guards} */
+    public Set<String> guardedTools() {
+        Set<String> names = new HashSet<>(settings.guards().keySet());
+        if (enclosing != null) {
+            RunningTool caller = enclosing;
+            caller.run().guardedTools().stream()
+                    .filter(name -> !caller.isGuardedCallOf(name))
+                    .forEach(names::add);
+        }
+        return names;
+    }
+
     /**
      * {@return a model call that has not begun}
      *
      * @param request the request as it will be sent
      */
     public ModelCall modelCall(ModelRequest request) {
-        return new ModelCall(this, request);
+        return new ModelCall(step(ModelCall.endsWithUser(request)), request);
     }
 
     /**
@@ -63,15 +149,182 @@ public final class Run {
      * @param arguments the arguments, as in the model's response
      * @param validator throws {@link IllegalArgumentException} if the tool would reject the arguments; used only for
      *     guarded tools, so that a call with invalid arguments is rejected before it is claimed
-     * @param execute runs the tool and returns the value for the model
+     * @param execute runs the tool and returns the value for the model; throws {@link ErrorResultException} for an error
+     *     result
      * @return the tool's result, or a substitute
-     * @throws RunPausedException if the call waits for an approval or its outcome is unknown
+     * @throws RunPausedException if the call, or one inside it, waits for an approval or its outcome is unknown
+     * @throws RunLostException if another worker has taken over; the tool was not run
      * @throws StatehouseException if a guard cannot be enforced; the tool was not run
      * @throws Exception if an unguarded tool throws
      */
     public ToolResult callTool(
             String callId, String tool, Json arguments, Consumer<Json> validator, Callable<Json> execute)
             throws Exception {
-        return new ToolCall(this, callId, tool, arguments).run(validator, execute);
+        return callTool(callId, tool, arguments, new ValidatingTool() {
+            @Override
+            public Json validate(Json sent) {
+                validator.accept(sent);
+                return sent;
+            }
+
+            @Override
+            public Json execute(Json validated) throws Exception {
+                return execute.call();
+            }
+        });
+    }
+
+    /**
+     * Like {@link #callTool(String, String, Json, Consumer, Callable)}, for a tool whose schema adds defaults.
+     *
+     * @param callId the ID that the model gave the call; empty if it gave none
+     * @param tool the tool's name
+     * @param arguments the arguments, as in the model's response
+     * @param body validates the arguments and runs the tool
+     * @return the tool's result, or a substitute
+     * @throws Exception if the call pauses, a guard cannot be enforced or an unguarded tool throws
+     */
+    public ToolResult callTool(String callId, String tool, Json arguments, ValidatingTool body) throws Exception {
+        Run step = step(false);
+        step.beginStep();
+        try {
+            return new ToolCall(step, callId, tool, arguments).run(body);
+        } finally {
+            step.endStep(false, null);
+        }
+    }
+
+    /**
+     * Requests the approval that a planned call needs, if any, without running it. A framework that runs calls one after
+     * another uses this for the calls behind a pause, so that a person can decide them together.
+     *
+     * @param callId the ID that the model gave the call
+     * @param tool the tool's name
+     * @param arguments the arguments, as in the model's response
+     * @param validator as {@link ValidatingTool#validate}
+     */
+    public void requestApproval(String callId, String tool, Json arguments, UnaryOperator<Json> validator) {
+        Run step = step(false);
+        step.beginStep();
+        try {
+            new ToolCall(step, callId, tool, arguments).requestApproval(validator);
+        } finally {
+            step.endStep(false, null);
+        }
+    }
+
+    /**
+     * {@return the result to insert for an earlier tool call that the conversation's history holds without one} It is the same
+     * on every later turn. Empty in a rerun of a recording that has no runs, whose requests had no such results.
+     *
+     * @param callId the ID that the model gave the call
+     * @param tool the tool's name
+     */
+    public Optional<Json> missingResult(String callId, String tool) {
+        if (replayer != null) {
+            return replayer.missingResult(lane, callId, tool);
+        }
+        Journal journal = scope == null ? journals.get(sessionId) : scope.journal;
+        synchronized (journal) {
+            journal.catchUp(false);
+            return Optional.of(MissingResults.of(journal.log(), callId, tool));
+        }
+    }
+
+    /**
+     * Ends the request after it has returned its answer. The run stays paused if a pause was caught and is still open.
+     *
+     * @throws StatehouseException if the recorder is strict and the run's end cannot be stored
+     */
+    public void complete() {
+        if (scope != null && lane.parent() == null) {
+            scope.release(null);
+        }
+    }
+
+    /**
+     * Ends the request after an exception, a pause or a cancellation. The run can be resumed.
+     *
+     * @param error the cause
+     */
+    public void fail(Throwable error) {
+        if (scope != null && lane.parent() == null) {
+            scope.releaseQuietly(error);
+        }
+    }
+
+    /** Makes the worker end the run if the binding loses this object without ending it. */
+    Run releasedWhenUnreachable() {
+        if (lane.parent() == null) {
+            // Every view of this object refers to the same set.
+            var handle = new WeakReference<>(directTools);
+            scope().droppedWhen(() -> handle.refersTo(null));
+        }
+        return this;
+    }
+
+    RunScope scope() {
+        return Objects.requireNonNull(scope);
+    }
+
+    boolean isSameLane(Run other) {
+        return scope().equals(other.scope()) && lane.equals(other.lane) && branch.equals(other.branch);
+    }
+
+    /** Returns the recorder's guard for a tool, or else that of the nearest enclosing recorder unless the call is inside it. */
+    @Nullable
+    Guard guard(String tool) {
+        Guard own = settings.guards().get(tool);
+        if (own != null || enclosing == null || enclosing.isGuardedCallOf(tool)) {
+            return own;
+        }
+        Guard inherited = enclosing.run().guard(tool);
+        if (inherited != null && !isSameStore(enclosing.run())) {
+            throw new GuardException(tool + " is guarded by an enclosing run in another namespace or cluster;"
+                    + " give the recorder of " + settings.agent() + " its own guard");
+        }
+        return inherited;
+    }
+
+    boolean hasReturnedDirectly(RunLog log, RunEvent response) {
+        return response.callDigests().stream()
+                .map(call -> log.callKey(call, response.key()))
+                .allMatch(call -> {
+                    RunEvent called = log.get(call + "/called");
+                    return called != null && directTools.contains(called.text("name")) && log.has(call + "/result");
+                });
+    }
+
+    RunEvent event(String type, String key, JsonObject fields) {
+        if (!branch.isEmpty() && type.startsWith("llm_")) {
+            fields.addProperty("branch", branch);
+        }
+        return RunEvent.of(type, key, lane, scope().info().id(), fields);
+    }
+
+    void beginStep() {
+        if (inferred != null) {
+            inferred.beginStep();
+        }
+    }
+
+    void endStep(boolean isLast, @Nullable Throwable error) {
+        if (inferred != null) {
+            inferred.endStep(isLast, error);
+        }
+    }
+
+    private Run step(boolean startsTurn) {
+        if (scope != null || inferredRuns == null) {
+            return this;
+        }
+        RunOptions options = isResuming.getAndSet(false) ? RunOptions.DEFAULT.resuming() : RunOptions.DEFAULT;
+        return new Run(this, branch, inferredRuns.next(this, sessionId, options, startsTurn));
+    }
+
+    private boolean isSameStore(Run other) {
+        var mine = settings.calls().client().options();
+        var theirs = other.settings.calls().client().options();
+        return mine.namespace().equals(theirs.namespace()) && mine.endpoints().equals(theirs.endpoints());
     }
 }

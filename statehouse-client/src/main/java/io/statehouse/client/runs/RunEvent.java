@@ -16,6 +16,7 @@ final class RunEvent {
     static final String RESPONSE = "llm_response";
     static final String TOOL_CALLED = "tool_called";
     static final String APPROVAL_REQUESTED = "approval_requested";
+    static final String APPROVAL_DECIDED = "approval_decided";
     static final String OUTCOME_UNKNOWN = "tool_outcome_unknown";
     static final String TOOL_RESULT = "tool_result";
 
@@ -34,10 +35,13 @@ final class RunEvent {
         this.payload = payload;
     }
 
-    static RunEvent of(String type, String key, Lane lane, JsonObject fields) {
+    static RunEvent of(String type, String key, Lane lane, @Nullable String run, JsonObject fields) {
         JsonObject payload = Trees.object("v", 1, "key", key, "agent", lane.agent());
         if (lane.parent() != null) {
             payload.addProperty("parent", lane.parent());
+        }
+        if (run != null) {
+            payload.addProperty("run", run);
         }
         return new RunEvent(type, Trees.merge(payload, fields));
     }
@@ -80,6 +84,17 @@ final class RunEvent {
 
     String text(String name) {
         return Trees.text(payload, name);
+    }
+
+    /** Returns the ID of the event's run; null if a client without runs recorded it. */
+    @Nullable
+    String run() {
+        return Trees.textOrNull(payload, "run");
+    }
+
+    /** Returns the branch of a request or a response; empty at the root. */
+    String branch() {
+        return text("branch");
     }
 
     Lane lane() {

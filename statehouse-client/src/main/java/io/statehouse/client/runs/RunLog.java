@@ -3,14 +3,20 @@ package io.statehouse.client.runs;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
+import io.statehouse.client.Json;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** The events of one session, indexed for recording, resuming and rerunning. Not thread-safe. */
@@ -22,12 +28,12 @@ final class RunLog {
     private final Map<String, String> carriers = new HashMap<>();
     private final Map<String, JsonElement> setups = new HashMap<>();
     private final Map<Lane, String> lastRequests = new HashMap<>();
-    private final Map<String, Integer> responses = new HashMap<>();
     private final Map<Lane, List<RunEvent>> lastTurns = new HashMap<>();
-    private final Map<String, Lane> pauses = new LinkedHashMap<>();
+    private final Set<String> replaced = new HashSet<>();
     private final Map<String, String> lastNested = new HashMap<>();
-    private final Map<String, List<String>> plans = new HashMap<>();
+    private final Map<String, List<RunEvent>> plans = new HashMap<>();
     private final Map<String, List<String>> expanded = new LinkedHashMap<>();
+    private final AtomicLong size = new AtomicLong();
 
     /** Folds the next event. If its key is known, only notes its sequence number. */
     void add(RunEvent event) {
@@ -37,6 +43,7 @@ final class RunLog {
             return;
         }
         JsonObject payload = event.payload;
+        size.addAndGet(Trees.size(payload));
         for (JsonObject message :
                 payload.has("message") ? List.of(payload.getAsJsonObject("message")) : Trees.objects(payload, "new")) {
             String digest = Digests.of(message);
@@ -46,8 +53,6 @@ final class RunLog {
         switch (event.type) {
             case RunEvent.REQUEST -> addRequest(event);
             case RunEvent.RESPONSE -> addResponse(event);
-            case RunEvent.APPROVAL_REQUESTED, RunEvent.OUTCOME_UNKNOWN -> pauses.put(event.step(), event.lane());
-            case RunEvent.TOOL_RESULT -> pauses.remove(event.step());
             default -> {}
         }
     }
@@ -57,7 +62,6 @@ final class RunLog {
             setups.putAll(event.payload.getAsJsonObject("setups").asMap());
         }
         lastRequests.put(event.lane(), event.key());
-        pauses.values().removeIf(event.lane()::equals);
     }
 
     private void addResponse(RunEvent event) {
@@ -65,9 +69,9 @@ final class RunLog {
             return;
         }
         Lane lane = event.lane();
-        responses.merge(event.text("request"), 1, Integer::sum);
+        replaced.addAll(Trees.texts(event.payload, "replaces"));
         for (String call : new LinkedHashSet<>(event.callDigests())) {
-            plans.computeIfAbsent(call, digest -> new ArrayList<>()).add(event.key());
+            plans.computeIfAbsent(call, digest -> new ArrayList<>()).add(event);
         }
         if (!isTurnOpen(lane)) {
             lastTurns.remove(lane);
@@ -109,8 +113,14 @@ final class RunLog {
         return lastRequests.get(lane);
     }
 
-    int responses(String requestDigest) {
-        return responses.getOrDefault(requestDigest, 0);
+    /** Returns the approximate bytes that the events take in memory. Any thread may call this. */
+    long size() {
+        return size.get();
+    }
+
+    /** Returns whether a later attempt of its run has called the model instead of using a response. */
+    boolean isReplaced(String responseKey) {
+        return replaced.contains(responseKey);
     }
 
     /** Returns the responses of the lane's latest turn. A response without tool calls ends a turn. */
@@ -123,11 +133,11 @@ final class RunLog {
         return !turn.isEmpty() && !turn.get(turn.size() - 1).callDigests().isEmpty();
     }
 
-    /** Returns the keys of the lane's tool calls that have paused and have no result. */
-    List<String> pauses(Lane lane) {
-        return pauses.keySet().stream()
-                .filter(call -> lane.equals(pauses.get(call)))
-                .toList();
+    /** @param mayBeFinished whether a turn counts that has ended, if no other request has followed it */
+    boolean isInLastTurn(RunEvent response, boolean mayBeFinished) {
+        Lane lane = response.lane();
+        return (isTurnOpen(lane) || (mayBeFinished && has(lastRequest(lane) + "/response")))
+                && lastTurn(lane).stream().anyMatch(one -> one.key().equals(response.key()));
     }
 
     /** Returns the key of the last response inside a tool call. */
@@ -136,17 +146,71 @@ final class RunLog {
         return lastNested.get(callKey);
     }
 
-    /** Returns the key of a tool call. Some providers reuse call IDs, so it counts the responses that planned it. */
-    String callKey(String callDigest) {
-        return "tool/" + callDigest + "/"
-                + Math.max(plans.getOrDefault(callDigest, List.of()).size() - 1, 0);
+    /**
+     * Returns the key of a tool call. Some providers reuse call IDs, so it counts the earlier responses that planned it.
+     *
+     * @param plan the key of the response that the call comes from, if it is known
+     */
+    String callKey(String callDigest, @Nullable String plan) {
+        List<String> keys = plans(callDigest);
+        int position = plan == null ? -1 : keys.indexOf(plan);
+        return "tool/" + callDigest + "/" + (position < 0 ? Math.max(keys.size() - 1, 0) : position);
+    }
+
+    boolean isStarted(RunEvent response) {
+        return response.callDigests().stream().anyMatch(call -> has(callKey(call, response.key()) + "/called"));
     }
 
     /** Returns the key of the latest response that planned a tool call. */
     @Nullable
     String plan(String callDigest) {
-        List<String> keys = plans.get(callDigest);
-        return keys == null ? null : keys.get(keys.size() - 1);
+        List<String> keys = plans(callDigest);
+        return keys.isEmpty() ? null : keys.get(keys.size() - 1);
+    }
+
+    /** A worker folds its own events before those that others stored first, but all must count in the same order. */
+    private List<String> plans(String callDigest) {
+        return plans.getOrDefault(callDigest, List.of()).stream()
+                .sorted(Comparator.comparingLong(event -> event.sequence == 0 ? Long.MAX_VALUE : event.sequence))
+                .map(RunEvent::key)
+                .toList();
+    }
+
+    /** Returns the last error of a tool call as the lane's next request showed it to the model, if it did. */
+    @Nullable
+    Json seenError(String step) {
+        RunEvent error = null;
+        for (int count = 0; has(step + "/error/" + count); count++) {
+            error = get(step + "/error/" + count);
+        }
+        if (error == null) {
+            return null;
+        }
+        List<RunEvent> order = ofType("error", RunEvent.REQUEST);
+        for (RunEvent later : order.subList(order.indexOf(error), order.size())) {
+            if (later.type.equals(RunEvent.REQUEST)
+                    && later.lane().equals(error.lane())
+                    && Objects.equals(later.run(), error.run())) {
+                return shownResult(later, error.text("call_id"));
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Json shownResult(RunEvent request, String callId) {
+        return Trees.objects(request(request), "messages").stream()
+                .flatMap(message -> Trees.objects(message, "parts").stream())
+                .filter(part -> part.has("response") && Trees.text(part, "id").equals(callId))
+                .reduce((earlier, later) -> later)
+                .map(part -> Trees.json(part.get("response")))
+                .orElse(null);
+    }
+
+    /** Returns whether a request's last messages have the given digests. */
+    boolean endsWith(RunEvent request, List<String> end) {
+        List<String> whole = digests(request.key());
+        return whole.subList(Math.max(whole.size() - end.size(), 0), whole.size())
+                .equals(end);
     }
 
     /** Returns the key for the next error of a model call or a tool call. */

@@ -3,6 +3,7 @@ package io.statehouse.client.runs;
 /** Ends a run that must wait for a person. Resume it once {@link Recorder#ready} lists its session. */
 public final class RunPausedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
+    private static final int CAUSES_MAX = 16;
 
     /** The reason for a pause. */
     public enum Kind {
@@ -27,6 +28,24 @@ public final class RunPausedException extends RuntimeException {
         this.kind = kind;
         this.id = id;
         this.sessionId = sessionId;
+    }
+
+    /** @param kind the kind as the server names it */
+    static RunPausedException of(String kind, String id, String sessionId, String tool) {
+        return new RunPausedException(
+                kind.equals("approval") ? Kind.APPROVAL : Kind.OUTCOME_UNKNOWN, id, sessionId, tool);
+    }
+
+    /** Returns the pause that an exception wraps, as that of a future does, or else the exception. */
+    static Exception causeOf(Exception error) {
+        Throwable cause = error;
+        for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
+            if (cause instanceof RunPausedException pause) {
+                return pause;
+            }
+            cause = cause.getCause();
+        }
+        return error;
     }
 
     /** {@return what the run waits for} */

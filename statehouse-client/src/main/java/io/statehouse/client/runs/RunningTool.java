@@ -4,12 +4,25 @@ import io.statehouse.client.RunHooks;
 import io.statehouse.client.StatehouseClient;
 import org.jspecify.annotations.Nullable;
 
-/** The scope of a tool while it runs: collects its reads, or redirects its calls during a rerun. */
+/**
+ * The scope of a tool while it runs: collects its reads, or redirects its calls during a rerun.
+ *
+ * @param ledgerKey the call's key in the tool ledger, if it is guarded
+ */
 record RunningTool(
-        String key,
-        CallInfo info,
-        StepReads reads,
-        @Nullable Replayer replayer) implements RunHooks.Scope {
+        Run run, String key, CallInfo info, @Nullable String ledgerKey, StepReads reads) implements RunHooks.Scope {
+    static @Nullable RunningTool current() {
+        return RunHooks.current() instanceof RunningTool tool ? tool : null;
+    }
+
+    boolean isGuardedCallOf(String tool) {
+        return ledgerKey != null && info.tool().equals(tool);
+    }
+
+    RunScope scope() {
+        return run.scope();
+    }
+
     @Override
     public void observe(RunHooks.ObservedRead read) {
         reads.observe(read);
@@ -17,6 +30,6 @@ record RunningTool(
 
     @Override
     public StatehouseClient redirect(StatehouseClient origin) {
-        return replayer == null ? origin : replayer.forkOfTool(origin, key);
+        return run.replayer == null ? origin : run.replayer.forkOfTool(origin, key);
     }
 }

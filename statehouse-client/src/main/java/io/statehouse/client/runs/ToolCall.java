@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Records one tool call, and hands it to {@link GuardedCall} if the tool has a guard. */
@@ -18,6 +18,7 @@ final class ToolCall {
     final String tool;
 
     private final Settings settings;
+    private final RunScope scope;
     private final Journal journal;
     private final String callId;
     private final Json arguments;
@@ -30,46 +31,70 @@ final class ToolCall {
     private final List<RunEvent> unsent = new ArrayList<>();
 
     private String key = "";
-    private @Nullable Effect effect;
+    private @Nullable String plan;
+    private @Nullable String ledgerKey;
+    private Json identity = Json.NULL;
     private long beganNanos = System.nanoTime();
 
     ToolCall(Run run, String callId, String tool, Json arguments) {
         this.run = run;
         this.settings = run.settings;
-        this.journal = run.journal;
+        this.scope = run.scope();
+        this.journal = scope.journal;
         this.callId = callId;
         this.tool = tool;
         this.arguments = arguments;
         this.shownArguments = settings.masked(arguments);
         this.digest = Digests.ofList(callId, tool, shownArguments);
-        this.guard = settings.guards().get(tool);
+        this.guard = run.guard(tool);
     }
 
     static long millisSince(long nanos) {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos) + 1;
     }
 
-    ToolResult run(Consumer<Json> validator, Callable<Json> execute) throws Exception {
+    ToolResult run(ValidatingTool body) throws Exception {
         if (run.replayer != null) {
-            return replay(run.replayer, execute);
+            return replay(run.replayer, () -> body.execute(arguments));
         }
         ToolResult recorded = open();
         if (recorded != null) {
             return recorded;
         }
         if (guard == null) {
-            return runUnguarded(execute);
+            return runUnguarded(() -> body.execute(arguments));
         }
+        Arguments validated;
         try {
-            if (!Trees.of(arguments).isJsonObject()) {
-                throw new IllegalArgumentException("they must be a JSON object");
-            }
-            validator.accept(arguments);
+            validated = validate(body::validate);
         } catch (IllegalArgumentException invalid) {
-            return substitute("Not executed: invalid arguments: " + invalid.getMessage(), ToolResult.Status.ERROR);
+            Json text = Json.of("Not executed: invalid arguments: " + invalid.getMessage());
+            return done(new ToolResult(text, ToolResult.Status.ERROR), null);
         }
-        effect = Effect.of(settings, guard, tool, new ToolArguments(arguments), Digests.ofList(journal.sessionId, key));
-        return new GuardedCall(this, effect).run(execute);
+        return new GuardedCall(this, new Effect(run, guard, tool, validated, key)).run(body);
+    }
+
+    void requestApproval(UnaryOperator<Json> validator) {
+        if (guard == null || run.replayer != null) {
+            return;
+        }
+        Arguments validated;
+        try {
+            validated = validate(validator);
+        } catch (IllegalArgumentException invalid) {
+            // The model learns of this when the call is made.
+            return;
+        }
+        if (open() == null) {
+            new GuardedCall(this, new Effect(run, guard, tool, validated, key)).requestApproval();
+        }
+    }
+
+    private Arguments validate(UnaryOperator<Json> validator) {
+        if (!Trees.of(arguments).isJsonObject()) {
+            throw new IllegalArgumentException("they must be a JSON object");
+        }
+        return new Arguments(settings, arguments, validator.apply(arguments));
     }
 
     private ToolResult replay(Replayer replayer, Callable<Json> execute) throws Exception {
@@ -77,27 +102,36 @@ final class ToolCall {
         if (guard != null || !replayer.enterLive(key, tool)) {
             return replayer.recordedOutcome(key, tool);
         }
-        Json content = inside(execute);
-        replayer.compareResult(key, tool, settings.masked(content));
-        return new ToolResult(content, ToolResult.Status.OK);
+        ToolResult result = resultOf(execute);
+        replayer.compareResult(key, tool, settings.masked(result.content()));
+        return result;
     }
 
-    /** Identifies the call. Returns its recorded result if the tool must not run again. */
+    /** Identifies the call. Returns its recorded result or error if the tool must not run again. */
     private @Nullable ToolResult open() {
+        scope.requireOpen();
+        scope.acquireForTool(guard != null);
         synchronized (journal) {
-            boolean isOwnPlan = journal.returned.containsKey(journal.log().plan(digest));
+            String given = scope.path.plan(run.lane, run.branch, digest);
             if (!journal.isLoaded()
-                    || !isOwnPlan
-                    || journal.log().has(journal.log().callKey(digest) + "/called")) {
+                    || given == null
+                    || journal.log().has(journal.log().callKey(digest, given) + "/called")) {
                 journal.catchUp(guard != null);
             }
-            key = journal.log().callKey(digest);
-            String plan = journal.log().plan(digest);
-            RunEvent recorded = journal.log().get(key + "/result");
-            // A different result would change the next request, and with it the call IDs that guards rely on.
-            boolean isReplay = run.resumed != null || journal.returned.getOrDefault(plan, false);
+            RunLog log = journal.log();
+            plan = given == null ? log.plan(digest) : given;
+            key = log.callKey(digest, plan);
+            scope.path.noteStarted(plan);
+            scope.pauses.close(run, key);
+            RunEvent recorded = log.get(key + "/result");
+            // A different outcome would change the next request, and the run would leave its recorded path.
+            boolean isReplay = scope.path.isReplayed(plan);
             if (recorded != null && (guard != null || (isReplay && !recorded.isMasked()))) {
                 return recorded.result();
+            }
+            Json seen = recorded == null && guard == null && isReplay ? log.seenError(key) : null;
+            if (seen != null) {
+                return new ToolResult(seen, ToolResult.Status.ERROR);
             }
             stage(RunEvent.TOOL_CALLED, "called", Trees.object("name", tool, "arguments", shownArguments))
                     .after(plan);
@@ -106,32 +140,74 @@ final class ToolCall {
     }
 
     private ToolResult runUnguarded(Callable<Json> execute) throws Exception {
-        append(write());
-        Json content;
+        append(null);
+        ToolResult result;
         try {
-            content = inside(execute);
+            result = resultOf(execute);
         } catch (RunPausedException nested) {
-            throw nested;
+            throw OpenPauses.note(run, key, nested);
+        } catch (RunLostException lost) {
+            throw lost;
         } catch (Exception error) {
             stageError(error);
-            append(write());
+            append(null);
             throw error;
         }
-        return done(new ToolResult(content, ToolResult.Status.OK), null);
+        return done(result, null);
+    }
+
+    private ToolResult resultOf(Callable<Json> execute) throws Exception {
+        try {
+            return new ToolResult(execute(execute), ToolResult.Status.OK);
+        } catch (ErrorResultException error) {
+            return new ToolResult(error.content(), ToolResult.Status.ERROR);
+        }
+    }
+
+    /** Runs the tool. A pause inside it takes the place of its outcome, even if the tool caught or wrapped that pause. */
+    Json execute(Callable<Json> body) throws Exception {
+        Json content;
+        try {
+            content = inside(body);
+        } catch (Exception error) {
+            scope.pauses.requireNoneInside(run, key);
+            throw RunPausedException.causeOf(error);
+        }
+        scope.pauses.requireNoneInside(run, key);
+        return content;
     }
 
     /** Runs the tool or its reconcile function with this call as the thread's scope. */
     <T> T inside(Callable<T> body) throws Exception {
         String namespace = settings.calls().client().options().namespace();
-        String unique = effect == null
+        String unique = ledgerKey == null
                 ? Digests.ofList(namespace, journal.sessionId, key)
-                : Digests.ofList(namespace, effect.key(), effect.input());
+                : Digests.ofList(namespace, ledgerKey, identity);
         var info = new CallInfo(journal.sessionId, callId, tool, unique);
-        return RunHooks.within(new RunningTool(key, info, reads, run.replayer), body);
+        return RunHooks.within(new RunningTool(run, key, info, ledgerKey, reads), body);
     }
 
-    String key() {
-        return key;
+    /** Notes the ledger record that the server has found for this call, and the arguments that go with it. */
+    void identify(String foundKey, Json validated) {
+        ledgerKey = foundKey;
+        identity = validated;
+    }
+
+    /** Returns the members that name this call in {@code guard.begin} and {@code guard.finish}. */
+    JsonObject fields() {
+        JsonObject fields = Trees.object("session_id", journal.sessionId, "run", scope.fence(), "step", key);
+        return Trees.with(fields, "agent", run.lane.agent(), "parent", run.lane.parent(), "call_id", callId);
+    }
+
+    /** Returns the members from which the server recognizes a call that an earlier attempt made. */
+    JsonObject position() {
+        synchronized (journal) {
+            return Trees.object("tool", tool, "plan", plan, "displaced", scope.path.displaced());
+        }
+    }
+
+    RunPausedException pause(String kind, String id) {
+        return OpenPauses.note(run, key, RunPausedException.of(kind, id, journal.sessionId, tool));
     }
 
     void restartTimer() {
@@ -139,15 +215,12 @@ final class ToolCall {
     }
 
     /** Adds an event to the next commit, unless it is recorded already. */
-    RunEvent stage(String type, String suffix, JsonObject fields) {
-        RunEvent event = RunEvent.of(type, key + "/" + suffix, run.lane, Trees.with(fields, "call_id", callId))
+    private RunEvent stage(String type, String suffix, JsonObject fields) {
+        RunEvent event = run.event(type, key + "/" + suffix, Trees.with(fields, "call_id", callId))
                 .describedBy(Trees.object("tool_name", tool))
                 .after(key + "/called");
-        synchronized (journal) {
-            if (!journal.log().has(event.key())
-                    && unsent.stream().noneMatch(one -> one.key().equals(event.key()))) {
-                unsent.add(event);
-            }
+        if (!journal.log().has(event.key())) {
+            unsent.add(event);
         }
         return event;
     }
@@ -159,29 +232,23 @@ final class ToolCall {
         }
     }
 
-    /** Returns a write of the staged events. */
-    Write write() {
-        return new Write(unsent);
-    }
-
-    /** Calls the write's method. Its events stay staged unless the method recorded them. */
-    JsonObject commit(Write write) {
-        synchronized (journal) {
-            JsonObject response = journal.commit(write);
-            if (Trees.has(response, "recorded")) {
-                unsent.clear();
-            }
-            return response;
+    /** Calls a fenced method. The staged events stay staged unless the method recorded them. */
+    JsonObject commit(String method, JsonObject params) {
+        JsonObject response = scope.commit(scope.write(unsent).calling(method, params));
+        if (Trees.has(response, "recorded")) {
+            unsent.clear();
         }
+        return response;
     }
 
-    /** Records a write with the tool's reads so far, buffering it if necessary. */
-    void append(Write write) {
+    /** Records the staged events and the tool's reads, with {@code guard.finish} if its parameters are given. Bufferable. */
+    void append(@Nullable JsonObject finish) {
+        Write write = scope.write(unsent);
         unsent.clear();
         StepReads.Snapshot taken = reads.take();
         synchronized (journal) {
             journal.attachReads(write, taken);
-            journal.append(write);
+            journal.append(finish == null ? write : write.calling("guard.finish", finish));
         }
     }
 
@@ -195,11 +262,6 @@ final class ToolCall {
         }
     }
 
-    ToolResult substitute(String text, ToolResult.Status status) {
-        return done(new ToolResult(Json.of(text), status), null);
-    }
-
-    /** Records the result, in one commit with {@code tools.finish} if its parameters are given. */
     ToolResult done(ToolResult result, @Nullable JsonObject finish) {
         JsonElement masked = settings.masked(result.content());
         JsonObject part = Trees.object("type", "tool_call_response", "id", callId, "response", masked);
@@ -207,16 +269,15 @@ final class ToolCall {
                 "message", Trees.object("role", "tool", "parts", List.of(part)),
                 "status", result.status().name().toLowerCase(Locale.ROOT),
                 "masked", !masked.equals(Trees.of(result.content())));
-        if (effect != null) {
-            fields.addProperty("ledger", effect.key());
+        if (ledgerKey != null) {
+            fields.addProperty("ledger", ledgerKey);
         }
         synchronized (journal) {
             stage(RunEvent.TOOL_RESULT, "result", fields)
                     .describedBy(Trees.object("duration_ms", millisSince(beganNanos)))
                     .after(journal.log().lastNested(key));
         }
-        Write write = write().unpausing(guard == null ? List.of() : List.of(key));
-        append(finish == null ? write : write.calling("tools.finish", finish));
+        append(finish);
         return result;
     }
 }

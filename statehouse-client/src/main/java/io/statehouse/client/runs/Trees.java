@@ -7,10 +7,13 @@ import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import io.statehouse.client.Json;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Builds and reads mutable JSON trees, the form in which this package handles events. */
 final class Trees {
+    private static final int BYTES_PER_VALUE = 64;
+
     private Trees() {}
 
     /** Converts a tree, or anything that {@link Json#of} accepts. */
@@ -62,6 +65,10 @@ final class Trees {
         return has(object, name) ? object.get(name).getAsString() : "";
     }
 
+    static @Nullable String textOrNull(JsonObject object, String name) {
+        return has(object, name) ? object.get(name).getAsString() : null;
+    }
+
     /** Returns an integer member, or 0 if it is absent or null. */
     static long number(JsonObject object, String name) {
         return has(object, name) ? object.get(name).getAsLong() : 0;
@@ -69,6 +76,30 @@ final class Trees {
 
     static boolean isTrue(JsonObject object, String name) {
         return has(object, name) && object.get(name).getAsBoolean();
+    }
+
+    /** Returns the strings of an array member, or none if it is absent. */
+    static List<String> texts(JsonObject object, String name) {
+        return has(object, name)
+                ? object.getAsJsonArray(name).asList().stream()
+                        .map(JsonElement::getAsString)
+                        .toList()
+                : List.of();
+    }
+
+    /** Returns the approximate bytes that a tree takes in memory. */
+    static long size(JsonElement tree) {
+        long size = BYTES_PER_VALUE;
+        if (tree instanceof JsonObject object) {
+            for (Map.Entry<String, JsonElement> member : object.entrySet()) {
+                size += BYTES_PER_VALUE + member.getKey().length() + size(member.getValue());
+            }
+        } else if (tree instanceof JsonArray array) {
+            size += array.asList().stream().mapToLong(Trees::size).sum();
+        } else if (tree instanceof JsonPrimitive value && value.isString()) {
+            size += value.getAsString().length();
+        }
+        return size;
     }
 
     /** Returns the objects of an array member, or none if it is absent. */

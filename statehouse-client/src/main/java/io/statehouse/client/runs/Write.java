@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 final class Write {
     final List<RunEvent> events;
 
-    /** The other members of the {@code record} parameter: {@code reads}, {@code pause} and {@code unpause}. */
+    /** The other members of the {@code record} parameter: {@code create}, {@code reads}, {@code run} and {@code first_sequence}. */
     final JsonObject options = new JsonObject();
 
     @Nullable
@@ -29,15 +29,13 @@ final class Write {
         return this;
     }
 
-    Write pausing(String callKey, Lane lane, String kind, String ref) {
-        options.add("pause", Trees.object("id", callKey, "agent", lane.agent(), "kind", kind, "ref", ref));
-        return this;
+    /** Returns whether the server may hold this write while it waits for another worker. */
+    boolean mayWait() {
+        return params.has("wait_ms");
     }
 
-    Write unpausing(List<String> callKeys) {
-        if (!callKeys.isEmpty()) {
-            options.add("unpause", Trees.of(callKeys));
-        }
-        return this;
+    /** Returns whether the write can wait for the end of an outage without an attempt to send it. */
+    boolean isDeferrable() {
+        return method == null || method.startsWith("runs.");
     }
 }

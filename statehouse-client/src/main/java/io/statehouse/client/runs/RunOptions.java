@@ -1,0 +1,64 @@
+package io.statehouse.client.runs;
+
+import io.statehouse.client.Json;
+import io.statehouse.proto.agent.RunLifecycleContract;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The options of one invocation, which a binding passes to {@link Recorder#open}. Immutable. */
+public final class RunOptions {
+    /** A new run with a generated ID, the recorder's labels and no context. */
+    public static final RunOptions DEFAULT = new RunOptions(Map.of(), null, Json.NULL, false);
+
+    final Map<String, String> labels;
+    final @Nullable String runId;
+    final Json context;
+    final boolean isResuming;
+
+    private RunOptions(Map<String, String> labels, @Nullable String runId, Json context, boolean isResuming) {
+        this.labels = Map.copyOf(labels);
+        this.runId = runId;
+        this.context = context;
+        this.isResuming = isResuming;
+    }
+
+    /**
+     * {@return options with labels in addition to the recorder's} Labels select budgets and appear on approvals. They are
+     * not masked.
+     *
+     * @param labels the labels; {@code user} names the owner of the run's results
+     */
+    public RunOptions labels(Map<String, String> labels) {
+        return new RunOptions(labels, runId, context, isResuming);
+    }
+
+    /**
+     * {@return options that name the run} An invocation with the ID of an earlier run of the session continues that run.
+     *
+     * @param id an idempotency key, such as the ID of an HTTP request or a task
+     */
+    public RunOptions runId(String id) {
+        if (id.isEmpty()) {
+            throw new IllegalArgumentException("the run's ID is empty");
+        }
+        return new RunOptions(labels, id, context, isResuming);
+    }
+
+    /**
+     * {@return options that store a context with the run}
+     *
+     * @param context at most 64 KiB that another process needs to continue the run; no credentials
+     */
+    public RunOptions context(Json context) {
+        if (context.utf8Length() > RunLifecycleContract.CONTEXT_BYTES_MAX) {
+            throw new IllegalArgumentException("the run's context is " + context.utf8Length() + " bytes; the limit is "
+                    + RunLifecycleContract.CONTEXT_BYTES_MAX);
+        }
+        return new RunOptions(labels, runId, context, isResuming);
+    }
+
+    /** {@return options that continue the session's interrupted run, or repeat its answer if it has completed} */
+    public RunOptions resuming() {
+        return new RunOptions(labels, runId, context, true);
+    }
+}

@@ -1,0 +1,359 @@
+package io.statehouse.client.runs;
+
+import com.google.gson.JsonObject;
+import io.statehouse.client.RefusalCode;
+import io.statehouse.client.StatehouseException;
+import io.statehouse.client.StatehouseException.OutcomeUnknown;
+import io.statehouse.client.StatehouseException.Refused;
+import io.statehouse.client.StatehouseException.Unavailable;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt at a run: starts or acquires the run, fences its steps and releases it. Subagents share their caller's scope.
+ * The journal's lock guards the state.
+ */
+final class RunScope {
+    /** How long the server may hold a request that waits for another worker. */
+    static final long WAIT_MILLIS = 1_000;
+
+    private static final int ERROR_CHARACTERS_MAX = 2_000;
+
+    /** The status in which to leave a run that was acquired and not used, by the status that it had. */
+    private static final Map<String, String> STATUS_BEFORE =
+            Map.of("completed", "completed", "paused", "paused", "ready", "paused");
+
+    final Settings settings;
+    final Journal journal;
+    final RunOptions options;
+    final RunPath path;
+    final OpenPauses pauses = new OpenPauses();
+
+    private final String invocation = UUID.randomUUID().toString();
+    private final Worker worker;
+
+    /** The digests that identify the run's input: {@code input}, {@code history} and {@code instructions}. */
+    private JsonObject input = new JsonObject();
+
+    private volatile RunInfo info;
+    private volatile BooleanSupplier isDropped = () -> false;
+    private volatile boolean isStarted;
+    private volatile boolean isReleased;
+
+    RunScope(Settings settings, Journal journal, RunOptions options) {
+        this.settings = settings;
+        this.journal = journal;
+        this.options = options;
+        this.path = new RunPath(journal);
+        this.worker = Worker.of(settings.calls().client(), settings.lease());
+        Map<String, String> labels = new HashMap<>(settings.labels());
+        labels.putAll(options.labels);
+        labels.remove("agent");
+        this.info = new RunInfo(
+                options.runId == null ? UUID.randomUUID().toString() : options.runId,
+                journal.sessionId,
+                settings.agent(),
+                RunInfo.Status.RUNNING,
+                labels,
+                options.context,
+                settings.version(),
+                1,
+                worker.id,
+                null);
+    }
+
+    RunInfo info() {
+        return info;
+    }
+
+    boolean isStarted() {
+        return isStarted;
+    }
+
+    boolean isReleased() {
+        return isReleased;
+    }
+
+    void identifyBy(JsonObject digests) {
+        input = digests;
+    }
+
+    /** Sets the condition under which the worker releases a run that its binding did not. */
+    void droppedWhen(BooleanSupplier condition) {
+        isDropped = condition;
+    }
+
+    boolean isDropped() {
+        return isDropped.getAsBoolean();
+    }
+
+    /** Returns the members that name this attempt in a request. */
+    JsonObject fence() {
+        return Trees.object("id", info.id(), "invocation", invocation);
+    }
+
+    /** Returns the labels that select budgets and that a new session gets. */
+    Map<String, String> labels(Settings recorder) {
+        Map<String, String> labels = new HashMap<>(recorder.labels());
+        labels.putAll(info.labels());
+        labels.put("agent", recorder.agent());
+        return labels;
+    }
+
+    Write write(List<RunEvent> events) {
+        var write = new Write(events);
+        write.options.add("create", Trees.object("labels", labels(settings)));
+        return write;
+    }
+
+    /**
+     * Acquires the run that this invocation continues, or starts one. Waits while another worker owns it, so the caller must
+     * not hold the journal's lock.
+     *
+     * @param known the run to continue, if the log identifies it
+     * @param isRequired whether to fail during an outage instead of starting a new run
+     */
+    void acquire(String mode, @Nullable String known, boolean isRequired) {
+        boolean mayBuffer = !isRequired && !settings.isStrict();
+        if (mayBuffer && journal.owner.isDown()) {
+            restart();
+            return;
+        }
+        try {
+            accept(
+                    mode,
+                    options.runId == null && known != null
+                            ? awaitKnown(mode, known)
+                            : awaitVerdict(mode, options.runId));
+        } catch (Unavailable | OutcomeUnknown failure) {
+            if (failure instanceof OutcomeUnknown) {
+                worker.retire();
+            }
+            if (!mayBuffer) {
+                throw failure;
+            }
+            journal.owner.defer(journal, 0);
+            restart();
+        }
+    }
+
+    /** Acquires the run if a tool call is the invocation's first step. Parallel calls wait for the first. */
+    void acquireForTool(boolean isGuarded) {
+        if (!isStarted) {
+            synchronized (this) {
+                if (!isStarted) {
+                    acquire(options.isResuming ? "resume" : "continue", null, isGuarded);
+                }
+            }
+        }
+    }
+
+    private JsonObject awaitKnown(String mode, String known) {
+        try {
+            return awaitVerdict(mode, known);
+        } catch (Refused refusal) {
+            if (!hasReason(refusal, "other_user")) {
+                throw refusal;
+            }
+            return awaitVerdict(mode, null);
+        }
+    }
+
+    private JsonObject acquisition(String mode, @Nullable String name) {
+        JsonObject request = Trees.with(spec(), "session_id", journal.sessionId, "mode", mode);
+        Trees.with(request, "id", name == null ? info.id() : name, "is_named", name != null, "invocation", invocation);
+        return Trees.with(request, "create", Trees.object("labels", labels(settings)));
+    }
+
+    private JsonObject awaitVerdict(String mode, @Nullable String name) {
+        JsonObject request = Trees.with(acquisition(mode, name), "wait_ms", WAIT_MILLIS);
+        while (true) {
+            synchronized (journal) {
+                // An earlier run's release may still be buffered.
+                journal.flush();
+            }
+            requireOpen();
+            JsonObject response = settings.calls().execute("runs.acquire", request);
+            if (!Trees.text(response, "verdict").equals("wait")) {
+                return response;
+            }
+            if (journal.owner.isClosed()) {
+                throw new IllegalStateException(
+                        "the recorder was closed while another worker owned the run of session " + journal.sessionId);
+            }
+        }
+    }
+
+    private void accept(String mode, JsonObject response) {
+        String verdict = Trees.text(response, "verdict");
+        if (verdict.equals("paused")) {
+            JsonObject pause = response.get("pause") instanceof JsonObject given ? given : new JsonObject();
+            throw RunPausedException.of(
+                    Trees.text(pause, "kind"), Trees.text(pause, "ref"), journal.sessionId, Trees.text(pause, "tool"));
+        }
+        JsonObject run = response.getAsJsonObject("run");
+        if (verdict.equals("superseded")) {
+            throw new RunSupersededException(Trees.text(run, "id"), journal.sessionId);
+        }
+        boolean isAcquired = verdict.equals("acquired");
+        synchronized (journal) {
+            if (isAcquired || !Trees.text(run, "id").equals(info.id())) {
+                info = RunInfo.of(run);
+            }
+            own();
+            if (isReleased) {
+                // The caller was canceled while it waited.
+                sendRelease(STATUS_BEFORE.getOrDefault(Trees.text(response, "previous"), "failed"), null);
+                requireOpen();
+            }
+            if (isAcquired || !mode.equals("new")) {
+                journal.catchUp(true);
+                path.load(info.id(), options.isResuming || options.runId != null);
+            }
+            if (Trees.text(response, "previous").equals("failed") && !options.isResuming) {
+                path.dropUnstarted();
+            }
+        }
+    }
+
+    /** Records the run without any check, because the cluster is unreachable or has lost its record. */
+    void restart() {
+        synchronized (journal) {
+            journal.append(new Write(List.of()).calling("runs.acquire", acquisition("continue", info.id())));
+            own();
+        }
+    }
+
+    /**
+     * Commits a model request under this attempt's fence, and starts the run if this is its first.
+     *
+     * @return the response of the write's method; empty if the write was buffered
+     * @throws Refused with the reason {@code run_exists} if the run must be acquired instead
+     */
+    JsonObject commitRequest(Write write) {
+        requireOpen();
+        boolean mayBuffer = write.method == null && !settings.isStrict();
+        if (mayBuffer && journal.owner.isDown()) {
+            return buffer(write);
+        }
+        write.options.add("run", isStarted ? fence() : start(false));
+        try {
+            JsonObject response = commit(write);
+            own();
+            return response;
+        } catch (Unavailable | OutcomeUnknown failure) {
+            if (mayBuffer) {
+                journal.owner.defer(journal, 0);
+                return buffer(write);
+            }
+            if (!isStarted && failure instanceof OutcomeUnknown) {
+                worker.retire();
+            }
+            throw failure;
+        }
+    }
+
+    /** Commits a write that carries this attempt's fence. */
+    JsonObject commit(Write write) {
+        requireOpen();
+        try {
+            return commitOrStop(write);
+        } catch (Refused refusal) {
+            if (!hasReason(refusal, "run_missing")) {
+                throw refusal;
+            }
+            restart();
+            return commitOrStop(write);
+        }
+    }
+
+    private JsonObject commitOrStop(Write write) {
+        try {
+            return journal.commit(write);
+        } catch (Refused refusal) {
+            throw refusal.code() == RefusalCode.FENCED && hasReason(refusal, "run_lost")
+                    ? new RunLostException(info.id(), journal.sessionId, refusal)
+                    : refusal;
+        }
+    }
+
+    /** Records a request without a fence, as soon as the cluster accepts it. */
+    JsonObject buffer(Write write) {
+        write.options.remove("first_sequence");
+        write.options.remove("run");
+        if (!isStarted) {
+            write.options.add("run", start(true));
+        }
+        journal.append(write);
+        own();
+        return new JsonObject();
+    }
+
+    static boolean hasReason(Refused refusal, String reason) {
+        return reason.equals(refusal.details().get("reason"));
+    }
+
+    private JsonObject start(boolean isForced) {
+        return Trees.with(fence(), "start", Trees.with(spec(), "force", isForced));
+    }
+
+    private JsonObject spec() {
+        JsonObject spec = Trees.object("agent", settings.agent(), "labels", info.labels(), "version", info.version());
+        Trees.with(spec, "context", settings.masked(info.context()), "on_message", settings.onMessage());
+        return Trees.merge(Trees.merge(spec, input), worker.fields());
+    }
+
+    private void own() {
+        if (!isStarted) {
+            isStarted = true;
+            worker.own(this);
+        }
+    }
+
+    /** Stops the steps that go on after a stream was canceled. */
+    void requireOpen() {
+        if (isReleased) {
+            throw new RunLostException(info.id(), journal.sessionId, null);
+        }
+    }
+
+    /** Ends this attempt, as paused if a pause is open. Later calls have no effect. */
+    void release(@Nullable Throwable error) {
+        synchronized (journal) {
+            boolean isOwned = isStarted && !isReleased;
+            isReleased = true;
+            if (isOwned && (!pauses.isEmpty() || error instanceof RunPausedException)) {
+                sendRelease("paused", null);
+            } else if (isOwned) {
+                sendRelease(error == null ? "completed" : "failed", error);
+            }
+        }
+    }
+
+    private void sendRelease(String status, @Nullable Throwable error) {
+        try {
+            JsonObject request = Trees.with(fence(), "session_id", journal.sessionId, "status", status);
+            if (error != null) {
+                String text = settings.maskedText(RunEvent.errorText(error));
+                request.addProperty("error", text.substring(0, Math.min(text.length(), ERROR_CHARACTERS_MAX)));
+            }
+            journal.append(new Write(List.of()).calling("runs.release", request));
+        } finally {
+            worker.disown(this);
+        }
+    }
+
+    /** Releases a run that already failed or has no caller, so that an exception would only hide the cause. */
+    void releaseQuietly(Throwable error) {
+        try {
+            release(error);
+        } catch (StatehouseException | IllegalStateException failure) {
+            Journals.LOG.log(
+                    System.Logger.Level.WARNING, "releasing run " + info.id() + " failed: " + failure.getMessage());
+        }
+    }
+}

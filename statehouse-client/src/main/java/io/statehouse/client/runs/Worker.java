@@ -1,0 +1,108 @@
+package io.statehouse.client.runs;
+
+import com.google.gson.JsonObject;
+import io.statehouse.client.StatehouseClient;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.WeakHashMap;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
+
+/** The lease under which one client owns runs. A background thread renews it while there are any. */
+final class Worker {
+    private static final int BEATS_PER_LEASE = 3;
+    private static final Map<StatehouseClient, Map<Duration, Worker>> BY_CLIENT = new WeakHashMap<>();
+
+    final String id = ProcessHandle.current().pid() + "-" + UUID.randomUUID();
+
+    private final Duration lease;
+    private final Set<RunScope> owned = new HashSet<>();
+    private boolean isBeating;
+    private volatile boolean isRetired;
+
+    private Worker(Duration lease) {
+        this.lease = lease;
+    }
+
+    static Worker of(StatehouseClient client, Duration lease) {
+        synchronized (BY_CLIENT) {
+            return BY_CLIENT
+                    .computeIfAbsent(client, any -> new HashMap<>())
+                    .compute(lease, (any, known) -> known == null || known.isRetired ? new Worker(lease) : known);
+        }
+    }
+
+    /** Returns the members that name this worker in a request. */
+    JsonObject fields() {
+        return Trees.object("worker", id, "lease_ms", lease.toMillis());
+    }
+
+    synchronized void own(RunScope scope) {
+        owned.add(scope);
+        if (!isBeating) {
+            isBeating = true;
+            var thread = new Thread(this::beat, "statehouse-runs-lease");
+            thread.setDaemon(true);
+            thread.start();
+        }
+    }
+
+    synchronized void disown(RunScope scope) {
+        owned.remove(scope);
+    }
+
+    /** Gives later runs another worker, so that a run which this one may own without knowing it is eventually abandoned. */
+    void retire() {
+        isRetired = true;
+    }
+
+    private void beat() {
+        long interval = lease.toNanos() / BEATS_PER_LEASE;
+        long next = System.nanoTime() + interval;
+        while (true) {
+            try {
+                TimeUnit.NANOSECONDS.sleep(next - System.nanoTime());
+            } catch (InterruptedException ignored) {
+                // The lease must be renewed for as long as a run depends on it.
+                continue;
+            }
+            next = System.nanoTime() + interval;
+            List<RunScope> scopes;
+            synchronized (this) {
+                scopes = List.copyOf(owned);
+                isBeating = !scopes.isEmpty();
+            }
+            if (scopes.isEmpty()) {
+                return;
+            }
+            renew(scopes);
+        }
+    }
+
+    private void renew(List<RunScope> scopes) {
+        try {
+            scopes.get(0).settings.calls().execute("runs.heartbeat", fields());
+        } catch (IllegalStateException closed) {
+            scopes.forEach(this::disown);
+            return;
+        } catch (RuntimeException failure) {
+            Journals.LOG.log(System.Logger.Level.DEBUG, "a heartbeat failed; the lease may still be valid", failure);
+        }
+        for (RunScope scope : scopes) {
+            if (scope.isDropped()) {
+                disown(scope);
+                // Releasing waits for the session's journal, which must not delay the next heartbeat.
+                var thread = new Thread(
+                        () -> scope.releaseQuietly(new CancellationException("the run was dropped")),
+                        "statehouse-runs-release");
+                thread.setDaemon(true);
+                thread.start();
+            }
+        }
+    }
+}
