@@ -14,17 +14,17 @@ import org.jspecify.annotations.Nullable;
 
 /** The answer to one round of {@code guard.begin}. */
 sealed interface Verdict {
-    /** @param claim null if the request only checks */
+    /** The tool may run. There is no claim if the request only checks. */
     record Execute(String key, @Nullable Long claim) implements Verdict {}
 
     record Reuse(String key, RawJson output) implements Verdict {}
 
     record Refuse(String key, RefusalStatus status, String text) implements Verdict {}
 
-    /** @param id the approval, or the ledger key of the unknown outcome */
+    /** The run waits for a person. The id is that of the approval, or the ledger key of the unknown outcome. */
     record Pause(String key, GuardPauseKind kind, String id) implements Verdict {}
 
-    /** @param until the key whose removal ends the wait */
+    /** The call is decided again once the key {@code until} is removed. */
     record Wait(String key, Key until) implements Verdict {}
 
     record Reconcile(String key, long claim, long askedAtMillis) implements Verdict {}

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +75,7 @@ public final class SessionChange {
     public void put(Key key, JsonNode value) {
         JsonBytes json = JsonWriter.write(value);
         StoredEntry before = view.find(key);
-        if (before != null && json.equals(before.value())) {
+        if (before != null && Objects.equals(json, before.value())) {
             operations.remove(key);
         } else {
             write(new KeyOperation.Put(key, json));

@@ -44,7 +44,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  */
 @Execution(ExecutionMode.SAME_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@SuppressWarnings("NullAway.Init") // JUnit's callbacks initialize the fields
 abstract class RunFixture {
     static final Duration LEASE = Duration.ofSeconds(15);
     static final Duration CLAIM = Duration.ofSeconds(30);
