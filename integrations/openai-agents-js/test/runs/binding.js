@@ -56,7 +56,8 @@ export async function outcome(running) {
 }
 
 export function build({ db, options, instructions, plan, tools: given, isRerun = false, stream = false }) {
-  const house = new StatehouseRunner(db, "support", options);
+  // With the default, each resume after a crash would wait 15 s for the dead worker's lease.
+  const house = new StatehouseRunner(db, "support", { leaseMs: 2000, ...options });
   const parameters = z.object({ order: z.string(), amount: z.number().default(0) });
   const errorFunction = (_context, error) => error.message;
   const tools = Object.entries(given).map(([name, one]) =>
