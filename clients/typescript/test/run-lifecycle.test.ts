@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { TOOL_RESULTS } from "../src/contract.js";
+import { isUnreachable } from "../src/runs/journal.js";
 import {
   type CheckedArguments,
   currentCall,
@@ -32,6 +33,13 @@ const inRun = <T>(task: () => Promise<T>, options: ScopeOptions = {}): Promise<T
 const timeOut = (): never => {
   throw new Error("timed out");
 };
+
+/** On a busy machine, a short timeout can end a flush early. */
+async function flushed(house: Recorder): Promise<void> {
+  while (await house.flush().catch((error) => isUnreachable(error) || Promise.reject(error))) {
+    await sleep(20);
+  }
+}
 
 function refund(
   house: Recorder,
@@ -194,12 +202,37 @@ test("runs: a run that began and ended during an outage is stored afterwards", a
   const house = new Recorder(db.with({ timeoutMs: 1000 }), "support", { price: () => 0 });
   isDown = true;
   await inRun(() => modelStep(house, "s", HELLO));
-  await inRun(() => modelStep(house, "s", HELLO), { runId: "named" });
+  await inRun(() => refund(house, "s", () => "paid"), { runId: "named" });
   isDown = false;
-  // On a busy machine, the short timeout can end a flush early.
-  while (await house.flush().catch(() => true)) {
-    await sleep(20);
-  }
+  await flushed(house);
   const runs = await new Recorder(db, "support").runs("s");
   assert.deepEqual([runs.map(({ status }) => status), runs[1]?.id], [["completed", "completed"], "named"]);
+});
+
+test("runs: a crashed turn that is sent again during an outage does not repeat its effect", async () => {
+  let isDown = false;
+  const db = await client({
+    fetch: (url, init) => (isDown ? Promise.reject(new TypeError("fetch failed")) : fetch(url, init)),
+  });
+  const options = { guards: { refund: {} }, price: () => 0 };
+  const [first, house] = [new Recorder(db, "support", options), new Recorder(db.with({ timeoutMs: 1000 }), "support", options)];
+  const failing = async (): Promise<unknown> =>
+    (await modelStep(first, "s", PLAN)) && (await refund(first, "s", () => "paid")) && timeOut();
+  await assert.rejects(inRun(failing), /timed out/);
+  const scope = new RunScope();
+  isDown = true;
+  await scope.enter(() => modelStep(house, "s", { ...PLAN, reply: "replan" }));
+  isDown = false;
+  await flushed(house);
+
+  await assert.rejects(
+    scope.enter(() => refund(house, "s", () => assert.fail(), { id: "c2" })),
+    RunLost,
+  );
+
+  await scope.end({ error: "lost" });
+  assert.deepEqual(
+    (await first.runs("s")).map(({ status }) => status),
+    ["failed"],
+  );
 });

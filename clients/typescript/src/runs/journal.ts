@@ -26,6 +26,8 @@ export interface Write {
   reads?: readonly ReadRef[] | undefined;
   /** The run of a model request: its fence, and its start if this write creates it. */
   run?: RecordingRun | undefined;
+  /** If set, a buffered start is not forced. This is called if the server finds a run that should be continued instead. */
+  onRunExists?: (() => void) | undefined;
   /** The run's labels, for a session that this write creates. */
   labels?: Readonly<Record<string, string>> | undefined;
   /** Whether the method is buffered during an outage without being tried first. */
@@ -150,7 +152,10 @@ export class Journal {
       }
     }
     const { run } = write;
-    await this.append({ ...write, run: run?.start && { ...run, start: { ...run.start, force: true } } });
+    await this.append({
+      ...write,
+      run: run?.start && { ...run, start: { ...run.start, force: write.onRunExists === undefined } },
+    });
   }
 
   /** Calls a method that the server may hold. Call it outside `locked`: it may wait for another step of this session. */
@@ -233,7 +238,12 @@ export class Journal {
 
   private defer(write: Write): void {
     // The failure may have come after this write was stored.
-    write.size = this.outbox.includes(write) ? encode(write.events, "the events").text.length : 0;
+    write.size = this.outbox.includes(write)
+      ? encode(
+          write.events.map(({ payload }) => payload),
+          "the events",
+        ).text.length
+      : 0;
     if (!this.owner.defer(this, write.size)) {
       this.drop("the outage buffer is full");
     }
@@ -269,6 +279,11 @@ export class Journal {
     const response = await this.send(write).catch(refusal);
     if (!(response instanceof Refused)) {
       return response;
+    }
+    if (response.details.reason === "run_exists" && write.run !== undefined) {
+      write.onRunExists?.();
+      write.run = undefined;
+      return this.deliver(write);
     }
     if (write.reads === undefined) {
       throw response;

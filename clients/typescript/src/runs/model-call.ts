@@ -256,7 +256,7 @@ export class ModelCall {
     const write = {
       events,
       labels,
-      run: ownership.record,
+      ...ownership.record,
       reads: request && (await journal.attachReads(request, reads, labels)),
     };
     await (this.settings.reserve === undefined ? request && journal.submit(write) : this.reserve(write));

@@ -49,6 +49,8 @@ export class Ownership {
   /** The run's status before this invocation acquired it; undefined if this invocation started it. */
   previous: RunStatus | undefined;
   isOwned = false;
+  /** Set if the run began during an outage, and turned out to repeat another one. */
+  private isDuplicate = false;
   private invocation = newId();
   private isNamed: boolean;
   private worker: Worker;
@@ -87,9 +89,17 @@ export class Ownership {
     return { id: this.info.id, invocation: this.invocation };
   }
 
-  /** The run in a model request's record: its fence, and its start unless it is already owned. */
-  get record(): Write["run"] {
-    return { ...this.fence, start: this.isOwned ? undefined : this.spec() };
+  /** The members of a model request's write: the run's fence, and its start unless it is already owned. */
+  get record(): Pick<Write, "run" | "onRunExists"> {
+    const onRunExists = (): void => {
+      this.isDuplicate = true;
+    };
+    // Forcing the start of a message that was sent again would repeat its guarded calls.
+    const mayBeForced = this.settings.guards.size === 0;
+    return {
+      run: { ...this.fence, start: this.isOwned ? undefined : this.spec() },
+      onRunExists: mayBeForced ? undefined : onRunExists,
+    };
   }
 
   identify(digests: InputDigests): void {
@@ -110,6 +120,10 @@ export class Ownership {
     const { journal } = this;
     const { signal } = this.options;
     await journal.locked(() => journal.flush());
+    if (this.isDuplicate) {
+      const remedy = "resume the session, or send the message again";
+      throw new RunLost(`this run began during an outage, but session ${journal.id} has one to continue; ${remedy}`, "FENCED");
+    }
     let answer: Acquisition = { verdict: "wait" };
     for (let waitMs = 0; answer.verdict === "wait"; waitMs = SERVER_WAIT_MS) {
       signal?.throwIfAborted();
