@@ -252,6 +252,10 @@ final class Journal {
         try {
             return write.events.isEmpty() ? new JsonObject() : send(write);
         } catch (Refused refusal) {
+            if (RunScope.hasReason(refusal, "run_exists") && write.options.remove("run") != null) {
+                write.onRunExists.run();
+                return deliver(write);
+            }
             if (write.options.remove("reads") == null) {
                 throw refusal;
             }

@@ -154,9 +154,11 @@ final class RunScope {
 
     private JsonObject awaitKnown(String mode, String known) {
         try {
+            // The log may name a run that was never created, which acquiring it by name would do.
+            settings.calls().query("runs.get", Trees.object("session_id", journal.sessionId, "id", known));
             return awaitVerdict(mode, known);
         } catch (Refused refusal) {
-            if (!hasReason(refusal, "other_user")) {
+            if (refusal.code() != RefusalCode.KEY_NOT_FOUND && !hasReason(refusal, "other_user")) {
                 throw refusal;
             }
             return awaitVerdict(mode, null);
@@ -266,6 +268,7 @@ final class RunScope {
             if (!hasReason(refusal, "run_missing")) {
                 throw refusal;
             }
+            requireOpen();
             restart();
             return commitOrStop(write);
         }
@@ -286,7 +289,12 @@ final class RunScope {
         write.options.remove("first_sequence");
         write.options.remove("run");
         if (!isStarted) {
-            write.options.add("run", start(true));
+            // A message that is sent again must not become a second run that repeats a guarded call after the outage.
+            write.options.add("run", start(settings.guards().isEmpty()));
+            write.onRunExists = () -> {
+                isReleased = true;
+                worker.disown(this);
+            };
         }
         journal.append(write);
         own();
@@ -308,13 +316,13 @@ final class RunScope {
     }
 
     private void own() {
-        if (!isStarted) {
-            isStarted = true;
+        isStarted = true;
+        if (!isReleased) {
             worker.own(this);
         }
     }
 
-    /** Stops the steps that go on after a stream was canceled. */
+    /** Stops the steps that go on after the attempt has ended, as those of a canceled stream may. */
     void requireOpen() {
         if (isReleased) {
             throw new RunLostException(info.id(), journal.sessionId, null);

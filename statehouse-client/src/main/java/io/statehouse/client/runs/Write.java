@@ -16,6 +16,9 @@ final class Write {
 
     JsonObject params = new JsonObject();
 
+    /** Called if this write was buffered to start a run, but the session has one that should have been continued. */
+    Runnable onRunExists = () -> {};
+
     /** The size that this write takes in the outage buffer. */
     long bufferedBytes;
 

@@ -69,6 +69,31 @@ class RunOwnershipTest {
     }
 
     @Test
+    void messageSentAgainDuringAnOutageRepeatsNoGuardedCall() throws Exception {
+        try (var workers = new Workers(node, options -> options.guard("refund", Guard.perCall()))) {
+            Run crashed = workers.get("a").open("s", RunOptions.DEFAULT);
+            answer(crashed);
+            refund(crashed, this::pay);
+            workers.kill("a");
+            Run again = workers.get("b").open("s", RunOptions.DEFAULT);
+            // Holding this lock keeps the retry thread from ending the simulated outage.
+            synchronized (again.journals) {
+                again.journals.defer(again.scope().journal, 0);
+                answer(again);
+            }
+
+            assertThatThrownBy(() -> again.callTool("c2", "refund", Json.EMPTY_OBJECT, any -> {}, this::pay))
+                    .isInstanceOf(RunLostException.class);
+            Run resumed = workers.get("b").open("s", RunOptions.DEFAULT.resuming());
+            assertThat(resumed.modelCall(REQUEST).begin()).isNotNull();
+            resumed.complete();
+
+            assertThat(payments).hasSize(1);
+            assertThat(workers.get("b").runs("s")).extracting(RunInfo::attempt).containsExactly(2L);
+        }
+    }
+
+    @Test
     void findingAboutAnEarlierClaimDoesNotSettleALaterOne() throws Exception {
         var meanwhile = new AtomicReference<Runnable>();
         Guard guard = ONCE.settleAfter(Duration.ofMillis(1)).reconcile(arguments -> {
