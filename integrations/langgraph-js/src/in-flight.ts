@@ -12,18 +12,32 @@ import { immediately } from "./platform.js";
 const WAIT_MS_MAX = 5000;
 
 /** Shared by all savers, because an application may create one for each request. */
-const writes = new Map<string, Set<Promise<unknown>>>();
+const writes = new Map<string, Set<Promise<PromiseSettledResult<unknown>>>>();
 
 /** Registers a write to a checkpoint namespace until it has completed. */
 export function track<T>(place: Place, write: Promise<T>): Promise<T> {
   const { name } = place.at("");
   const pending = writes.get(name) ?? new Set();
   // The delay lets LangGraph start the write that it has queued behind this one.
-  const done: Promise<unknown> = Promise.allSettled([write])
-    .then(() => new Promise<void>((resolve) => (immediately ?? setTimeout)(resolve)))
-    .then(() => pending.delete(done) && pending.size === 0 && writes.delete(name));
+  const done: Promise<PromiseSettledResult<unknown>> = Promise.allSettled([write]).then(async ([outcome]) => {
+    await new Promise<void>((resolve) => (immediately ?? setTimeout)(resolve));
+    if (pending.delete(done) && pending.size === 0) {
+      writes.delete(name);
+    }
+    return outcome;
+  });
   writes.set(name, pending.add(done));
   return write;
+}
+
+/** Like `settled`, but waits for the writes that are in flight now however long they take, and throws if one fails. */
+export async function stored(place: Place): Promise<void> {
+  const outcomes = await Promise.all(writes.get(place.at("").name) ?? []);
+  const failure = outcomes.find((outcome) => outcome.status === "rejected");
+  if (failure !== undefined) {
+    throw failure.reason;
+  }
+  await settled(place);
 }
 
 /** Waits until no write to the checkpoint namespace is in flight. */

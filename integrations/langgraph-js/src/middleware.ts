@@ -27,7 +27,7 @@ import {
 } from "statehouse-client/runs";
 import { decode, outputOf, replyOf, requestOf } from "./conversion.js";
 import { mark, register, soleRecorder } from "./graphs.js";
-import { settled } from "./in-flight.js";
+import { stored } from "./in-flight.js";
 import { configurable, currentBranch, followInvocations, inInvocation, resumingWith } from "./invocations.js";
 import { protectTools } from "./nested-tools.js";
 import { Place } from "./places.js";
@@ -152,7 +152,7 @@ export class StatehouseMiddleware extends Recorder {
     const thread = Place.of({ configurable: { thread_id: id } });
     if (thread !== undefined && messages.at(-1)?.type === "human") {
       // LangGraph stores the input in the background. A run that was recorded before it could not be resumed.
-      await settled(thread);
+      await stored(thread);
     }
     const asGiven = describe(messages);
     const dangling = await this.danglingCalls(id, asGiven.messages);

@@ -140,6 +140,20 @@ test("the input is stored before the run is recorded", async () => {
   assert.deepEqual([...new Set(stored)], ["checkpoint", "run"]);
 });
 
+test("no run starts if its input cannot be stored", async () => {
+  const refusing = async (url, init) => {
+    if (!url.endsWith("/Commit")) {
+      return fetch(url, init);
+    }
+    await sleep(500);
+    return Response.json({ code: "permission_denied", message: "read-only" }, { status: 403 });
+  };
+  const { build, db, house, paid } = await setUp({}, {}, { fetch: refusing });
+  const checkpointer = new StatehouseSaver({ client: db, namespace: threadsOf(db) });
+  await assert.rejects(say(build({ checkpointer }), "A"), /read-only/);
+  assert.deepEqual([paid, await statuses(house)], [[], []]);
+});
+
 test("a message that is delivered again with its run id repeats nothing, also after later turns", async () => {
   const { build, house, paid } = await setUp({});
   const agent = build();
