@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class PromisesTest {
     private static final Pattern CLASS_OR_CASE = Pattern.compile("`(\\w+(?:Test|Case))`|\\b(F\\d\\d)\\b");
     private static final Pattern MUTANT = Pattern.compile("\\bM\\d+\\b");
-    private static final int HEADER_ROWS = 2;
+    private static final String HEADER = "| guarantee |";
 
     private final Path root = ProjectRoot.find();
 
@@ -54,8 +54,7 @@ class PromisesTest {
 
     private List<String> guarantees() throws IOException {
         return Files.readAllLines(root.resolve("cluster-tests/src/test/resources/promises.md")).stream()
-                .filter(line -> line.startsWith("|"))
-                .skip(HEADER_ROWS)
+                .filter(line -> line.startsWith("| ") && !line.startsWith(HEADER))
                 .toList();
     }
 }
