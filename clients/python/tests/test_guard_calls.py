@@ -46,6 +46,7 @@ def test_a_decimal_is_its_text_and_a_number(db):
     amount = seen[0]["amount"]
     assert (amount > 50, 100 > amount, amount <= 60.5, amount == "60.50", amount != 60) == (True,) * 5  # noqa: SIM300
     assert (2 * amount - 1, sum([amount, amount]), Decimal(amount), float(amount)) == (120, 121, Decimal("60.5"), 60.5)
+    assert (f"{amount}", f"{amount:.1f}", bool(amount), bool(type(amount)("0.00"))) == ("60.50", "60.5", True, False)
     assert db.tools("").get("refund/A-60.50")["status"] == "succeeded"
 
 

@@ -45,6 +45,15 @@ class DecimalText(str):
     def __neg__(self) -> Decimal:
         return -Decimal(self)
 
+    def __bool__(self) -> bool:
+        return bool(Decimal(self))
+
+    def __format__(self, spec: str) -> str:
+        try:
+            return super().__format__(spec)
+        except ValueError:
+            return format(Decimal(self), spec)
+
     def __int__(self) -> int:
         return int(Decimal(self))
 
