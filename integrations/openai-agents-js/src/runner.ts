@@ -10,6 +10,7 @@ import {
   RunState,
   StreamedRunResult,
   type StreamRunOptions,
+  ToolCallError,
 } from "@openai/agents";
 import { type Statehouse, StatehouseError } from "statehouse-client";
 import {
@@ -24,6 +25,7 @@ import {
   Recorder,
   type RecorderOptions,
   type RunOptions,
+  RunPaused,
   RunScope,
   resuming,
 } from "statehouse-client/runs";
@@ -31,8 +33,8 @@ import { type ActiveRun, activeRun, enclosingSession, innermost } from "./active
 import { type AnyAgent, Copies, checkSetup, guardUnrecordedAgents, isWrapped } from "./agents.js";
 import { observeServers } from "./failures.js";
 import { recordedModel, recordedProvider } from "./models.js";
-import { type AnyState, type Input, type Start, Starter, withoutDanglingCalls } from "./start.js";
-import { StateSlot } from "./states.js";
+import { type AnyState, type Input, keepUnwritten, type Start, Starter, withoutDanglingCalls } from "./start.js";
+import { StateSlot, serialize } from "./states.js";
 import { whenStreamEnds } from "./streams.js";
 import { withSiblings } from "./tools.js";
 
@@ -154,22 +156,29 @@ export class StatehouseRunner extends Recorder {
       if (isOwner && interruptions.length === 0) {
         await slot.clear();
       } else if (isOwner && this.guards.size > 0) {
-        await slot.save({ statehouse_run: scope.enter(currentRun).id, state: state.toString() });
+        await slot.save({ statehouse_run: scope.enter(currentRun).id, ...serialize(state) });
       }
       return { isInterrupted: interruptions.length > 0 };
     };
+    let start: Start | undefined;
     const fail = async (thrown: unknown): Promise<never> => {
       const error = innermost(thrown) instanceof StatehouseError ? innermost(thrown) : thrown;
+      const state = error instanceof RunPaused && thrown instanceof ToolCallError ? thrown.state : undefined;
+      if (isOwner && this.guards.size > 0 && start && state) {
+        // The caller must learn of the pause even if this write fails.
+        await keepUnwritten(slot, scope.enter(currentRun).id, start, state).catch(() => undefined);
+      }
       await scope.end({ error }).catch(() => undefined);
       throw error;
     };
     const end = (result: Result): Promise<void> => finish(result).then((ending) => scope.end(ending), fail);
 
     const execute = async (): Promise<Result> => {
-      const start = await begin();
+      start = await begin();
       active.answer = start.answer;
       const all = { ...start.options, ...options, session: start.session } as NonStreamRunOptions<unknown, AnyAgent>;
-      return this.within(sessionId, () => this.#runner(runConfig).run(start.agent, start.input, all));
+      const { agent: first, input: from } = start;
+      return this.within(sessionId, () => this.#runner(runConfig).run(first, from, all));
     };
     const result = await scope.enter(() => activeRun.run(active, () => withSiblings(execute))).catch(fail);
     if (!(result instanceof StreamedRunResult)) {

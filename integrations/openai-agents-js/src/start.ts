@@ -68,11 +68,14 @@ export class Starter {
       return { agent, input, session };
     }
     const items = await this.items();
-    await this.acquire(holds(items, given) ? splitLastTurn(items)[0] : [...items, ...given]);
+    const unwritten = unwrittenAfter(items, await this.stored());
+    const history = isSame(unwritten.slice(0, given.length), given) ? items : [...items, ...unwritten];
+    await this.acquire(holds(items, given) ? splitLastTurn(items)[0] : [...history, ...given]);
     if (this.acquired?.previous !== undefined) {
       return this.continue(given);
     }
-    await this.stored();
+    const superseded = unwrittenAfter(await this.items(), await this.stored());
+    await (superseded.length > 0 ? session?.addItems(superseded) : undefined);
     await (mustKeep && this.acquired ? slot.save({ statehouse_run: this.acquired.run.id, input: given }) : slot.clear());
     return this.newTurn(input);
   }
@@ -108,6 +111,10 @@ export class Starter {
     const answer = this.fromAnswer(items, responses, input);
     if (answer !== undefined) {
       return answer;
+    }
+    if (stored?.lacks_context && this.place.context === undefined) {
+      await this.keepStatus();
+      throw new TypeError(`the context of session ${sessionId} was not stored, because it is not JSON; pass context again`);
     }
     if (stored?.state !== undefined) {
       const start = await this.fromState(await this.load(stored.state), items, responses);
@@ -277,6 +284,32 @@ export async function withoutDanglingCalls(
     return hasRole(item, "user") ? [...waiting.splice(0), item] : [item];
   });
   return open.length > 0 ? complete : input;
+}
+
+/**
+ * Keeps the turn that `RunPaused` has stopped, which the SDK does not write to the session. The model must see it if another
+ * message follows. It stays out of the session until then, because a resumed run writes it itself.
+ */
+export async function keepUnwritten(slot: StateSlot, run: string, start: Start, state: AnyState): Promise<void> {
+  if (start.session === undefined) {
+    return;
+  }
+  const [items, given] = [await start.session.getItems(), start.input instanceof RunState ? [] : itemsOf(start.input)];
+  const hasInput = given.length === 0 || holds(items, given) || isSame(items.slice(-given.length), given);
+  const turn = hasInput ? splitLastTurn(items)[1] : [];
+  const isWritten = (item: AgentInputItem): boolean =>
+    "callId" in item && turn.some((one) => one.type === item.type && "callId" in one && one.callId === item.callId);
+  const steps = state._generatedItems.flatMap((item) => (item.type === "tool_approval_item" ? [] : (item.rawItem ?? [])));
+  const all = [...steps, ...(unanswered(steps).length > 0 ? [] : (state._modelResponses.at(-1)?.output ?? []))];
+  const missing = [...(hasInput ? [] : given), ...all.slice(all.findLastIndex(isWritten) + 1)];
+  const found = await slot.load();
+  const kept = found?.statehouse_run === run ? found : undefined;
+  await slot.save({ ...kept, statehouse_run: run, unwritten: { after: items.length, items: missing } });
+}
+
+/** Returns the items that `keepUnwritten` kept, unless the session has changed since. */
+function unwrittenAfter(items: Items, stored: StoredState | undefined): Items {
+  return stored?.unwritten?.after === items.length ? stored.unwritten.items : [];
 }
 
 /** Returns the ids of the calls in a state's last response. */

@@ -1,7 +1,8 @@
 /** Stores what another worker needs to continue a run. */
 
-import type { AgentInputItem } from "@openai/agents";
+import type { AgentInputItem, RunState } from "@openai/agents";
 import type { Statehouse } from "statehouse-client";
+import type { AnyAgent } from "./agents.js";
 
 /** The agent that holds the state of each unfinished session. Erasure knows this name. */
 const AGENT = "run-states";
@@ -10,7 +11,21 @@ const AGENT = "run-states";
 export interface StoredState {
   readonly statehouse_run: string;
   readonly state?: string;
+  /** Whether `state` omits the SDK's context, because JSON cannot represent it. */
+  readonly lacks_context?: boolean;
   readonly input?: AgentInputItem[];
+  /** The items that the SDK had not written when `RunPaused` stopped it, and the number of items in the session then. */
+  readonly unwritten?: { readonly after: number; readonly items: AgentInputItem[] };
+}
+
+/** Serializes a state, without the SDK's context if that is cyclic or holds a `BigInt`. */
+export function serialize(state: RunState<unknown, AnyAgent>): Pick<StoredState, "state" | "lacks_context"> {
+  try {
+    return { state: state.toString() };
+  } catch {
+    const json = state.toJSON();
+    return { state: JSON.stringify({ ...json, context: { ...json.context, context: {} } }), lacks_context: true };
+  }
 }
 
 /** The place for the state of one session. */

@@ -241,3 +241,35 @@ test("a runner's named model and listeners apply", async () => {
   const { value: request } = await desk.db.sessions.events("s", { types: ["llm_request"] }).next();
   assert.deepEqual([ended, request.model], [["hello"], "named"]);
 });
+
+for (const stream of [false, true]) {
+  for (const approval of [false, ({ order }) => order === "C"]) {
+    test(`a message after an unknown outcome sees the paused turn (stream: ${stream}, approval: ${!!approval})`, async () => {
+      const desk = await Desk.open({ approval });
+      const refund = ({ order }) => (order === "B" ? Promise.reject(new Error("timeout")) : `refunded ${order}`);
+      desk.agent.tools = [toolOf("refund", refund)];
+      await desk.say("refund C then refund A,B", { stream });
+      await desk.approve();
+      assert.equal((await desk.resume()).kind, "outcome_unknown");
+      assert.equal(await desk.say("news?", { stream }), "hello");
+      const results = desk.requests.at(-1).flatMap(({ role, text }) => (role === "tool" ? text : []));
+      assert.deepEqual(results, ["refunded C", "refunded A", "The outcome of this call is unknown. It may have taken effect."]);
+      assert.deepEqual(await desk.history(), ["user", ...STEP, STEP[0], ...STEP, STEP[1], "user", "assistant"]);
+      assert.equal(await desk.state(), undefined);
+    });
+  }
+}
+
+test("a context that is not JSON pauses, and must be passed again", async () => {
+  const cyclic = {};
+  cyclic.self = cyclic;
+  for (const context of [cyclic, { id: 7n }]) {
+    const desk = await Desk.open({ approval: true });
+    desk.agent.tools = [toolOf("refund", (_order, run) => `same context: ${run.context === context}`)];
+    assert.equal((await desk.say("refund A", { context })).kind, "approval");
+    await desk.approve();
+    await assert.rejects(desk.resume(), /pass context again/);
+    assert.deepEqual(await desk.statuses(), ["ready"]);
+    assert.equal(await outcome(desk.house.resume(desk.agent, { session: desk.session, context })), "same context: true");
+  }
+});
