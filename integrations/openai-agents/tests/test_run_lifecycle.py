@@ -134,6 +134,30 @@ async def test_a_message_during_a_pause_drops_the_state_and_answers_the_call(des
     assert await desk.history() == ["user", *STEP, "user", "assistant"]
 
 
+@pytest.mark.parametrize("is_streamed", [False, True])
+@pytest.mark.parametrize("orders", ["B", "A,B,D"])
+async def test_a_message_after_an_unknown_outcome_sees_the_paused_calls(desk, is_streamed, orders):
+    async def refund(order: str):
+        if order == "B":
+            raise TimeoutError
+        return f"refunded {order}"
+
+    async def stream(text):
+        async for _ in desk.house.run_streamed(desk.agent, text, session=desk.session).stream_events():
+            pass
+
+    desk.build(Guard(), [function_tool(refund)])
+    with pytest.raises(RunPaused):
+        await (stream if is_streamed else desk.say)(f"refund C then refund {orders}")
+    with pytest.raises(RunPaused):
+        await desk.resume()
+    await desk.say("news?")
+    results = [item["output"] for item in desk.requests[-1] if "output" in item]
+    others = [f"refunded {order}" for order in orders.split(",") if order != "B"]
+    assert results == ["refunded C", *others, "The outcome of this call is unknown. It may have taken effect."]
+    assert await desk.history() == ["user", *STEP, *sorted(STEP * (len(others) + 1)), "user", "assistant"]
+
+
 async def test_a_state_cannot_continue_a_superseded_run(desk):
     desk.build(Guard(approval=True))
     state = (await desk.say("refund A")).to_state()

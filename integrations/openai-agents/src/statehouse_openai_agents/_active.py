@@ -1,6 +1,6 @@
 """The ambient state of one call of the runner."""
 
-from collections.abc import Awaitable, Callable, Iterator
+from collections.abc import Awaitable, Callable, Iterator, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass
@@ -24,6 +24,8 @@ class ActiveRun:
     """The pending check of the guards against tools that only a run can list."""
     answer: Any = None
     """The last response of a run that has already ended. It takes the place of the next model call."""
+    output: Sequence[Any] = ()
+    """The output of the latest response outside subagents."""
 
 
 ACTIVE: ContextVar[ActiveRun | None] = ContextVar("statehouse_openai_run", default=None)

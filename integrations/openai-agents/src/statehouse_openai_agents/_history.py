@@ -42,6 +42,22 @@ def unfinished_step(items: Sequence[Item]) -> int:
     return len(turn) - start
 
 
+def stored_part(items: Sequence[Item], response: Sequence[Item]) -> list[Item]:
+    """Returns the last step if all its calls are from this response, and otherwise nothing."""
+
+    def calls_in(some: Sequence[Item]) -> set[tuple[str, str, str]]:
+        return {(one["call_id"], one["name"], one["arguments"]) for one in some if one.get("type") == "function_call"}
+
+    turn, planned = split_last_turn(items)[1], calls_in(response)
+    start = len(turn) - trailing_outputs(turn, {call_id for call_id, _, _ in planned})
+    if start == len(turn):
+        return []
+    while start and not turn[start - 1].get("type", "").endswith("_output"):
+        start -= 1
+    stored = calls_in(turn[start:])
+    return turn[start:] if stored and stored <= planned else []
+
+
 def trailing_outputs(items: Sequence[Item], call_ids: set[str | None]) -> int:
     """Returns how many items at the end are outputs of these calls."""
     count = 0

@@ -1,12 +1,12 @@
 """The models that a recorded agent uses in place of its own."""
 
-from collections.abc import AsyncGenerator, AsyncIterator, Mapping
+from collections.abc import AsyncGenerator, AsyncIterator, Mapping, Sequence
 from contextlib import aclosing
 from functools import partial
 from inspect import signature
 from typing import Any
 
-from agents import AgentsException, Model, ModelProvider, ModelResponse, Usage
+from agents import AgentsException, Model, ModelProvider, ModelResponse, Tool, Usage
 from openai.types.responses import Response, ResponseCompletedEvent
 from statehouse.runs import Recorder
 from statehouse.runs.binding import ModelCall, ModelReply, ModelRequest, enclosing_session
@@ -62,7 +62,7 @@ class RecordedModel(Model):
         if (native := _take_answer()) is not None:
             return restore(native)
         response = await self._call(given).arun(partial(self.inner.get_response, *args, **kwargs), describe, restore)
-        choose_approval_policies(given["tools"], response.output)
+        _note_output(given["tools"], response.output)
         return response
 
     async def stream_response(self, *args: Any, **kwargs: Any) -> AsyncIterator[Any]:
@@ -70,7 +70,7 @@ class RecordedModel(Model):
         async with aclosing(self._events(self._call(given), args, kwargs)) as events:
             async for event in events:
                 if isinstance(event, ResponseCompletedEvent):
-                    choose_approval_policies(given["tools"], event.response.output)
+                    _note_output(given["tools"], event.response.output)
                 yield event
 
     async def _events(
@@ -131,6 +131,12 @@ class RecordedModel(Model):
             tools=[],
         )
         return ResponseCompletedEvent(type="response.completed", response=response, sequence_number=0)
+
+
+def _note_output(tools: Sequence[Tool], output: Sequence[Any]) -> None:
+    choose_approval_policies(tools, output)
+    if (run := ACTIVE.get()) and not enclosing_session():
+        run.output = output
 
 
 def _take_answer() -> Any:

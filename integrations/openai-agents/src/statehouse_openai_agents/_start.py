@@ -4,19 +4,20 @@ The SDK writes to the session as it goes and cannot tell a repeated write from a
 run's progress: a continued run starts where the session ends, and a state is used only while the session has not passed it.
 """
 
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any
 
-from agents import Agent, FunctionTool, RunContextWrapper, RunState, Session
+from agents import Agent, FunctionTool, ModelResponse, RunContextWrapper, RunState, Session, Usage
 from statehouse import Unavailable
 from statehouse.runs import Recorder, RunSuperseded
 from statehouse.runs.binding import RunScope, offload
 
 from ._agents import find_agent
 from ._conversion import items_of, neutral, output_item, parse_arguments
-from ._history import Item, is_answered, split_last_turn, trailing_outputs, unanswered, unfinished_step
+from ._history import Item, is_answered, split_last_turn, stored_part, trailing_outputs, unanswered, unfinished_step
 from ._states import StateSlot, StoredState
 from ._tools import needs_approval
 
@@ -198,6 +199,24 @@ async def without_dangling_calls(recorder: Recorder, session_id: str, start: Sta
         outputs: list[Any] = [output_item(one.call_id, one.result.content) for one in missing if one.call_id in calls]
         await start.session.add_items(outputs)
     return replace(start, input=await _with_results(recorder, session_id, start.input))
+
+
+async def store_open_calls(session: Session, output: Sequence[Any]) -> None:
+    """Stores the response whose calls raised `RunPaused`, as the SDK does only for an approval.
+
+    A later message then gives these calls their results, and a resumed run removes them as an unfinished step.
+    """
+    response = ModelResponse(list(output), Usage(), None).to_input_items()
+    calls, items = {call["call_id"] for call in unanswered(response)}, await session.get_items()
+    if not calls or not items or is_answered(items) or unanswered(split_last_turn(items)[1]):
+        return
+    # The SDK stores the calls that succeeded without the others, so the step would look complete.
+    part = stored_part(items, response)
+    outputs = [item for item in part if item.get("type") == "function_call_output"]
+    if len(outputs) < len(calls):
+        for _ in part:
+            await session.pop_item()
+        await session.add_items([*response, *outputs])
 
 
 async def _with_results(recorder: Recorder, session_id: str, input: Any) -> Any:

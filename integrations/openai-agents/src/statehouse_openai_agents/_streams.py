@@ -7,7 +7,7 @@ from typing import Any, cast
 
 from agents import Agent, AgentsException, RunContextWrapper, RunResultStreaming
 
-from ._active import unwrapping
+from ._active import Stopped, unwrapping
 
 Follow = Callable[[RunResultStreaming], Coroutine[Any, Any, RunResultStreaming]]
 """Publishes the SDK's result to the caller, and returns it when its run has ended."""
@@ -18,6 +18,12 @@ _running: set["asyncio.Task[Any]"] = set()
 
 class _Unfinished(AgentsException):
     """Marks a run that stopped without an answer as failed. The SDK reports the cause to the stream's consumer."""
+
+
+def error_of(raised: BaseException) -> BaseException:
+    """Returns the error that ended a run, which `follow` wraps."""
+    cause = raised.__cause__ if isinstance(raised, _Unfinished) else None
+    return cause.error if isinstance(cause, Stopped) else cause or raised
 
 
 def deferred_stream(agent: Agent[Any], invoke: Callable[[Follow], Coroutine[Any, Any, Any]]) -> RunResultStreaming:
@@ -34,7 +40,7 @@ def deferred_stream(agent: Agent[Any], invoke: Callable[[Follow], Coroutine[Any,
         loop = cast("asyncio.Task[Any]", real.run_loop_task)
         await asyncio.wait([loop])
         if not loop.cancelled() and (error := loop.exception()):
-            raise _Unfinished(f"{type(error).__name__}: {error}")
+            raise _Unfinished(f"{type(error).__name__}: {error}") from error
         if loop.cancelled() or (real.final_output is None and not real.interruptions):
             raise _Unfinished("the stream stopped before its answer")
         return real

@@ -2,18 +2,20 @@
 
 import dataclasses
 from collections.abc import Awaitable, Callable
+from contextlib import suppress
 from typing import Any, TypeVar
 
 from agents import Agent, Model, RunConfig, Runner, RunResult, RunResultStreaming, RunState, Session
-from statehouse.runs import GuardError, Recorder, RunOptions
+from statehouse import StatehouseError
+from statehouse.runs import GuardError, Recorder, RunOptions, RunPaused
 from statehouse.runs.binding import RunScope, current_rerun, enclosing_session
 
 from ._active import ACTIVE, ActiveRun, unwrapping
 from ._agents import Copies, check_setup, is_wrapped
 from ._models import RecordedProvider, recorded_model
-from ._start import Start, Starter, without_dangling_calls
+from ._start import Start, Starter, store_open_calls, without_dangling_calls
 from ._states import StateSlot
-from ._streams import Follow, deferred_stream
+from ._streams import Follow, deferred_stream, error_of
 from ._tools import guard_unrecorded_agents, sibling_calls
 
 _Result = TypeVar("_Result", RunResult, RunResultStreaming)
@@ -118,11 +120,16 @@ class _Invocation:
         token = ACTIVE.set(self._active)
         try:
             async with self._scope:
-                with unwrapping(), sibling_calls():
-                    start = await self._start()
-                    self._active.answer = start.answer
-                    options = self._configured(start.options | self._options)
-                    result = await run_agent(start.agent, start.input, session=start.session, **options)
+                try:
+                    with unwrapping(), sibling_calls():
+                        start = await self._start()
+                        self._active.answer = start.answer
+                        options = self._configured(start.options | self._options)
+                        result = await run_agent(start.agent, start.input, session=start.session, **options)
+                except Exception as error:
+                    if isinstance(error_of(error), RunPaused):
+                        await self._store_open_calls()
+                    raise
                 await self._store_state(result)
                 return result
         finally:
@@ -138,6 +145,12 @@ class _Invocation:
         if input is None:
             return await starter.without_input()
         return await (starter.with_state(input) if isinstance(input, RunState) else starter.with_input(input))
+
+    async def _store_open_calls(self) -> None:
+        if self._scope.is_outermost and self._session is not None and self._active.output:
+            # The caller must learn of the pause even if this write fails.
+            with suppress(StatehouseError):
+                await store_open_calls(self._session, self._active.output)
 
     async def _store_state(self, result: RunResult | RunResultStreaming) -> None:
         if not self._scope.is_outermost or current_rerun():
