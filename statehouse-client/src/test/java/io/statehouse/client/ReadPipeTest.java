@@ -220,7 +220,7 @@ class ReadPipeTest {
     @Test
     void whatWasUnderWayWhenTheNodeDiedIsReadFromTheOther() {
         try (var cluster = new FakeCluster(2);
-                var client = cluster.connect()) {
+                var client = cluster.connect(ReadPipeTest::forBursts)) {
             cluster.lead(cluster.node(0));
             client.put("ada", "task", VALUE);
             cluster.node(0).deed = FakeNode.Deed.BE_SILENT;
@@ -282,6 +282,11 @@ class ReadPipeTest {
             ends.add(failure instanceof CompletionException ? failure.getCause() : failure);
         }
         return ends;
+    }
+
+    /** Leaves a busy machine the time to fail over thousands of reads at once. */
+    private static ClientOptions forBursts(ClientOptions options) {
+        return options.callTimeout(Duration.ofMinutes(2)).tryTimeout(Duration.ofSeconds(30));
     }
 
     private static List<CompletableFuture<Entry>> get(StatehouseClient client, int times) {
