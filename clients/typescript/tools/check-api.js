@@ -23,7 +23,9 @@ class PublicApi {
     const compiler = new API({ cwd: root });
     try {
       const files = entries.map(({ file }) => file);
-      const program = compiler.createProgram(files, { types: [] });
+      // The adapters' types include the client's, which must resolve whether or not the adapters are installed.
+      const paths = Object.fromEntries(entries.map(({ name, file }) => [name, [file]]));
+      const program = compiler.createProgram(files, { types: [], paths });
       this.checker = program.getProject().checker;
       for (const { name, file } of entries) {
         for (const symbol of this.checker.getExportsOfModule(this.checker.getSymbolOfSourceFile(file))) {
