@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.awaitility.Awaitility;
 import org.springframework.ai.chat.client.ChatClient;
 import org.springframework.ai.chat.client.advisor.MessageChatMemoryAdvisor;
 import org.springframework.ai.chat.client.advisor.ToolCallingAdvisor;
@@ -211,7 +212,7 @@ final class Conversation implements AutoCloseable {
                 .settleAfter(SECOND);
     }
 
-    void play() throws InterruptedException {
+    void play() {
         for (JsonElement element : given.getAsJsonArray("steps")) {
             JsonObject step = element.getAsJsonObject();
             String session = step.has("session") ? text(step, "session") : "s";
@@ -263,7 +264,7 @@ final class Conversation implements AutoCloseable {
         return ends.stream().map(CompletableFuture::join).toList();
     }
 
-    private void administer(JsonObject step, String session) throws InterruptedException {
+    private void administer(JsonObject step, String session) {
         var approvals = db.agentLayer().approvals("ada");
         if (step.has("decide")) {
             for (var pending : approvals.pending()) {
@@ -286,12 +287,8 @@ final class Conversation implements AutoCloseable {
         }
     }
 
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        Instant deadline = Instant.now().plus(WAIT_MAX);
-        while (!condition.getAsBoolean()) {
-            assertThat(Instant.now()).isBefore(deadline);
-            Thread.sleep(200);
-        }
+    private static void await(BooleanSupplier condition) {
+        Awaitility.await().atMost(WAIT_MAX).until(condition::getAsBoolean);
     }
 
     private static void checkEnd(JsonObject step, End end) {
