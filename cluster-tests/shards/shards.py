@@ -275,7 +275,8 @@ def main(arguments: list[str]) -> bool:
         if not argument.startswith("-D") or not (chosen.shard or chosen.cluster):
             parser.error(f"unknown argument '{argument}'")
 
-    directory = os.environ.get("STATEHOUSE_TEST_RESULTS") or ROOT / "target" / "shard-results"
+    # Tests must not inherit the variable, because a node warns about each STATEHOUSE_ variable that is not a setting.
+    directory = os.environ.pop("STATEHOUSE_TEST_RESULTS", None) or ROOT / "target" / "shard-results"
     runner = Runner(ROOT, SHARDS, Results(Path(directory)))
     if chosen.status:
         return runner.status()
