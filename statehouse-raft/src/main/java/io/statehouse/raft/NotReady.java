@@ -16,7 +16,7 @@ public record NotReady(Reason reason, String text) {
         NO_LEADER,
         /** The leader has no contact with a majority of the voters. */
         NO_MAJORITY,
-        /** The leader has not yet applied the entries of earlier terms. */
+        /** The leader has not yet applied the entries of earlier terms, or a restarted follower its own log. */
         CATCHING_UP,
         /** The leader has no trusted time with which to stamp commits. */
         LOG_TIME,

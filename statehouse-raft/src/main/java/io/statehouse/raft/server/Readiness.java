@@ -12,13 +12,16 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/** Reports whether this member would accept a write as the leader, or otherwise whether it knows a leader. */
+/** Reports whether this member would accept a write as the leader, or else knows a leader and has replayed its log. */
 final class Readiness {
     private final RaftServer.Division division;
     private final AppenderRegistry registry;
     private final ClusterClock clock;
     private final GroupCommit proposals;
     private final PeerLink link;
+
+    /** The last index that the log had when this member started. */
+    private volatile long replayEnd = -1;
 
     Readiness(
             RaftServer.Division division,
@@ -33,11 +36,31 @@ final class Readiness {
         this.link = link;
     }
 
+    /** Notes the entries that this member must apply again after a restart. Call it once the log is open. */
+    void start() {
+        replayEnd = lastIndex();
+    }
+
     /** Returns why this member is not ready, or null if it is. */
     @Nullable
     NotReady whyNotReady() {
         NotReady ofMember = whyMemberNotReady();
-        return ofMember == null && division.getInfo().isLeader() ? proposals.whyNotReady() : ofMember;
+        if (ofMember != null) {
+            return ofMember;
+        }
+        return division.getInfo().isLeader() ? proposals.whyNotReady() : whyFollowerNotReady();
+    }
+
+    /** A restarted follower lacks its unflushed state, such as recent tokens. The leader may have truncated its log. */
+    private @Nullable NotReady whyFollowerNotReady() {
+        long applied = division.getInfo().getLastAppliedIndex();
+        return applied < replayEnd && applied < lastIndex()
+                ? new NotReady(NotReady.Reason.CATCHING_UP, "this member is replaying its log after a restart")
+                : null;
+    }
+
+    private long lastIndex() {
+        return division.getRaftLog().getNextIndex() - 1;
     }
 
     /** Returns why this member is not ready, ignoring the command queue. Explains why the queue is closed. */

@@ -180,6 +180,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
 
     void start() throws IOException {
         server.start();
+        readiness.start();
         connections.start();
         clockRounds.start();
         proposals.start();
