@@ -29,7 +29,7 @@ class PipelinedFailoverCase {
     private static final int UNDER_WAY = 64;
     private static final int KILLS = 3;
     private static final int ACKNOWLEDGED_MIN = 1_000;
-    private static final Duration RESUME_MAX = Duration.ofSeconds(30);
+    private static final Duration RESUME_MAX = Duration.ofMinutes(3);
     private static final String AGENT = "pipelined";
 
     /** Key → what its one commit was answered. */

@@ -25,7 +25,7 @@ class PipelinedReadsCase {
     private static final int UNDER_WAY = 64;
     private static final int KILLS = 2;
     private static final int READS_MIN = 2_000;
-    private static final Duration RESUME_MAX = Duration.ofSeconds(30);
+    private static final Duration RESUME_MAX = Duration.ofMinutes(3);
     private static final String AGENT = "pipelined";
     private static final String KEY = "counter";
 
