@@ -11,13 +11,13 @@ import { immediately } from "./platform.js";
 /** Bounds the wait of a read while a busy run keeps writing. */
 const WAIT_MS_MAX = 5000;
 
-/** Shared by all savers, because an application may create one for each request. */
-const writes = new Map<string, Set<Promise<PromiseSettledResult<unknown>>>>();
+/** The outcome of each write, with its saver. Shared by all savers, because an application may create one for each request. */
+const writes = new Map<string, Map<Promise<PromiseSettledResult<unknown>>, object>>();
 
 /** Registers a write to a checkpoint namespace until it has completed. */
-export function track<T>(place: Place, write: Promise<T>): Promise<T> {
+export function track<T>(saver: object, place: Place, write: Promise<T>): Promise<T> {
   const { name } = place.at("");
-  const pending = writes.get(name) ?? new Set();
+  const pending = writes.get(name) ?? new Map();
   // The delay lets LangGraph start the write that it has queued behind this one.
   const done: Promise<PromiseSettledResult<unknown>> = Promise.allSettled([write]).then(async ([outcome]) => {
     await new Promise<void>((resolve) => (immediately ?? setTimeout)(resolve));
@@ -26,13 +26,14 @@ export function track<T>(place: Place, write: Promise<T>): Promise<T> {
     }
     return outcome;
   });
-  writes.set(name, pending.add(done));
+  writes.set(name, pending.set(done, saver));
   return write;
 }
 
-/** Like `settled`, but waits for the writes that are in flight now however long they take, and throws if one fails. */
-export async function stored(place: Place): Promise<void> {
-  const outcomes = await Promise.all(writes.get(place.at("").name) ?? []);
+/** Like `settled`, but waits for this saver's writes in flight however long they take, and throws if one fails. */
+export async function stored(saver: unknown, place: Place): Promise<void> {
+  const own = [...(writes.get(place.at("").name) ?? [])].filter(([, owner]) => owner === saver);
+  const outcomes = await Promise.all(own.map(([outcome]) => outcome));
   const failure = outcomes.find((outcome) => outcome.status === "rejected");
   if (failure !== undefined) {
     throw failure.reason;
@@ -49,7 +50,7 @@ export async function settled(place: Place): Promise<void> {
     const timeout = new Promise((resolve) => {
       timer = setTimeout(resolve, deadline - performance.now());
     });
-    await Promise.race([Promise.all(pending), timeout]);
+    await Promise.race([Promise.all(pending.keys()), timeout]);
     clearTimeout(timer);
   }
 }

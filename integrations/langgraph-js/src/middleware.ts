@@ -152,7 +152,7 @@ export class StatehouseMiddleware extends Recorder {
     const thread = Place.of({ configurable: { thread_id: id } });
     if (thread !== undefined && messages.at(-1)?.type === "human") {
       // LangGraph stores the input in the background. A run that was recorded before it could not be resumed.
-      await stored(thread);
+      await stored(configurable().__pregel_checkpointer, thread);
     }
     const asGiven = describe(messages);
     const dangling = await this.danglingCalls(id, asGiven.messages);

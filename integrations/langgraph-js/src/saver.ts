@@ -169,7 +169,7 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
     newVersions: ChannelVersions,
   ): Promise<RunnableConfig> {
     const parent = Place.require(config);
-    await track(parent, this.writer.storeCheckpoint(config, parent, checkpoint, metadata, newVersions));
+    await track(this, parent, this.writer.storeCheckpoint(config, parent, checkpoint, metadata, newVersions));
     return parent.at(checkpoint.id).config;
   }
 
@@ -186,7 +186,7 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
     }
     const place = Place.of(config);
     const stored = this.writer.storeWrites(config, writes, taskId, taskPath);
-    return place === undefined ? stored : track(place, stored);
+    return place === undefined ? stored : track(this, place, stored);
   }
 
   /** Deletes a thread. Runs that are still executing it fail with `ThreadDeleted`. */
