@@ -85,11 +85,13 @@ class Store:
 
 
 def _ledger_keys(tool: str, order: str, session: str, step: str) -> list[str]:
+    # A mutant may drop the business key.
+    own = f"{tool}@{_digest([session, step])}"
     if tool == "refund":
-        return [f"refund/{order}"]
+        return [own, f"refund/{order}"]
     if tool == "bonus":
-        return [f"bonus/{email_of(order)}", f"bonus/[email]#{_digest(email_of(order))}"]
-    return [f"{tool}@{_digest([session, step])}"]
+        return [own, f"bonus/{email_of(order)}", f"bonus/[email]#{_digest(email_of(order))}"]
+    return [own]
 
 
 def _digest(value: str | list[str]) -> str:
