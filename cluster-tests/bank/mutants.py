@@ -27,7 +27,11 @@ def _intercept(bug: Callable[[_Execute, str, Record], Any]) -> None:
     original = Calls.execute
 
     def execute(self: Calls, method: str, params: Any, *more: Any, **options: Any) -> Any:
-        return bug(lambda name, given: original(self, name, given, *more, **options), method, dict(params))
+        def send(name: str, given: Record) -> Any:
+            # Another method cannot have the same transaction id.
+            return original(self, name, given, *more, **options) if name == method else original(self, name, given)
+
+        return bug(send, method, dict(params))
 
     Calls.execute = execute  # type: ignore[method-assign]
 
