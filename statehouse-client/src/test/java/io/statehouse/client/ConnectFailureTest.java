@@ -54,7 +54,7 @@ class ConnectFailureTest {
     }
 
     private static ServerSocket listen() throws IOException {
-        return new ServerSocket(0, 8, InetAddress.getByName("127.0.0.1"));
+        return new ServerSocket(0, 8, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
     }
 
     private static ClientOptions options(ServerSocket server) {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -95,7 +96,7 @@ class RunOwnershipTest {
 
     @Test
     void findingAboutAnEarlierClaimDoesNotSettleALaterOne() throws Exception {
-        var meanwhile = new AtomicReference<Runnable>();
+        var meanwhile = new AtomicReference<@Nullable Runnable>();
         Guard guard = ONCE.settleAfter(Duration.ofMillis(1)).reconcile(arguments -> {
             Runnable other = meanwhile.getAndSet(null);
             if (other == null) {

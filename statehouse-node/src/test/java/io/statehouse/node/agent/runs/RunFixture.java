@@ -130,9 +130,9 @@ abstract class RunFixture {
         }
 
         boolean release(String status) {
-            String params = "{'session_id':'%s','id':'%s','invocation':'%s','status':'%s'}";
-            return call("runs.release", params.formatted(session, id, token, status))
-                    .flag("released");
+            String params = "{'session_id':'%s','id':'%s','invocation':'%s','status':'%s'}"
+                    .formatted(session, id, token, status);
+            return call("runs.release", params).flag("released");
         }
 
         void heartbeat(Duration lease) {
