@@ -97,7 +97,7 @@ SHARDS = (
     Shard("faults", ("cluster-tests/*/{bench,check,fault}/*",)),
     Shard("api", ("cluster-tests/*/cluster/{cases/*,conformance/*,InProcess*,Mcp*,Session*}",)),
     Shard("python-client", ("clients/python/*",)),
-    Shard("langgraph", ("integrations/langgraph/*",), tools=("postgresql",)),
+    Shard("langgraph", ("integrations/langgraph/*",), tools=("git", "postgresql")),
     Shard("python-adapters", ("integrations/*.py",)),
     Shard("typescript", ("{clients,integrations}/*.test.{ts,js}",), tools=("chromium",)),
     Shard("chaos-1", ("chaos/F{0,1}*",)),

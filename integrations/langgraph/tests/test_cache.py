@@ -281,7 +281,8 @@ def test_only_the_first_of_parallel_tasks_waits(saver, lingers):
 
 @pytest.mark.long
 def test_released_node_serves_streams_and_loads_without_the_extensions(monkeypatch):
-    release = subprocess.check_output([ROOT / "scripts" / "build-release"], text=True).strip()
+    # The last release whose streams have no extensions.
+    release = subprocess.check_output([ROOT / "scripts" / "build-release", "3dc91801"], text=True).strip()
     monkeypatch.setenv("STATEHOUSE_DIST", f"{release}/dist")
     with (
         Cluster(1, IN_MEMORY) as node,
