@@ -5,7 +5,7 @@ import { type RunContext, ToolCallError } from "@openai/agents";
 import { currentCall, GuardError } from "statehouse-client/runs";
 import type { NativeResponse } from "./conversion.js";
 
-/** What the recorded models and tools need to know about the call of the runner in which they run. */
+/** The state of one runner call, shared by its recorded models and tools. */
 export interface ActiveRun {
   readonly sessionId: string;
   /** The name of the agent whose turn it is. */

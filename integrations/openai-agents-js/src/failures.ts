@@ -6,7 +6,7 @@ import { GuardError } from "statehouse-client/runs";
 
 /** How one invocation of a tool went. */
 export interface Invocation {
-  /** What the SDK gives the model: the tool's output, or the text that stands for its error. */
+  /** The tool's output or error text, as the SDK passes it to the model. */
   readonly output: unknown;
   /** The error that the SDK replaced with `output`. */
   readonly thrown?: { readonly error: unknown } | undefined;

@@ -15,7 +15,7 @@ class Declined extends Error {
   name = "Declined";
 }
 
-/** What outlives the workers of one conversation. `step` has the faults of the current step that have not occurred yet. */
+/** State that outlives a conversation's workers. `step` has the faults of the current step that have not occurred yet. */
 export class World {
   bank = [];
   /** The arguments and the time of each payment. */

@@ -52,7 +52,7 @@ export interface RecorderOptions {
   /** How long after its last heartbeat a worker's runs can be taken over. Default: 15,000. */
   leaseMs?: number | undefined;
   /**
-   * What a new message does to a paused run of its session. "supersede", the default, ends that run and withdraws its
+   * The effect of a new message on its session's paused run. "supersede", the default, ends that run and withdraws its
    * approvals. "refuse" throws `RunPaused`.
    */
   onMessage?: "supersede" | "refuse" | undefined;

@@ -15,7 +15,7 @@ GuardCheck = Callable[[RunContextWrapper[Any]], Awaitable[None]]
 
 @dataclass
 class ActiveRun:
-    """What the recorded models and tools need to know about the call of the runner in which they run."""
+    """The state of one runner call, shared by its recorded models and tools."""
 
     session_id: str
     agent: str

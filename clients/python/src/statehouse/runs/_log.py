@@ -91,7 +91,7 @@ class Log:
         self.last_turns: defaultdict[Lane, list[str]] = defaultdict(list)
         """The keys of the responses of the lane's last turn, which stay after its end until the next request."""
         self.seen_errors: dict[str, Any] = {}
-        """What the model was told about each tool call that raised."""
+        """The error text that the model got for each tool call."""
         self.last_nested: dict[str, str] = {}
         """The key of the last response inside each tool call."""
         self.plans: defaultdict[str, list[str]] = defaultdict(list)

@@ -124,7 +124,7 @@ class Path:
     ) -> list[str]:
         """Returns the keys of the earlier responses that a new response to these messages replaces.
 
-        If the run's input was sent again, the model may plan anew even the calls that it sees in the history.
+        If the run's input was sent again, the model may plan again even the calls that it sees in the history.
         """
         left: list[str] = []
         parts = (part for message in (messages if self._earlier else ()) for part in message["parts"])

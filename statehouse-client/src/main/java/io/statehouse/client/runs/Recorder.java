@@ -31,7 +31,7 @@ public final class Recorder implements AutoCloseable {
     private final Journals journals;
     private final InferredRuns inferredRuns;
 
-    /** What a new message does to a paused run of its session. */
+    /** The effect of a new message on its session's paused run. */
     public enum OnMessage {
         /** The new run ends the paused one and withdraws its unused approvals. */
         SUPERSEDE,

@@ -36,7 +36,7 @@ final class Workers implements AutoCloseable {
                         .build());
     }
 
-    /** Lets a worker's lease expire while it goes on, as after a freeze. */
+    /** Lets a worker's lease expire while it runs, as after a freeze. */
     void expireLease(String name) {
         String worker = Worker.of(client(name), LEASE).id;
         var unused = db.agentLayer().execute("runs.heartbeat", Map.of("worker", worker, "lease_ms", 1));

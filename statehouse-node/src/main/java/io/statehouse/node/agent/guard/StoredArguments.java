@@ -40,7 +40,7 @@ record StoredArguments(String given, List<DefaultArgument> defaults) {
                                 defaults.stream().map(ContractCodec::encode).toList()));
     }
 
-    /** Returns whether the two differ at most in the values of their defaults, which validation may generate anew. */
+    /** Returns whether the two differ at most in the values of their defaults, which validation may regenerate. */
     boolean hasShapeOf(StoredArguments other) {
         return given.equals(other.given)
                 && values().keySet().equals(other.values().keySet());
