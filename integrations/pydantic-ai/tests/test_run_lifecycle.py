@@ -1,7 +1,7 @@
 """Runs, guards and subagents in the cases that are particular to Pydantic AI."""
 
 import asyncio
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from uuid import uuid4
 
 import pytest
@@ -60,6 +60,17 @@ class Desk:
         conversation = conversation or Conversation(conversation_id="s")
         return await self.agent.run(text, conversation=conversation, metadata={"statehouse": options})
 
+    async def pause_without_run(self):
+        """Returns a paused conversation whose events and responses name no run, as in release 0.2."""
+        messages = (await self.say("refund", Conversation(conversation_id="model"))).conversation.messages
+        self.house.flush()
+        self.db.sessions.create("s")
+        for event in self.db.sessions.events("model", types=["user_message", "llm_request", "llm_response"]):
+            self.db.sessions.append(
+                "s", event.type, {name: one for name, one in event.payload.items() if name != "run"}
+            )
+        return Conversation(messages=[replace(one, metadata=None) for one in messages], conversation_id="s")
+
     def approve(self):
         (request,) = self.db.approvals("").pending()
         self.db.approvals("").approve(request, "ada")
@@ -112,6 +123,27 @@ async def test_the_run_that_superseded_a_pause_can_be_resumed_from_the_paused_co
         await desk.say("news?", paused)
     assert (await desk.house.resume(desk.agent, paused, user_prompt="news?")).output == "hello"
     assert (desk.db.approvals("").pending(), desk.statuses()) == ([], ["superseded", "completed"])
+
+
+@pytest.mark.parametrize("has_requested", [False, True], ids=["before its request", "after its request"])
+@pytest.mark.parametrize("is_resumed", [False, True], ids=["sent again", "resumed"])
+async def test_a_run_that_superseded_a_pause_without_a_run_can_be_continued(desk, has_requested, is_resumed):
+    desk.build(Guard(approval=True))
+    paused = await desk.pause_without_run()
+    if has_requested:
+        with desk.agent.override(model=FunctionModel(lambda *_: 1 / 0)), pytest.raises(ZeroDivisionError):
+            await desk.say("news?", paused, run_id="r2")
+    else:
+        with pytest.raises(ZeroDivisionError):
+            await desk.agent.run(
+                "news?", conversation=paused, metadata={"statehouse": {"run_id": "r2"}}, instructions=lambda: 1 / 0
+            )
+    if is_resumed:
+        result = await desk.house.resume(desk.agent, paused, user_prompt="news?")
+    else:
+        result = await desk.say("news?", paused, run_id="r2")
+    assert desk.requests[-1][2]["parts"][0]["response"].startswith("Not executed")
+    assert (result.output, desk.paid, desk.statuses()) == ("hello", [], ["completed"])
 
 
 async def test_a_stream_is_released_when_its_reader_leaves(desk):

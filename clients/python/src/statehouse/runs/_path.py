@@ -34,16 +34,19 @@ class Path:
         """The response that planned each call, by the call's digest and the branch; the latest is last."""
         self._lock = threading.Lock()
 
-    def load(self, log: Log, horizon: int, is_resuming: bool) -> None:
+    def load(self, log: Log, horizon: int, is_resuming: bool, is_first_attempt: bool) -> None:
         """Takes the responses of earlier attempts, and those of a turn that was recorded without a run."""
         turns = log.last_turns if is_resuming else log.open_turns
         keys = [key for lane in turns for key in log.runless(turns[lane], self._run_id)]
         responses = (log.events[key] for key in [*keys, *log.responses.get(self._run_id, ())])
         self._earlier, self.horizon = sorted(responses, key=lambda one: one.position), horizon
-        self.kept = [one for one in self._earlier if not one.lane[1] and one.key not in log.replaced]
         own = [one for one in log.events.values() if one.run == self._run_id and not one.lane[1]]
         first = takewhile(lambda one: one.type != "llm_request", own)
         self.input = [one for one in first if one.type == "user_message"]
+        # A run with its own input has superseded a turn without a run. One that has recorded nothing yet may have too.
+        has_inherited = is_first_attempt or bool(own and not self.input)
+        outermost = (one for one in self._earlier if not one.lane[1] and one.key not in log.replaced)
+        self.kept = [one for one in outermost if one.run or has_inherited]
 
     def drop_unstarted(self, log: Log) -> None:
         """Gives up the last responses, on which nothing was done. Replaying them could fail the run again forever."""

@@ -252,7 +252,7 @@ class Run:
     def _load_path(self, journal: Journal) -> None:
         with journal.lock:
             journal.catch_up(is_required=True)
-            self.path.load(journal.log, journal.count, self.mode == "resume")
+            self.path.load(journal.log, journal.count, self.mode == "resume", self.previous is None)
             if self.previous == "failed" and self.mode != "resume":
                 self.path.drop_unstarted(journal.log)
             elif self.previous in ("paused", "ready") and self.mode == "continue":
