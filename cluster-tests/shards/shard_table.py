@@ -96,6 +96,7 @@ SHARDS = (
     Shard("lint", ("cluster-tests/*/architecture/*",), commands=("./scripts/test --lint",), reads_everything=True),
     Shard("faults", ("cluster-tests/*/{bench,check,fault}/*",)),
     Shard("api", ("cluster-tests/*/cluster/{cases/*,conformance/*,InProcess*,Mcp*,Session*}",)),
+    Shard("python-failover", ("clients/python/*/test_failover.py",)),
     Shard("python-client", ("clients/python/*",)),
     Shard("langgraph", ("integrations/langgraph/*",), tools=("git", "postgresql")),
     Shard("python-adapters", ("integrations/*.py",)),
