@@ -5,6 +5,7 @@ import type { ModelCall, Recorder } from "statehouse-client/runs";
 import { activeSession, outermostRun } from "./active.js";
 import { argumentsOf, isObject, type NativeResponse, replyOf, requestOf, responseOf } from "./conversion.js";
 import { callsIn } from "./history.js";
+import { withPairedCalls } from "./pairing.js";
 
 const originals = new WeakMap<Model, Model>();
 
@@ -50,7 +51,7 @@ class Calls {
       ...replyOf({ output, id: responseId, agent: outermostRun()?.agent }, usage),
       model: modelIn(providerData),
     });
-    const response = await this.call(request).run(() => this.inner.getResponse(request), describe, responseOf);
+    const response = await this.call(request).run(() => this.inner.getResponse(withPairedCalls(request)), describe, responseOf);
     noteMalformed(response);
     return response;
   }
@@ -66,7 +67,7 @@ class Calls {
     let failure: unknown = new Error("the stream ended without a completed response");
     let [model, isFinished] = [undefined as string | undefined, false];
     try {
-      for await (const event of this.inner.getStreamedResponse(request)) {
+      for await (const event of this.inner.getStreamedResponse(withPairedCalls(request))) {
         if (event.type !== "response_done" || isFinished) {
           model ??= event.type === "model" ? modelIn(event.event) : undefined;
           yield event;

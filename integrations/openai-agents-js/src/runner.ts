@@ -32,6 +32,7 @@ import {
 import { type ActiveRun, activeRun, enclosingSession, innermost } from "./active.js";
 import { type AnyAgent, Copies, checkSetup, guardUnrecordedAgents, isWrapped } from "./agents.js";
 import { observeServers } from "./failures.js";
+import { Fence } from "./fence.js";
 import { recordedModel, recordedProvider } from "./models.js";
 import { type AnyState, type Input, keepUnwritten, type Start, Starter, withoutDanglingCalls } from "./start.js";
 import { StateSlot, serialize } from "./states.js";
@@ -124,8 +125,8 @@ export class StatehouseRunner extends Recorder {
   }
 
   async #invoke(original: AnyAgent, input: Input | AnyState | undefined, given: Options): Promise<Result> {
-    const { sessionId: named, statehouse, runConfig, session, ...options } = given;
-    const sessionId = enclosingSession() ?? named ?? (await session?.getSessionId());
+    const { sessionId: named, statehouse, runConfig, session: unfenced, ...options } = given;
+    const sessionId = enclosingSession() ?? named ?? (await unfenced?.getSessionId());
     if (!sessionId) {
       throw new TypeError("a recorded run needs a session; pass session or sessionId");
     }
@@ -137,8 +138,10 @@ export class StatehouseRunner extends Recorder {
     const isOwner = !(isRerun() || (isInsideRun() && currentRun().sessionId === sessionId));
     const isContinuation = input === undefined || input instanceof RunState ? true : undefined;
     const scope = new RunScope({ ...checkRunOptions(statehouse), session: sessionId, isContinuation, signal: options.signal });
-    const slot = new StateSlot(this.#db, sessionId);
-    const place = { recorder: this, db: this.#db, mask: this.#mask, scope, slot, agent, sessionId, session };
+    const fence = new Fence(this, this.#db, scope);
+    const session = isOwner && unfenced ? fence.protect(unfenced) : unfenced;
+    const slot = new StateSlot(this.#db, sessionId, fence);
+    const place = { recorder: this, db: this.#db, mask: this.#mask, scope, fence, slot, agent, sessionId, session };
 
     const begin = async (): Promise<Start> => {
       const starter = new Starter({ ...place, context: options.context });

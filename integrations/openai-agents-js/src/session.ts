@@ -3,7 +3,8 @@
  *
  * Each session is an agent with the keys `items/N` and the key `span`, which holds the range of visible numbers and is written by
  * every change. The keys `operations/FIRST/ID` record the history transactions that were applied since the span began at `FIRST`.
- * Keys below the span are ignored, and deleted after the commit that hid them.
+ * Keys below the span are ignored, and deleted after the commit that hid them. A worker that acquires a recorded run writes the
+ * key `fence`, on which the writes of recorded runs are conditional.
  */
 
 import {
@@ -33,6 +34,7 @@ import {
 } from "statehouse-client";
 import { canonical, decodeItem, encodeItem } from "./codec.js";
 import { SessionChanged } from "./errors.js";
+import { TAKE_OVER, writeFence } from "./fence.js";
 import { Runs } from "./runs.js";
 import { digest, parseTransaction } from "./transactions.js";
 
@@ -56,6 +58,7 @@ interface Span {
 type Work = (span: Span, tx: Transaction, entry: Entry<Span>) => Promise<Span | undefined> | Span | undefined;
 
 const SPAN = "span";
+const FENCE = "fence";
 const EMPTY: Span = { first: 1, next: 1 };
 const DELETE_BATCH = 1000;
 /** Item types that record no tool call. */
@@ -187,6 +190,11 @@ export class StatehouseSession
     });
   }
 
+  /** For `StatehouseRunner`: makes each write of a recorded run that is in flight check its ownership again. */
+  async [TAKE_OVER](): Promise<void> {
+    await this.db.put(this.agent, FENCE, true);
+  }
+
   private async latest({ value = EMPTY, readTs }: Entry<Span>, limit = Number.POSITIVE_INFINITY): Promise<AgentInputItem[]> {
     const { first, next } = value;
     const start = Math.min(next, Math.max(first, Math.floor(next - limit)));
@@ -248,10 +256,13 @@ export class StatehouseSession
 
   /** Commits what `work` stages, and runs it again if the span changed meanwhile. */
   private change(run: RunContext | undefined, work: Work): Promise<void> {
+    const fence = writeFence.getStore();
     return this.runs.exclusively(async () => {
       const commit = await this.db
         .transact(async (tx) => {
           const entry = await tx.get<Span>(this.agent, SPAN);
+          // The key is read before the check, so a takeover after the check makes the commit conflict.
+          await fence?.check((await tx.get(this.agent, FENCE)).exists);
           const changed = await work(entry.value ?? EMPTY, tx, entry);
           if (changed !== undefined) {
             tx.put(this.agent, SPAN, changed);

@@ -11,6 +11,7 @@ import { type Statehouse, Unavailable } from "statehouse-client";
 import { type AcquiredRun, type Mask, type Recorder, type RunScope, RunSuperseded } from "statehouse-client/runs";
 import { type AnyAgent, findAgent } from "./agents.js";
 import { argumentsOf, itemsOf, type NativeResponse, neutral, resultItem } from "./conversion.js";
+import { type Fence, takeOver } from "./fence.js";
 import { callsIn, hasRole, isAnswered, splitLastTurn, trailingResults, unanswered, unfinishedStep } from "./history.js";
 import type { StateSlot, StoredState } from "./states.js";
 
@@ -37,6 +38,7 @@ export interface Place {
   readonly db: Statehouse;
   readonly mask: Mask;
   readonly scope: RunScope;
+  readonly fence: Fence;
   readonly slot: StateSlot;
   readonly agent: AnyAgent;
   readonly sessionId: string;
@@ -64,7 +66,7 @@ export class Starter {
     const mustKeep = recorder.guards.size > 0 && !(typeof input === "string" && mask(input) === input);
     const isAtRest = (tail.length === 0 || isAnswered(tail)) && unanswered(given).length === 0;
     // After an ordinary turn, the run starts in the commit of its first request.
-    if (isAtRest && !mustKeep && scope.options.runId === undefined && (await this.stored()) === undefined) {
+    if (isAtRest && !mustKeep && scope.options.runId === undefined && !(await this.hasUnfinishedRun())) {
       return { agent, input, session };
     }
     const items = await this.items();
@@ -205,8 +207,18 @@ export class Starter {
   }
 
   private async acquire(items?: Items): Promise<void> {
-    const { recorder, scope, sessionId } = this.place;
+    const { recorder, scope, sessionId, session } = this.place;
     this.acquired = await recorder.acquire(scope, sessionId, items && { messages: neutral(items) });
+    if (this.acquired !== undefined && this.acquired.previous !== "completed") {
+      await takeOver(session);
+    }
+  }
+
+  /** The session does not show a run that has yet to write its turn. It must be taken over before the history is read. */
+  private async hasUnfinishedRun(): Promise<boolean> {
+    const { fence, session, sessionId } = this.place;
+    const [stored, hasRival] = await Promise.all([this.stored(), session !== undefined && fence.hasRival(sessionId)]);
+    return stored !== undefined || hasRival;
   }
 
   /** Returns the run's outermost responses that have not been replaced. */

@@ -3,6 +3,7 @@
 import type { AgentInputItem, RunState } from "@openai/agents";
 import type { Statehouse } from "statehouse-client";
 import type { AnyAgent } from "./agents.js";
+import type { Fence } from "./fence.js";
 
 /** The agent that holds the state of each unfinished session. Erasure knows this name. */
 const AGENT = "run-states";
@@ -35,6 +36,7 @@ export class StateSlot {
   constructor(
     private readonly db: Statehouse,
     private readonly sessionId: string,
+    private readonly fence: Fence,
   ) {}
 
   async load(): Promise<StoredState | undefined> {
@@ -44,6 +46,7 @@ export class StateSlot {
   }
 
   async save(stored: StoredState): Promise<void> {
+    await this.fence.check();
     await this.db.put(AGENT, this.sessionId, JSON.stringify(stored));
     this.isFilled = true;
   }
@@ -51,6 +54,7 @@ export class StateSlot {
   /** Deletes the state that this object has loaded or saved, if any. */
   async clear(): Promise<void> {
     if (this.isFilled) {
+      await this.fence.check();
       await this.db.delete(AGENT, this.sessionId);
       this.isFilled = false;
     }

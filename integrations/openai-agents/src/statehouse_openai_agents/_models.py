@@ -13,6 +13,7 @@ from statehouse.runs.binding import ModelCall, ModelReply, ModelRequest, enclosi
 
 from ._active import ACTIVE, active_session
 from ._conversion import definitions, items_of, neutral, reply_of
+from ._pairing import with_paired_calls
 from ._tools import choose_approval_policies
 
 _REQUEST = signature(Model.get_response)
@@ -61,13 +62,14 @@ class RecordedModel(Model):
         given = _REQUEST.bind_partial(self, *args, **kwargs).arguments
         if (native := _take_answer()) is not None:
             return restore(native)
+        args, kwargs = _repaired(given, args, kwargs)
         response = await self._call(given).arun(partial(self.inner.get_response, *args, **kwargs), describe, restore)
         _note_output(given["tools"], response.output)
         return response
 
     async def stream_response(self, *args: Any, **kwargs: Any) -> AsyncIterator[Any]:
         given = _REQUEST.bind_partial(self, *args, **kwargs).arguments
-        async with aclosing(self._events(self._call(given), args, kwargs)) as events:
+        async with aclosing(self._events(self._call(given), *_repaired(given, args, kwargs))) as events:
             async for event in events:
                 if isinstance(event, ResponseCompletedEvent):
                     _note_output(given["tools"], event.response.output)
@@ -131,6 +133,17 @@ class RecordedModel(Model):
             tools=[],
         )
         return ResponseCompletedEvent(type="response.completed", response=response, sequence_number=0)
+
+
+def _repaired(
+    given: Mapping[str, Any], args: tuple[Any, ...], kwargs: dict[str, Any]
+) -> tuple[tuple[Any, ...], dict[str, Any]]:
+    """Returns the arguments of a model call with a history that providers accept."""
+    # If the provider keeps the history, the request has only the new items.
+    if isinstance(given["input"], str) or given.get("previous_response_id") or given.get("conversation_id"):
+        return args, kwargs
+    items = with_paired_calls(given["input"])
+    return (args, kwargs | {"input": items}) if "input" in kwargs else ((args[0], items, *args[2:]), kwargs)
 
 
 def _note_output(tools: Sequence[Tool], output: Sequence[Any]) -> None:

@@ -13,10 +13,11 @@ from typing import Any
 from agents import Agent, FunctionTool, ModelResponse, RunContextWrapper, RunState, Session, Usage
 from statehouse import Unavailable
 from statehouse.runs import Recorder, RunSuperseded
-from statehouse.runs.binding import RunScope, offload
+from statehouse.runs.binding import Json, RunScope, offload
 
 from ._agents import find_agent
 from ._conversion import items_of, neutral, output_item, parse_arguments
+from ._fence import take_over
 from ._history import Item, is_answered, split_last_turn, stored_part, trailing_outputs, unanswered, unfinished_step
 from ._states import StateSlot, StoredState
 from ._tools import needs_approval
@@ -57,7 +58,7 @@ class Starter:
         if is_at_rest and "run_id" not in self.scope.options and not await self._has_state():
             return Start(self.agent, input, self.session)
         items = await self._items()
-        await self.scope.aacquire(neutral(split_last_turn(items)[0] if _holds(items, given) else [*items, *given]))
+        await self._acquire(neutral(split_last_turn(items)[0] if _holds(items, given) else [*items, *given]))
         if self.scope.previous:
             return await self._continue(input)
         if await self._has_state():
@@ -66,7 +67,7 @@ class Starter:
 
     async def with_state(self, state: RunState[Any]) -> Start:
         """Continues from a state that the application has kept."""
-        await self.scope.aacquire(neutral(items_of(state._original_input)))
+        await self._acquire(neutral(items_of(state._original_input)))
         await self._has_state()
         items = await self._items()
         if self.scope.previous:
@@ -78,8 +79,13 @@ class Starter:
 
     async def without_input(self) -> Start:
         """Continues the session's unfinished run."""
-        await self.scope.aacquire()
+        await self._acquire()
         return await self._continue(None)
+
+    async def _acquire(self, messages: Sequence[Json] = ()) -> None:
+        await self.scope.aacquire(messages)
+        if self.scope.previous != "completed":
+            await take_over(self.session)
 
     async def _continue(self, input: Any) -> Start:
         items = await self._items()

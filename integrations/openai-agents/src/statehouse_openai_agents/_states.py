@@ -9,6 +9,8 @@ from agents import RunState
 from statehouse import Client
 from statehouse.runs.binding import offload
 
+from ._fence import Fence
+
 _AGENT = "run-states"
 """The agent that holds the state of each paused session. Erasure knows this name."""
 _RUN = "statehouse_run"
@@ -26,8 +28,8 @@ class StoredState:
 class StateSlot:
     """The place for the state of one session."""
 
-    def __init__(self, db: Client, session_id: str) -> None:
-        self._db, self._session_id = db, session_id
+    def __init__(self, db: Client, session_id: str, fence: Fence) -> None:
+        self._db, self._session_id, self._fence = db, session_id, fence
         self._is_filled = False
 
     async def load(self) -> StoredState | None:
@@ -40,10 +42,12 @@ class StateSlot:
 
     async def save(self, run_id: str, state: RunState[Any]) -> None:
         text = json.dumps(json.loads(state.to_string()) | {_RUN: run_id})
+        await self._fence.check()
         await offload(partial(self._db.put, _AGENT, self._session_id, text))
 
     async def clear(self) -> None:
         """Deletes the state that `load` found, if any."""
         if self._is_filled:
+            await self._fence.check()
             await offload(partial(self._db.delete, _AGENT, self._session_id))
             self._is_filled = False

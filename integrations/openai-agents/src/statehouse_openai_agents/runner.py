@@ -12,6 +12,7 @@ from statehouse.runs.binding import RunScope, current_rerun, enclosing_session
 
 from ._active import ACTIVE, ActiveRun, unwrapping
 from ._agents import Copies, check_setup, is_wrapped
+from ._fence import Fence
 from ._models import RecordedProvider, recorded_model
 from ._start import Start, Starter, store_open_calls, without_dangling_calls
 from ._states import StateSlot
@@ -113,7 +114,10 @@ class _Invocation:
             mode="resume" if input is None else "continue" if isinstance(input, RunState) else None,
             options=run_options,
         )
-        self._slot = StateSlot(runner._db, session_id)
+        fence = Fence(runner, self._scope)
+        if session is not None and self._scope.is_outermost and not current_rerun():
+            self._session = fence.protect(session)
+        self._slot = StateSlot(runner._db, session_id, fence)
         self._uses_states = any(guard.approval for guard in runner.guards.values())
 
     async def run(self, run_agent: Callable[..., Awaitable[_Result]]) -> _Result:

@@ -2,6 +2,7 @@
 
 Each session is an agent with three head keys. `items` is the list, numbered by the server. Items up to the number in `cleared`
 are hidden, and deleted afterwards. `popped` is written whenever items are removed from the end. Numbers are never reused.
+A worker that acquires a recorded run writes the key `fence`, on which the writes of recorded runs are conditional.
 """
 
 import logging
@@ -31,6 +32,7 @@ from statehouse import (
 from statehouse.adapter import AsyncAdapter, KeyedLocks, pack, unpack
 from statehouse.erasure import Erasure, Target
 
+from ._fence import WRITE_FENCE
 from ._runs import Run, Runs
 
 _T = TypeVar("_T")
@@ -38,6 +40,7 @@ _Wrapper = RunContextWrapper[Any] | None
 _Change = Append | Put | Delete
 
 _HEAD_KEYS = ("items", "cleared", "popped")
+_FENCE = "fence"
 _NOT_TOOLS = (None, "message", "reasoning", "compaction")
 """Item types that record no tool call."""
 _log = logging.getLogger(__name__)
@@ -169,6 +172,10 @@ class StatehouseSession(AsyncAdapter, SessionABC):
 
         return _CompactionSnapshot(_items(entries), is_complete, replace_suffix)
 
+    async def _invalidate_fenced_writes(self) -> None:
+        """Hook for `StatehouseRunner`: makes each write of a recorded run that is in flight check its ownership again."""
+        await self._commit(Put(self._agent, _FENCE, True))
+
     def _is_customized(self) -> bool:
         """Whether a subclass transforms items on their way in or out, which the compaction hooks would bypass."""
         names = ("get_items", "add_items", "clear_session")
@@ -180,7 +187,7 @@ class StatehouseSession(AsyncAdapter, SessionABC):
             require = [] if run is None else self._unchanged(run.versions)
             appends = self._appends(items)
             try:
-                commit = await self._commit(*appends, require=require)
+                commit = await self._commit_fenced(*appends, require=require)
             except Conflict as error:
                 if run is None:
                     raise
@@ -197,10 +204,29 @@ class StatehouseSession(AsyncAdapter, SessionABC):
         unanswered, run.unanswered = run.unanswered, []
         tools = [index for index, item in enumerate(items) if _field(item, "type") not in _NOT_TOOLS]
         if tools:
-            await self._commit(*self._appends(items[: tools[-1] + 1]))
+            await self._commit_fenced(*self._appends(items[: tools[-1] + 1]))
         elif unanswered:
             # No head key is written, so the other run is not disturbed.
-            await self._commit(*(Delete(self._agent, key) for key in unanswered))
+            await self._commit_fenced(*(Delete(self._agent, key) for key in unanswered))
+
+    async def _commit_fenced(self, *changes: _Change, require: Sequence[VersionIs] = ()) -> Commit:
+        """Commits, unless the calling run is lost. The takeover of another run causes a retry, not a `Conflict`."""
+        fence = await self._check_fence()
+        while True:
+            try:
+                return await self._commit(*changes, require=[*require, *fence])
+            except Conflict:
+                checked, fence = fence, await self._check_fence()
+                if fence == checked:
+                    raise
+
+    async def _check_fence(self) -> list[VersionIs]:
+        """Raises `RunLost` if the calling run is lost. Returns the condition that no run was taken over since."""
+        if (fence := WRITE_FENCE.get()) is None:
+            return []
+        entry = await self._db.get(self._agent, _FENCE)
+        await fence.check(is_required=entry.exists)
+        return [VersionIs(self._agent, _FENCE, entry.version)]
 
     async def _pop(self, wrapper: _Wrapper) -> TResponseInputItem | None:
         async def plan(head: _Head) -> tuple[list[_Change], TResponseInputItem | None]:
@@ -252,7 +278,7 @@ class StatehouseSession(AsyncAdapter, SessionABC):
         async def work(tx: AsyncClientTransaction) -> tuple[list[_Change], _T]:
             head = await self._head()
             changes, result = await plan(head)
-            tx.require(*self._unchanged(head.versions))
+            tx.require(*self._unchanged(head.versions), *await self._check_fence())
             tx.add(*changes)
             if not changes:
                 tx.discard()
