@@ -6,7 +6,7 @@ import sys
 from uuid import uuid4
 
 import pytest
-from agents import Agent, Runner, SQLiteSession, function_tool
+from agents import Agent, RunHooks, Runner, SQLiteSession, UserError, function_tool
 from agents.mcp import MCPServerStdio
 from agents.testing.model import ModelStep, ScriptedModel, assistant_message, function_call
 from statehouse import Client
@@ -14,6 +14,7 @@ from statehouse.runs import ErrorResult, Guard, RunPaused, RunSuperseded, curren
 
 from statehouse_openai_agents import StatehouseRunner
 from statehouse_openai_agents._conversion import items_of
+from statehouse_openai_agents.runner import _Invocation
 
 STEP = ["function_call", "function_call_output"]
 
@@ -156,6 +157,45 @@ async def test_a_message_after_an_unknown_outcome_sees_the_paused_calls(desk, is
     others = [f"refunded {order}" for order in orders.split(",") if order != "B"]
     assert results == ["refunded C", *others, "The outcome of this call is unknown. It may have taken effect."]
     assert await desk.history() == ["user", *STEP, *sorted(STEP * (len(others) + 1)), "user", "assistant"]
+
+
+@pytest.mark.parametrize("is_streamed", [False, True])
+@pytest.mark.parametrize("then", ["resume", "resume after a crash", "message"])
+async def test_an_error_in_a_parallel_call_keeps_that_call(desk, monkeypatch, is_streamed, then):
+    attempts, finished = [], asyncio.Event()
+
+    class Hooks(RunHooks):
+        async def on_tool_end(self, *_):
+            finished.set()
+
+    @function_tool(failure_error_function=None)
+    async def lookup(order: str):
+        attempts.append(order)
+        if order == "B" and attempts.count("B") == 1:
+            await finished.wait()
+            raise ConnectionError
+        return f"found {order}"
+
+    async def crash(*_):
+        pass
+
+    desk.build(Guard())
+    desk.agent.tools.append(lookup)
+    if then == "resume after a crash":
+        monkeypatch.setattr(_Invocation, "_store_open_calls", crash)
+    options = {"session": desk.session, "hooks": Hooks()}
+    with pytest.raises(UserError):
+        if is_streamed:
+            async for _ in desk.house.run_streamed(desk.agent, "lookup A,B", **options).stream_events():
+                pass
+        else:
+            await desk.house.run(desk.agent, "lookup A,B", **options)
+    if then == "message":
+        await desk.say("news?")
+        assert await desk.history() == ["user", *sorted(STEP * 2), "user", "assistant"]
+    else:
+        assert ((await desk.resume()).final_output, sorted(attempts)) == ("found A; found B", ["A", "B", "B"])
+        assert await desk.history() == ["user", *sorted(STEP * 2), "assistant"]
 
 
 async def test_a_state_cannot_continue_a_superseded_run(desk):

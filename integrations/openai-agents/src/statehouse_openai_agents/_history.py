@@ -42,8 +42,11 @@ def unfinished_step(items: Sequence[Item]) -> int:
     return len(turn) - start
 
 
-def stored_part(items: Sequence[Item], response: Sequence[Item]) -> list[Item]:
-    """Returns the last step if all its calls are from this response, and otherwise nothing."""
+def partial_step(items: Sequence[Item], response: Sequence[Item]) -> list[Item]:
+    """Returns the last step if it has some but not all calls of this response, and otherwise nothing.
+
+    When a call raises, the SDK stores the calls that succeeded without the others, so the step looks complete.
+    """
 
     def calls_in(some: Sequence[Item]) -> set[tuple[str, str, str]]:
         return {(one["call_id"], one["name"], one["arguments"]) for one in some if one.get("type") == "function_call"}
@@ -55,7 +58,7 @@ def stored_part(items: Sequence[Item], response: Sequence[Item]) -> list[Item]:
     while start and not turn[start - 1].get("type", "").endswith("_output"):
         start -= 1
     stored = calls_in(turn[start:])
-    return turn[start:] if stored and stored <= planned else []
+    return turn[start:] if stored and stored < planned else []
 
 
 def trailing_outputs(items: Sequence[Item], call_ids: set[str | None]) -> int:

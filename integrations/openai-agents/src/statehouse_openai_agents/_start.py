@@ -18,7 +18,7 @@ from statehouse.runs.binding import Json, RunScope, offload
 from ._agents import find_agent
 from ._conversion import items_of, neutral, output_item, parse_arguments
 from ._fence import take_over
-from ._history import Item, is_answered, split_last_turn, stored_part, trailing_outputs, unanswered, unfinished_step
+from ._history import Item, is_answered, partial_step, split_last_turn, trailing_outputs, unanswered, unfinished_step
 from ._states import StateSlot, StoredState
 from ._tools import needs_approval
 
@@ -138,7 +138,9 @@ class Starter:
         return Start(self.agent, state, self.session)
 
     async def _from_session(self, items: list[Item]) -> Start:
-        await self._pop(unfinished_step(items))
+        responses = self.scope.responses
+        partial_items = partial_step(items, responses[-1].native["output"]) if responses else []
+        await self._pop(unfinished_step(items) or len(partial_items))
         return Start(await self._current_agent(), [], self.session)
 
     async def _load(self, stored: StoredState) -> RunState[Any]:
@@ -207,19 +209,19 @@ async def without_dangling_calls(recorder: Recorder, session_id: str, start: Sta
     return replace(start, input=await _with_results(recorder, session_id, start.input))
 
 
-async def store_open_calls(session: Session, output: Sequence[Any]) -> None:
-    """Stores the response whose calls raised `RunPaused`, as the SDK does only for an approval.
+async def store_open_calls(session: Session, output: Sequence[Any], is_paused: bool) -> None:
+    """Stores the response whose calls raised `RunPaused`, or of which the SDK stored only a part before an error.
 
     A later message then gives these calls their results, and a resumed run removes them as an unfinished step.
     """
     response = ModelResponse(list(output), Usage(), None).to_input_items()
-    calls, items = {call["call_id"] for call in unanswered(response)}, await session.get_items()
-    if not calls or not items or is_answered(items) or unanswered(split_last_turn(items)[1]):
+    calls = {call["call_id"] for call in unanswered(response)}
+    items = await session.get_items() if len(calls) > (0 if is_paused else 1) else []
+    if not items or is_answered(items) or unanswered(split_last_turn(items)[1]):
         return
-    # The SDK stores the calls that succeeded without the others, so the step would look complete.
-    part = stored_part(items, response)
+    part = partial_step(items, response)
     outputs = [item for item in part if item.get("type") == "function_call_output"]
-    if len(outputs) < len(calls):
+    if part or (is_paused and trailing_outputs(items, set(calls)) < len(calls)):
         for _ in part:
             await session.pop_item()
         await session.add_items([*response, *outputs])

@@ -6,7 +6,6 @@ from contextlib import suppress
 from typing import Any, TypeVar
 
 from agents import Agent, Model, RunConfig, Runner, RunResult, RunResultStreaming, RunState, Session
-from statehouse import StatehouseError
 from statehouse.runs import GuardError, Recorder, RunOptions, RunPaused
 from statehouse.runs.binding import RunScope, current_rerun, enclosing_session
 
@@ -131,8 +130,7 @@ class _Invocation:
                         options = self._configured(start.options | self._options)
                         result = await run_agent(start.agent, start.input, session=start.session, **options)
                 except Exception as error:
-                    if isinstance(error_of(error), RunPaused):
-                        await self._store_open_calls()
+                    await self._store_open_calls(isinstance(error_of(error), RunPaused))
                     raise
                 await self._store_state(result)
                 return result
@@ -150,11 +148,11 @@ class _Invocation:
             return await starter.without_input()
         return await (starter.with_state(input) if isinstance(input, RunState) else starter.with_input(input))
 
-    async def _store_open_calls(self) -> None:
+    async def _store_open_calls(self, is_paused: bool) -> None:
         if self._scope.is_outermost and self._session is not None and self._active.output:
-            # The caller must learn of the pause even if this write fails.
-            with suppress(StatehouseError):
-                await store_open_calls(self._session, self._active.output)
+            # The caller must learn of the pause or the error even if this write fails.
+            with suppress(Exception):
+                await store_open_calls(self._session, self._active.output, is_paused)
 
     async def _store_state(self, result: RunResult | RunResultStreaming) -> None:
         if not self._scope.is_outermost or current_rerun():
