@@ -38,7 +38,9 @@ export async function storedTurn(
   const isOwnInput = input === undefined || previous === "paused" || previous === "ready" || last?.text === input.at(-1)?.text;
   // A graph may keep its agent's messages out of the state.
   const isHidden = state.createdAt !== undefined && (!("messages" in state.values) || (isAnswered && input === undefined));
-  return isHidden || (state.next.length > 0 && isOwnInput) ? { kind: "latest" } : { kind: "missing", input: restore(recorded) };
+  return isHidden || (state.tasks.length > 0 && isOwnInput)
+    ? { kind: "latest" }
+    : { kind: "missing", input: restore(recorded) };
 }
 
 function restore(messages: readonly Message[]): BaseMessage[] | undefined {

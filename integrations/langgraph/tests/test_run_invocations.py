@@ -176,6 +176,28 @@ def test_resume_restores_the_input_of_a_run_whose_checkpoints_were_lost(shop, ea
         agent.resume("s")
 
 
+@pytest.mark.parametrize("kind", [Agent, AsyncAgent])
+@pytest.mark.parametrize("checkpoints", [1, 2])
+def test_resume_continues_a_step_whose_writes_were_stored_without_a_checkpoint(shop, kind, checkpoints):
+    agent, stored = kind(shop, in_memory=True, guards={"refund": Guard()}), []
+    put, plan, order = agent.graph.checkpointer.put, shop.plan, "sk-" + "x" * 24
+
+    def lose_later_ones(config, *arguments):
+        stored.append(config)
+        return put(config, *arguments) if len(stored) <= checkpoints else config
+
+    def crash(messages):
+        if checkpoints == 1 or messages[-1]["role"] == "tool":
+            raise ConnectionError
+        return plan(messages)
+
+    agent.graph.checkpointer.put, shop.plan = lose_later_ones, crash
+    with pytest.raises(ConnectionError):
+        agent.say("s", f"pay {order} 5")
+    agent.graph.checkpointer.put, shop.plan = put, plan
+    assert (agent.resume("s"), shop.payments) == ("Done: sent 5", [f"{order} 5"])
+
+
 def test_a_failed_turn_that_is_sent_again_does_not_pay_again(shop):
     agent = Agent(shop, in_memory=True, guards={"refund": Guard()})
     with pytest.raises(GraphRecursionError):

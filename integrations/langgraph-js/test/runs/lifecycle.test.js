@@ -126,6 +126,19 @@ test("resume restores an input whose checkpoint was lost, unless it was masked",
   await assert.rejects(resume(build(), "t"), /send the run's input again/);
 });
 
+test("resume continues a step whose writes were stored without a checkpoint", async () => {
+  const { build, paid } = await setUp({});
+  const checkpointer = new MemorySaver();
+  const put = checkpointer.put.bind(checkpointer);
+  const order = `sk-${"x".repeat(24)}`;
+  checkpointer.put = async (config, checkpoint, metadata) => (metadata.step < 0 ? put(config, checkpoint, metadata) : config);
+  const failing = new Answering(() => Promise.reject(new Error("down")));
+  await assert.rejects(say(build({ model: failing, checkpointer }), order), /down/);
+  checkpointer.put = put;
+  await resume(build({ checkpointer }), "s");
+  assert.deepEqual(paid, [order]);
+});
+
 test("the input is stored before the run is recorded", async () => {
   const stored = [];
   const slowly = async (url, init) => {

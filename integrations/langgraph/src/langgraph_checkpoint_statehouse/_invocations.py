@@ -156,7 +156,9 @@ class _Invocation:
     def _restore_input(self, state: StateSnapshot) -> None:
         """Sends the recorded input again if the thread is still where the previous run left it."""
         responses = (message for one in self.scope.responses for message in decode(one.native)["messages"])
-        if state.next or {one.id for one in responses if one.id} & {one.id for one in state.values.get("messages", ())}:
+        stored = {one.id for one in state.values.get("messages", ())}
+        # Unlike `next`, `tasks` includes a step whose writes were stored just before the crash.
+        if state.tasks or stored & {one.id for one in responses if one.id}:
             return
         parts = [one["parts"] for one in self.scope.input]
         if not parts or self.scope.is_input_masked or any(len(one) != 1 or one[0]["type"] != "text" for one in parts):
