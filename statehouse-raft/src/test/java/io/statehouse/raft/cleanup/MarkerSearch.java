@@ -48,8 +48,26 @@ public final class MarkerSearch {
 
     /** Returns the files that contain each marker. Markers that are in no file are left out. */
     public static Map<String, List<Path>> find(Path directory, Collection<String> markers) {
+        while (true) {
+            List<Path> files = filesIn(directory);
+            Map<String, List<Path>> found = search(directory, files, markers);
+            // A compaction that ends during the search has moved rows into files that were not searched.
+            if (tables(files).equals(tables(filesIn(directory)))) {
+                return found;
+            }
+        }
+    }
+
+    private static List<Path> tables(List<Path> files) {
+        return files.stream()
+                .filter(file -> file.toString().endsWith(".sst"))
+                .sorted()
+                .toList();
+    }
+
+    private static Map<String, List<Path>> search(Path directory, List<Path> files, Collection<String> markers) {
         Map<String, List<Path>> found = new TreeMap<>();
-        for (Path file : filesIn(directory)) {
+        for (Path file : files) {
             String content = content(file);
             for (String marker : markers) {
                 if (forms(marker).stream().anyMatch(content::contains)) {
