@@ -1,5 +1,7 @@
 """Three real nodes whose wall clock can be advanced, and measurements of their processes."""
 
+import itertools
+import random
 import re
 import shutil
 import socket
@@ -7,7 +9,7 @@ import subprocess
 import time
 import urllib.request
 from collections.abc import Callable
-from contextlib import ExitStack
+from contextlib import suppress
 from datetime import timedelta
 from os import environ
 from pathlib import Path
@@ -19,6 +21,8 @@ READY_SECONDS = 300
 # Periodic work runs more often than by default, and the nodes accept a clock jump without the usual five minutes' delay.
 JVM_OPTIONS = "-Xmx512m -Dstatehouse.soak.flushMillis=500 -Dstatehouse.soak.clockJumpMillis=0"
 SETTINGS = ["--snapshot-interval", "2000", "--log-segment-bytes", "1MiB"]
+# Below the ephemeral range, so no outgoing connection takes a port while its node is down.
+_PORTS = itertools.count(random.randrange(16_000, 32_000))
 
 
 def wait_until(condition: Callable[[], bool], what: str) -> None:
@@ -158,6 +162,9 @@ class Node:
 
 
 def _free_addresses(count: int) -> list[str]:
-    with ExitStack() as probes:
-        sockets = [probes.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(count)]
-        return [f"127.0.0.1:{probe.getsockname()[1]}" for probe in sockets]
+    addresses: list[str] = []
+    while len(addresses) < count:
+        port = next(_PORTS)
+        with suppress(OSError), socket.create_server(("127.0.0.1", port)):
+            addresses.append(f"127.0.0.1:{port}")
+    return addresses
