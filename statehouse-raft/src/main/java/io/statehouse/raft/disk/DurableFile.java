@@ -65,6 +65,13 @@ public final class DurableFile {
         }
     }
 
+    /** Fsyncs a file's contents and length. */
+    public static void fsync(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.force(true);
+        }
+    }
+
     /** Fsyncs a directory, which makes its entries durable. */
     public static void fsyncDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {

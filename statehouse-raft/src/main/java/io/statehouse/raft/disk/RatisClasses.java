@@ -16,8 +16,10 @@ final class RatisClasses {
 
     static final List<String> PATCHED = List.of(
             "org.apache.ratis.server.impl.FollowerState",
+            "org.apache.ratis.server.impl.LeaderElection",
             "org.apache.ratis.server.raftlog.segmented.BufferedWriteChannel",
             "org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog",
+            "org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogWorker",
             "org.apache.ratis.server.storage.RaftStorageMetadataFileImpl",
             "org.apache.ratis.util.AtomicFileOutputStream",
             "org.apache.ratis.util.PeerProxyMap");

@@ -89,7 +89,7 @@ class SegmentedRaftLogTest {
                 .containsExactlyInAnyOrder("log_0-9", "log_inprogress_10");
     }
 
-    private static CompletableFuture<Void> append(RaftLog log, long term, long first, long last) {
+    static CompletableFuture<Void> append(RaftLog log, long term, long first, long last) {
         return JavaUtils.allOf(log.append(LongStream.rangeClosed(first, last)
                 .mapToObj(index -> LogEntryProto.newBuilder()
                         .setTerm(term)
@@ -101,9 +101,14 @@ class SegmentedRaftLogTest {
 
     /** An empty log whose files are not cut before they may. */
     private SegmentedRaftLog open(CompletableFuture<Void> mayCut) throws IOException {
+        return open(directory, RaftStorage.StartupOption.FORMAT, mayCut);
+    }
+
+    static SegmentedRaftLog open(Path directory, RaftStorage.StartupOption option, CompletableFuture<Void> mayCut)
+            throws IOException {
         RaftStorage storage = RaftStorage.newBuilder()
                 .setDirectory(directory.toFile())
-                .setOption(RaftStorage.StartupOption.FORMAT)
+                .setOption(option)
                 .setLogCorruptionPolicy(CorruptionPolicy.EXCEPTION)
                 .setStorageFreeSpaceMin(SizeInBytes.valueOf(0))
                 .build();
@@ -120,6 +125,8 @@ class SegmentedRaftLogTest {
                 .setProperties(new RaftProperties())
                 .build();
         log.open(RaftLog.INVALID_LOG_INDEX, entry -> {});
+        // Lets a test open the directory again.
+        storage.close();
         return log;
     }
 }
