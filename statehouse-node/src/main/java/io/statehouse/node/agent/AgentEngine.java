@@ -178,7 +178,11 @@ public final class AgentEngine {
      * @param mayWrite whether the request came by a route that may write
      */
     public JsonNode run(CallContext caller, Call call, boolean mayWrite) {
-        Admitted admitted = admit(caller, call, mayWrite);
+        Method method = authorize(caller, call, mayWrite);
+        if (isAudited(method)) {
+            var unusedLine = Decisions.await(caller, audit(caller, call, method), false);
+        }
+        Admitted admitted = admit(caller, call, method);
         if (!call.timeline().equals(TimelineId.MAIN)) {
             var unusedTimeline = Decisions.await(caller, admitted.context().timelineFound(), false);
         }
@@ -196,7 +200,15 @@ public final class AgentEngine {
      * @param waiters runs the methods that block
      */
     public CompletableFuture<MethodResult> begin(CallContext caller, Call call, boolean mayWrite, Executor waiters) {
-        Admitted admitted = admit(caller, call, mayWrite);
+        Method method = authorize(caller, call, mayWrite);
+        return isAudited(method)
+                ? audit(caller, call, method)
+                        .thenComposeAsync(recorded -> begin(caller, call, method, waiters), caller.threads())
+                : begin(caller, call, method, waiters);
+    }
+
+    private CompletableFuture<MethodResult> begin(CallContext caller, Call call, Method method, Executor waiters) {
+        Admitted admitted = admit(caller, call, method);
         // A method that uses only shared agents would not notice that its timeline does not exist.
         return call.timeline().equals(TimelineId.MAIN)
                 ? begin(admitted, waiters)
@@ -219,7 +231,7 @@ public final class AgentEngine {
     /** A call that passed authorization. */
     private record Admitted(Method method, MethodCall context, Params params) {}
 
-    private Admitted admit(CallContext caller, Call call, boolean mayWrite) {
+    private Method authorize(CallContext caller, Call call, boolean mayWrite) {
         AccessPolicy policy = dependencies.policy();
         dependencies.guard().checkNamespace(call.namespace());
         policy.require(caller, Method.roleOf(mayWrite), call.namespace());
@@ -234,6 +246,19 @@ public final class AgentEngine {
         if (!Method.roleOf(mayWrite).includes(method.role())) {
             policy.require(caller, method.role(), call.namespace());
         }
+        return method;
+    }
+
+    /** The transports audit by RPC, and the RPCs that carry these calls are open to writers. */
+    private boolean isAudited(Method method) {
+        return method.role().includes(Role.OPERATOR) && dependencies.policy().requiresTokens();
+    }
+
+    private CompletableFuture<Void> audit(CallContext caller, Call call, Method method) {
+        return dependencies.policy().administered(caller, call.txnId(), MethodSubject.of(call, method));
+    }
+
+    private Admitted admit(CallContext caller, Call call, Method method) {
         Params params = Params.of(call.params(), method.params());
         if (call.method().contains(TYPED)) {
             params.requireKnown(method.params());

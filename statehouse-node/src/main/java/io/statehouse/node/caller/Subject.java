@@ -3,7 +3,11 @@ package io.statehouse.node.caller;
 import io.statehouse.raft.MembershipChange;
 import io.statehouse.statemachine.AccessToken;
 import io.statehouse.statemachine.Grant;
+import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.Sha256;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -33,6 +37,20 @@ public record Subject(String text) {
     /** Returns this subject with one more part. */
     public Subject and(String name, String value) {
         return new Subject(text + " " + name + "=" + word(value));
+    }
+
+    /** Returns this subject with the SHA-256 of a text, which lets an auditor search for a name that the log must not reveal. */
+    public Subject andHashOf(String name, String secret) {
+        return and(name + "_sha256", sha256(secret));
+    }
+
+    /** Returns the hash under which the audit log refers to a key. */
+    public static String hashOf(Key key) {
+        return sha256(key.agent().namespace() + "\n" + key.agent().id() + "\n" + key.name());
+    }
+
+    private static String sha256(String text) {
+        return HexFormat.of().formatHex(Sha256.of(text.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Describes the creation of a token. */

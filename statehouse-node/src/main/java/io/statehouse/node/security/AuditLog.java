@@ -9,14 +9,11 @@ import io.statehouse.node.caller.Subject;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.proto.address.HostPort;
 import io.statehouse.statemachine.Key;
-import io.statehouse.statemachine.Sha256;
 import io.statehouse.statemachine.TxnId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -208,12 +205,7 @@ final class AuditLog {
     private static String describe(AccessPolicy.About about) {
         TxnId id = about.txnId();
         Key key = about.key();
-        return (id == null ? "" : " txn=" + shortened(id)) + (key == null ? "" : " key_sha256=" + sha256(key));
-    }
-
-    private static String sha256(Key key) {
-        String text = key.agent().namespace() + "\n" + key.agent().id() + "\n" + key.name();
-        return HexFormat.of().formatHex(Sha256.of(text.getBytes(StandardCharsets.UTF_8)));
+        return (id == null ? "" : " txn=" + shortened(id)) + (key == null ? "" : " key_sha256=" + Subject.hashOf(key));
     }
 
     /** Sanitizes and truncates an id, which has not been validated yet. */

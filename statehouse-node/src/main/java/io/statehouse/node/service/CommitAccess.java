@@ -4,6 +4,7 @@ import io.statehouse.node.caller.AccessPolicy;
 import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.caller.CommitSource;
 import io.statehouse.node.caller.KeyGrants;
+import io.statehouse.node.caller.Subject;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.reserved.ReservedAgents;
 import io.statehouse.node.reserved.ToolResultPieces;
@@ -17,10 +18,15 @@ import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.command.RecordedRead;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** Checks that a caller has the roles that a transaction needs. Every commit passes through here, whatever its route. */
 public final class CommitAccess {
+    /** An audit line describes this many keys. Its transaction id leads to the commit with all of them. */
+    private static final int AUDITED_KEYS_MAX = 8;
+
     private final ReplicatedLog log;
     private final AccessPolicy policy;
     private final int prefixDeletesMax;
@@ -41,12 +47,19 @@ public final class CommitAccess {
         return isOfMethod ? CommitSource.METHOD : CommitSource.CLIENT;
     }
 
-    /** Throws PERMISSION_DENIED unless the caller may commit the transaction. Conditions and the read set need the reader role. */
-    void require(CallContext caller, CommitTransaction transaction, CommitSource source) {
+    /**
+     * Throws PERMISSION_DENIED unless the caller may commit the transaction. Conditions and the read set need the reader role.
+     *
+     * @return the keys that needed the operator role; if there are any, the commit must wait for {@link #audit}
+     */
+    List<Key> require(CallContext caller, CommitTransaction transaction, CommitSource source) {
+        List<Key> protectedKeys = new ArrayList<>();
         KeyGrants writes = new KeyGrants(policy, caller, Role.WRITER, transaction.txnId());
         for (KeyOperation operation : transaction.operations()) {
             writes.require(operation.key());
-            requireUnprotected(caller, transaction.txnId(), operation, transaction.conditions(), source);
+            if (requireIfProtected(caller, transaction.txnId(), operation, transaction.conditions(), source)) {
+                protectedKeys.add(operation.key());
+            }
         }
         KeyGrants reads = new KeyGrants(policy, caller, Role.READER, transaction.txnId());
         for (CommitCondition condition : transaction.conditions()) {
@@ -55,22 +68,38 @@ public final class CommitAccess {
         for (RecordedRead read : transaction.readSet()) {
             reads.require(read.key());
         }
+        return protectedKeys;
+    }
+
+    /** Records a commit that changes keys which only operators may change. Completes when the record is durable. */
+    CompletableFuture<Void> audit(CallContext caller, TxnId id, List<Key> protectedKeys) {
+        Subject subject = Subject.of("protected_keys", Integer.toString(protectedKeys.size()));
+        for (Key key : protectedKeys.subList(0, Math.min(protectedKeys.size(), AUDITED_KEYS_MAX))) {
+            // The part after a colon is the id of a session or a guild.
+            String agent = key.agent().id();
+            int colon = agent.indexOf(':');
+            subject = subject.and("namespace", key.agent().namespace())
+                    .and("agent", colon < 0 ? agent : agent.substring(0, colon))
+                    .and("key_sha256", Subject.hashOf(key));
+        }
+        return policy.administered(caller, id, subject);
     }
 
     /** Throws PERMISSION_DENIED unless the caller may add the operation to a staged transaction. */
     public void requireStaged(CallContext caller, TxnId id, KeyOperation operation) {
         new KeyGrants(policy, caller, Role.WRITER, id).require(operation.key());
-        requireUnprotected(caller, id, operation, List.of(), CommitSource.CLIENT);
+        boolean unused = requireIfProtected(caller, id, operation, List.of(), CommitSource.CLIENT);
     }
 
-    private void requireUnprotected(
+    /** Requires the operator role if the operation needs it, and returns whether it does. */
+    private boolean requireIfProtected(
             CallContext caller,
             TxnId id,
             KeyOperation operation,
             List<CommitCondition> conditions,
             CommitSource source) {
         if (!policy.requiresTokens()) {
-            return;
+            return false;
         }
         Key key = operation.key();
         if (ReservedAgents.needsOperator(operation, conditions, source)) {
@@ -79,10 +108,14 @@ public final class CommitAccess {
                     id,
                     key,
                     "agent " + key.agent().id() + " is reserved: change it through the methods of the agent layer");
-        } else if (ToolResultPieces.mayChange(operation)
+            return true;
+        }
+        if (ToolResultPieces.mayChange(operation)
                 && log.query(machine -> ToolResultPieces.changes(machine.view(), operation, prefixDeletesMax))) {
             requireOperator(caller, id, key, "a recorded tool result cannot be changed or deleted by a writer");
+            return true;
         }
+        return false;
     }
 
     private void requireOperator(CallContext caller, TxnId id, Key key, String why) {

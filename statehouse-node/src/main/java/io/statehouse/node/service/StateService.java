@@ -21,6 +21,7 @@ import io.statehouse.raft.LogException;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.statemachine.FeatureLevel;
+import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.NoTimelineException;
 import io.statehouse.statemachine.Role;
 import io.statehouse.statemachine.TxnId;
@@ -29,6 +30,7 @@ import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.view.StateView;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -130,18 +132,17 @@ public final class StateService {
             CommitSource source,
             Proposal proposal,
             CallContext forwarder) {
-        admit(caller, transaction, source);
-        return repeatedOnLeader(
-                        caller,
-                        () -> propose(caller, transaction, proposal),
-                        peer -> forward(peer, forwarder, transaction, source))
-                .whenComplete((committed, failure) -> {
-                    // Only the node that the client called counts the commit.
-                    if (!caller.isAtLeader()) {
-                        count(transaction, committed);
-                    }
-                    logFullQueue(failure);
-                });
+        Supplier<CompletableFuture<Reply.Committed>> onLeader = () -> repeatedOnLeader(
+                caller,
+                () -> propose(caller, transaction, proposal),
+                peer -> forward(peer, forwarder, transaction, source));
+        return admit(caller, transaction, source, onLeader).whenComplete((committed, failure) -> {
+            // Only the node that the client called counts the commit.
+            if (!caller.isAtLeader()) {
+                count(transaction, committed);
+            }
+            logFullQueue(failure);
+        });
     }
 
     /** The leader checks the caller's token itself, and needs its forwarding key to believe that a method made the commit. */
@@ -161,11 +162,11 @@ public final class StateService {
     /** Like {@link #commitHere(CallContext, CommitTransaction, CommitSource)}, with another way into the log. */
     CompletableFuture<Reply.Committed> commitHere(
             CallContext caller, CommitTransaction transaction, CommitSource source, Proposal proposal) {
-        admit(caller, transaction, source);
-        return propose(caller, transaction, proposal).whenComplete((committed, failure) -> {
-            count(transaction, committed);
-            logFullQueue(failure);
-        });
+        return admit(caller, transaction, source, () -> propose(caller, transaction, proposal))
+                .whenComplete((committed, failure) -> {
+                    count(transaction, committed);
+                    logFullQueue(failure);
+                });
     }
 
     private void logFullQueue(@Nullable Throwable failure) {
@@ -182,13 +183,22 @@ public final class StateService {
                 : CompletableFuture.failedFuture(new LogException.NotLeader(known.leader()));
     }
 
-    private void admit(CallContext caller, CommitTransaction transaction, CommitSource source) {
-        access.require(caller, transaction, source);
+    /** Checks a transaction and starts its commit; one that needs the operator role starts once it is in the audit log. */
+    private CompletableFuture<Reply.Committed> admit(
+            CallContext caller,
+            CommitTransaction transaction,
+            CommitSource source,
+            Supplier<CompletableFuture<Reply.Committed>> commit) {
+        List<Key> protectedKeys = access.require(caller, transaction, source);
         guard.check(transaction);
         if (featureLevel() < FeatureLevel.LONE_SURROGATES) {
             LimitGuard.refuseLoneSurrogates(transaction);
         }
         rates.take(transaction);
+        return protectedKeys.isEmpty()
+                ? commit.get()
+                : access.audit(caller, transaction.txnId(), protectedKeys)
+                        .thenComposeAsync(recorded -> commit.get(), caller.threads());
     }
 
     private CompletableFuture<Reply.Committed> propose(
