@@ -2,6 +2,7 @@ package io.statehouse.raft.backup;
 
 import io.statehouse.proto.file.BackupNames;
 import io.statehouse.proto.file.Checksums;
+import io.statehouse.proto.file.StrayFiles;
 import io.statehouse.raft.ExitCode;
 import io.statehouse.raft.StartRefusedException;
 import io.statehouse.statemachine.CommitTs;
@@ -93,12 +94,16 @@ public record BackupDirectory(Path path, SortedMap<String, String> sums, String 
         return sums;
     }
 
-    /** A missing or additional file, a link or a directory means that the backup was changed. */
+    /** A missing or additional file, a link or a directory means that the backup was changed. Stray files are not read. */
     private static void requireSameFiles(Path path, Set<String> named) throws IOException {
         Set<String> expected = new TreeSet<>(named);
         expected.add(BackupNames.SUMS);
         try (var entries = Files.newDirectoryStream(path)) {
             for (Path entry : entries) {
+                if (StrayFiles.isStray(entry)
+                        && !named.contains(entry.getFileName().toString())) {
+                    continue;
+                }
                 if (!Files.isRegularFile(entry, LinkOption.NOFOLLOW_LINKS)) {
                     throw refused(entry + " is not a regular file");
                 }

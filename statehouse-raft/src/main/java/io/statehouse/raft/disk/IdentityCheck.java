@@ -1,5 +1,6 @@
 package io.statehouse.raft.disk;
 
+import io.statehouse.proto.file.StrayFiles;
 import io.statehouse.raft.ExitCode;
 import io.statehouse.raft.StartRefusedException;
 import io.statehouse.raft.disk.ChecksummedLines.UnreadableException;
@@ -22,9 +23,9 @@ final class IdentityCheck {
                     + " and admit it: statehousectl cluster replace NODE. Restore a single-node cluster from a"
                     + " backup.";
 
-    /** Names that do not make a directory count as used. A new file system already contains lost+found. */
-    private static final Set<String> IGNORED_NAMES = Set.of(
-            DirectoryLock.NAME, FILE + DurableFile.TEMPORARY_SUFFIX, Ballast.NAME, DiskGuard.LOCAL, "lost+found");
+    /** Names that do not make a directory count as used. Neither do {@link StrayFiles}. */
+    private static final Set<String> IGNORED_NAMES =
+            Set.of(DirectoryLock.NAME, FILE + DurableFile.TEMPORARY_SUFFIX, Ballast.NAME, DiskGuard.LOCAL);
 
     private final Path directory;
     private final String nodeId;
@@ -116,7 +117,8 @@ final class IdentityCheck {
 
     private static List<String> unexpectedNames(Path directory, Set<String> expected) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
-            return files.map(path -> String.valueOf(path.getFileName()))
+            return files.filter(path -> !StrayFiles.isStray(path))
+                    .map(path -> String.valueOf(path.getFileName()))
                     .filter(name -> !expected.contains(name))
                     .sorted()
                     .toList();

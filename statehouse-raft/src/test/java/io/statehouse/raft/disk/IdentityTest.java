@@ -71,6 +71,30 @@ class IdentityTest {
     }
 
     @Test
+    void strayFilesDoNotMakeADirectoryUsedOrForeign() throws IOException {
+        for (String name : List.of(".gitkeep", ".gitignore", ".DS_Store", "._state", "Thumbs.db", "Desktop.ini")) {
+            Files.writeString(work.resolve(name), "content");
+        }
+        Files.createFile(work.resolve(".any-placeholder"));
+        Files.createDirectory(work.resolve(".Trash-1000"));
+
+        NodeIdentity first = found(work);
+        Files.writeString(work.resolve("raft/.DS_Store"), "content");
+
+        assertThat(found(work)).isEqualTo(first);
+        assertThat(work.resolve(".gitignore")).hasContent("content");
+    }
+
+    @Test
+    void hiddenFilesOfAProjectMakeADirectoryUsed() throws IOException {
+        Files.createDirectory(work.resolve(".git"));
+        Files.writeString(work.resolve(".env"), "KEY=1");
+        Files.createFile(work.resolve("empty"));
+
+        requireRefused(work, ExitCode.IDENTITY_REFUSED, "[.env, .git, empty]");
+    }
+
+    @Test
     void aDirectoryOfAnotherNodeIsRefused() {
         found(work);
 

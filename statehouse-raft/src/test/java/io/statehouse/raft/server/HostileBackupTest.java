@@ -72,6 +72,18 @@ class HostileBackupTest {
     }
 
     @Test
+    void strayFilesInTheBackupAndTheTargetAreIgnored() throws IOException {
+        Path backup = sound();
+        Files.writeString(backup.resolve(".DS_Store"), "content");
+        Path data = Files.createDirectory(directory.resolve("data"));
+        Files.createFile(data.resolve(".gitkeep"));
+
+        Restore.run(backup, data, "n1");
+
+        assertThat(data.resolve("identity")).exists();
+    }
+
+    @Test
     void aSoundOneMayBeNamedByALink() throws IOException {
         Path latest = Files.createSymbolicLink(directory.resolve("latest"), sound());
 
