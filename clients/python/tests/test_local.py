@@ -122,6 +122,30 @@ def test_every_port_refuses_callers_without_the_token(shared):
         assert path.stat().st_mode & 0o077 == 0
 
 
+@pytest.mark.long
+def test_copy_of_a_running_directory_gets_its_own_node(shared, tmp_path):
+    shared.put("ada", "plan", "original")
+    # The node may replace a file while it is being copied.
+    os.kill(int(announced(shared.directory)["pid"]), signal.SIGSTOP)
+    try:
+        shutil.copytree(shared.directory, tmp_path / "copy", ignore=shutil.ignore_patterns("ballast"))
+    finally:
+        os.kill(int(announced(shared.directory)["pid"]), signal.SIGCONT)
+
+    with statehouse.local(tmp_path / "copy", timeout=TIMEOUT) as copy:
+        copy.put("ada", "plan", "experiment", if_version=1)
+        assert announced(copy.directory)["token"] != announced(shared.directory)["token"]
+    assert shared.get("ada", "plan").value == "original"
+    assert not list(tmp_path.glob("copy/local/join-*"))
+
+
+@pytest.mark.long
+def test_archive_that_the_running_node_lacks_gives_a_warning(shared, tmp_path, monkeypatch, caplog):
+    monkeypatch.setenv("STATEHOUSE_ARCHIVE_URL", str(tmp_path))
+    statehouse.local(shared.directory).close()
+    assert "STATEHOUSE_ARCHIVE_URL is ignored" in caplog.text
+
+
 def test_missing_server_says_how_to_install_it(tmp_path, monkeypatch):
     monkeypatch.setattr(_programs, "_directories", list)
     assert "statehouse-client[local]" in refusal(tmp_path / "state")
@@ -216,6 +240,36 @@ def test_node_of_a_deleted_directory_leaves_its_successor_alone(tmp_path):
         until(lambda: len(processes(directory)) == 1)
     rebuild = [ROOT / "scripts/statehoused", "rebuild", "--data-dir", directory]
     assert "matches its events, up to commit_ts 1" in subprocess.check_output(rebuild, text=True)
+
+
+@pytest.mark.long
+def test_short_run_is_archived_relative_to_the_directory_of_the_call(tmp_path, monkeypatch, caplog):
+    (tmp_path / "state").mkdir()
+    (tmp_path / "state/.gitkeep").touch()
+    monkeypatch.chdir(tmp_path)
+    # Resolved from any other directory, this path still stays inside tmp_path.
+    relative = str(tmp_path / "archive").lstrip("/")
+    monkeypatch.setenv("STATEHOUSE_ARCHIVE_URL", relative)
+    with statehouse.local("state", timeout=TIMEOUT) as db:
+        db.put("job", "run", 1)
+        # The node that is started after a crash must use the same archive.
+        monkeypatch.chdir(tmp_path / "state/local")
+        monkeypatch.delenv("STATEHOUSE_ARCHIVE_URL")
+        os.kill(int(announced(db.directory)["pid"]), signal.SIGKILL)
+        db.put("job", "run", 2)
+
+    restore = [ROOT / "scripts/statehoused", "restore", tmp_path / relative, "--data-dir", tmp_path / "new"]
+    assert "up to commit_ts 2 " in subprocess.check_output([*restore, "--node-id", "n1"], text=True)
+    assert not caplog.text
+
+
+@pytest.mark.long
+def test_close_warns_if_the_archive_fails(tmp_path, monkeypatch, caplog):
+    (tmp_path / "archive").write_text("not a directory")
+    monkeypatch.setenv("STATEHOUSE_ARCHIVE_URL", str(tmp_path / "archive"))
+    with statehouse.local(tmp_path / "state", timeout=TIMEOUT) as db:
+        db.put("job", "run", 1)
+    assert "before its last commits reached the archive" in caplog.text
 
 
 @pytest.mark.long

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -22,6 +22,10 @@ function processes(text: string): number[] {
   const env = { ...process.env, LC_ALL: "C.UTF-8" };
   const lines = execFileSync("ps", ["-axww", "-o", "pid=,args="], { encoding: "utf8", env }).split("\n");
   return lines.filter((line) => line.includes(text)).map((line) => Number.parseInt(line, 10));
+}
+
+function announcedPid(directory: string): number {
+  return Number(/^pid=(\d+)/.exec(readFileSync(join(directory, "local/node"), "utf8"))?.[1]);
 }
 
 async function until(condition: () => boolean): Promise<void> {
@@ -47,7 +51,7 @@ test("clients share a node, which is restarted after a crash and stopped by the 
   await first.commit([add("ada", "count", 1)]);
   await first.close();
 
-  process.kill(Number(/^pid=(\d+)/.exec(readFileSync(join(directory, "local/node"), "utf8"))?.[1]), "SIGKILL");
+  process.kill(announcedPid(directory), "SIGKILL");
   await second.commit([add("ada", "count", 1)]);
   assert.equal((await second.get("ada", "count")).value, 2);
 
@@ -61,6 +65,49 @@ test("a program that never closes its client ends, and then so does the node", a
   assert.deepEqual(await once(child, "exit"), [0, null]);
   assert(existsSync(join(directory, "identity")));
   await until(() => processes(` local ${directory}`).length === 0);
+});
+
+test("a copy of a running directory gets its own node", async () => {
+  const [directory, copied] = [join(home, "original"), join(home, "copy")];
+  mkdirSync(directory);
+  writeFileSync(join(directory, ".DS_Store"), "stray");
+  const original = await local(directory, PATIENT);
+  await original.put("ada", "plan", "original");
+  // The node may replace a file while it is being copied.
+  process.kill(announcedPid(directory), "SIGSTOP");
+  try {
+    cpSync(directory, copied, { recursive: true });
+  } finally {
+    process.kill(announcedPid(directory), "SIGCONT");
+  }
+
+  const copy = await local(copied, PATIENT);
+  assert.equal((await copy.get("ada", "plan")).value, "original");
+  await copy.put("ada", "plan", "experiment");
+  assert.equal((await original.get("ada", "plan")).value, "original");
+  await Promise.all([copy.close(), original.close()]);
+});
+
+test("a relative archive is relative to the program, and close warns if it fails", async () => {
+  const project = mkdtempSync(join(home, "project-"));
+  // Resolved from the root, this path still stays inside the test's directory.
+  const relative = join(project, "archive").slice(1);
+  const script = (archive: string) => `
+    process.chdir(${JSON.stringify(project)});
+    process.env.STATEHOUSE_ARCHIVE_URL = ${JSON.stringify(archive)};
+    process.on("warning", (warning) => console.log(warning.message));
+    const db = await api.local("state", ${JSON.stringify(PATIENT)});
+    await db.put("job", "run", 1);
+    await db.close();
+    console.log("closed");`;
+
+  assert.equal((await run("../src/local.js", script(relative)).lines.next()).value, "closed");
+  assert.notDeepEqual(readdirSync(join(project, relative)), []);
+
+  writeFileSync(join(project, "file"), "not a directory");
+  const { lines } = run("../src/local.js", script(join(project, "file")));
+  const output = `${(await lines.next()).value} ${(await lines.next()).value}`;
+  assert.match(output, /before its last commits reached the archive/);
 });
 
 test("a refused start throws the node's message", async () => {

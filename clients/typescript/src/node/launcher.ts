@@ -5,9 +5,10 @@
  */
 
 import { type ChildProcess, spawn } from "node:child_process";
+import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { existsSync } from "node:fs";
-import { readFile } from "node:fs/promises";
+import { accessSync, constants, existsSync } from "node:fs";
+import { readFile, rm, writeFile } from "node:fs/promises";
 import { connect, type Socket } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -19,6 +20,7 @@ const HANDSHAKE_TIMEOUT_MS = 10_000;
 const POLL_INTERVAL_MS = 10;
 const REJOIN_INTERVAL_MS = 500;
 const ERROR_PREFIX = "statehoused: ";
+const NONCE_BYTES = 32;
 /** Exit code 0 means that another node held the directory; 1 that Ratis lost its port to another process. */
 const RETRIED_EXIT_CODES: readonly (number | null)[] = [0, 1];
 const FAILED_STARTS_MAX = 3;
@@ -26,37 +28,55 @@ const FAILED_STARTS_MAX = 3;
 /**
  * The fields that a running node publishes in its directory.
  *
- * To register as a user of the node, a process connects to the loopback TCP port `user_port`, sends `user_request` and
- * expects `user_response`. Both are secrets of that node process, so neither side accepts another user of the machine
- * as its peer. The open connection keeps the node running.
+ * To register as a user of the node, a process creates a file named `user_proof_prefix` plus a nonce, sends the nonce to
+ * the loopback TCP port `user_port`, and expects the secret `user_response`. Only the node of this very directory can find
+ * the file. Nodes of earlier releases expect `user_request` instead. The open connection keeps the node running.
  */
 export type Announcement = Readonly<
-  Record<"pid" | "http_url" | "dashboard_url" | "token" | "user_port" | "user_request" | "user_response", string>
+  Record<"pid" | "http_url" | "dashboard_url" | "token" | "user_port" | "user_request" | "user_response", string> &
+    Partial<Record<"user_proof_prefix" | "archived", string>>
 >;
+
+/** The conditions under which `local` was called. A restart after a crash uses them again. */
+interface Launch {
+  readonly directory: string;
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  /** Empty if it was deleted. */
+  readonly workingDirectory: string;
+}
 
 interface Registration {
   readonly node: Announcement;
   readonly socket: Socket;
-  /** Resolves when the connection closes, to whether the node announced an orderly stop. */
-  readonly ended: Promise<boolean>;
+  /** Resolves when the connection closes, to the node's notice of an orderly stop, which is empty after a crash. */
+  readonly ended: Promise<string>;
 }
 
 /** This process's registration as a user of a node. It lasts until `close`, and does not keep the process alive. */
 export class Attachment {
   readonly node: Announcement;
+  private readonly directory: string;
   private isClosed = false;
   private readonly watching: Promise<void>;
 
   private constructor(
-    private readonly directory: string,
+    private readonly launch: Launch,
     private current: Registration,
   ) {
     this.node = current.node;
+    this.directory = launch.directory;
     this.watching = this.watch();
   }
 
   static async open(directory: string): Promise<Attachment> {
-    return new Attachment(directory, await startOrJoin(directory));
+    const launch = { directory, environment: serverEnvironment(), workingDirectory: workingDirectory() };
+    const joined = await startOrJoin(launch);
+    if (joined.node.archived === "false" && launch.environment.STATEHOUSE_ARCHIVE_URL?.trim()) {
+      process.emitWarning(
+        `STATEHOUSE_ARCHIVE_URL is ignored: the node in ${directory} was started without it; stop its programs first`,
+      );
+    }
+    return new Attachment(launch, joined);
   }
 
   /** Leaves the node, and waits until it has exited if this was its last user. */
@@ -71,8 +91,11 @@ export class Attachment {
 
   private async watch(): Promise<void> {
     while (true) {
-      const wasStopped = await this.current.ended;
-      const joined = await this.rejoin(!wasStopped);
+      const notice = await this.current.ended;
+      if (notice.length > 1) {
+        process.emitWarning(`${this.directory}: ${notice.slice(1)}`);
+      }
+      const joined = await this.rejoin(notice === "");
       if (joined === undefined) {
         return;
       }
@@ -90,7 +113,7 @@ export class Attachment {
   private async rejoin(mayStart: boolean): Promise<Registration | undefined> {
     if (mayStart && !this.isClosed && existsSync(join(this.directory, "identity"))) {
       try {
-        return await startOrJoin(this.directory);
+        return await startOrJoin(this.launch);
       } catch (error) {
         process.emitWarning(`the node in ${this.directory} exited and cannot be restarted: ${(error as Error).message}`);
       }
@@ -110,11 +133,13 @@ class ServerProcess {
   hasExited = false;
   private output = "";
 
-  constructor(directory: string) {
+  constructor({ directory, environment, workingDirectory }: Launch) {
+    // The variables may hold relative paths. The node refuses those unless it runs in the program's directory.
+    const isUsable = isAccessible(workingDirectory);
     // Detached, so that Ctrl-C in this terminal does not stop a node that others use.
     this.child = spawn(findServer(), ["local", directory], {
-      env: serverEnvironment(),
-      cwd: "/",
+      env: { ...environment, STATEHOUSE_LOCAL_CWD: isUsable ? "1" : undefined },
+      cwd: isUsable ? workingDirectory : "/",
       detached: true,
       stdio: ["ignore", "ignore", "pipe"],
     });
@@ -141,7 +166,25 @@ class ServerProcess {
   }
 }
 
-async function startOrJoin(directory: string): Promise<Registration> {
+function workingDirectory(): string {
+  try {
+    return process.cwd();
+  } catch {
+    return "";
+  }
+}
+
+function isAccessible(directory: string): boolean {
+  try {
+    accessSync(directory, constants.R_OK | constants.X_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+async function startOrJoin(launch: Launch): Promise<Registration> {
+  const { directory } = launch;
   const deadline = performance.now() + START_TIMEOUT_MS;
   let started: ServerProcess | undefined;
   let failures = 0;
@@ -161,7 +204,7 @@ async function startOrJoin(directory: string): Promise<Registration> {
       }
       started = undefined;
     }
-    started ??= new ServerProcess(directory);
+    started ??= new ServerProcess(launch);
     await sleep(POLL_INTERVAL_MS);
   }
   started?.child.kill("SIGKILL");
@@ -170,30 +213,42 @@ async function startOrJoin(directory: string): Promise<Registration> {
   );
 }
 
-/** Registers with the announced node. Returns undefined if there is none, or if the announcement is stale. */
+/** Registers with the announced node. Returns undefined if there is none, or if the announcement is stale or copied. */
 async function register(directory: string): Promise<Registration | undefined> {
   let socket: Socket | undefined;
+  let proof: string | undefined;
   try {
     const text = await readFile(join(directory, "local/node"), "ascii");
     const node = Object.fromEntries([...text.matchAll(/^(\w+)=(.*)$/gm)].map(([, name, value]) => [name, value]));
+    let request: string = node.user_request;
+    if (node.user_proof_prefix !== undefined) {
+      request = randomBytes(NONCE_BYTES).toString("hex");
+      proof = join(directory, "local", node.user_proof_prefix + request);
+      await writeFile(proof, "", { mode: 0o600 });
+    }
     socket = connect(Number(node.user_port), "127.0.0.1");
-    return await shakeHands(socket, node as Announcement);
+    return await shakeHands(socket, node as Announcement, request);
   } catch {
     socket?.destroy();
     return undefined;
+  } finally {
+    if (proof !== undefined) {
+      // The next node deletes a file that is left behind.
+      await rm(proof).catch(() => undefined);
+    }
   }
 }
 
-async function shakeHands(socket: Socket, node: Announcement): Promise<Registration> {
+async function shakeHands(socket: Socket, node: Announcement, request: string): Promise<Registration> {
   let received = "";
-  socket.setEncoding("ascii").on("data", (text) => {
+  socket.setEncoding("utf8").on("data", (text) => {
     received += text;
   });
   // An error is followed by "close".
   socket.on("error", () => undefined);
-  const ended = new Promise<boolean>((resolve) => socket.on("close", () => resolve(received !== node.user_response)));
+  const ended = new Promise<string>((resolve) => socket.on("close", () => resolve(received.slice(node.user_response.length))));
   socket.setTimeout(HANDSHAKE_TIMEOUT_MS, () => socket.destroy());
-  socket.write(node.user_request);
+  socket.write(request);
   await Promise.race([once(socket, "data"), ended]);
   if (!received.startsWith(node.user_response)) {
     throw new LocalNodeError("the announced port does not belong to the node");

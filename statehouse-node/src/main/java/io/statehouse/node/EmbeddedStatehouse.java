@@ -4,6 +4,7 @@ import io.statehouse.node.config.NodeConfig;
 import io.statehouse.node.config.Setting;
 import io.statehouse.node.config.Settings;
 import io.statehouse.raft.ClusterView;
+import io.statehouse.raft.disk.StoredMembers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -53,6 +54,7 @@ public final class EmbeddedStatehouse implements AutoCloseable {
      * @throws IllegalStateException if the node is not ready within 60 seconds
      */
     public static EmbeddedStatehouse at(Path dataDirectory) {
+        StoredMembers.requireSingle(dataDirectory);
         return start(Map.of(
                 Setting.DATA_DIR,
                 dataDirectory.toString(),

@@ -14,6 +14,7 @@ import io.statehouse.proto.file.FileProblem;
 import io.statehouse.raft.ExitCode;
 import io.statehouse.raft.Halt;
 import io.statehouse.raft.StartRefusedException;
+import io.statehouse.raft.disk.StoredMembers;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -39,6 +40,9 @@ final class LocalMode {
     /** How long {@code dev} waits for another node that is starting or stopping. */
     private static final Duration TRANSITION_WAIT = Duration.ofMinutes(1);
 
+    /** How long a stopping node waits for its archive. The launchers wait a minute for the node to exit. */
+    private static final Duration ARCHIVE_WAIT = Duration.ofSeconds(45);
+
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
     private static final Duration DIRECTORY_CHECK_INTERVAL = Duration.ofMillis(100);
@@ -62,6 +66,7 @@ final class LocalMode {
      */
     void serveOnDemand(Path data) throws InterruptedException {
         NodeLogging.startLocal();
+        LocalSettings.requireResolvablePaths(environment, Path.of("").toAbsolutePath());
         try {
             LocalDirectory directory = LocalDirectory.open(data);
             if (!lock(directory, LOCK_WAIT)) {
@@ -216,13 +221,8 @@ final class LocalMode {
     private static void awaitServing(StatehouseNode node, Path data) {
         long end = System.nanoTime() + READY_TIMEOUT.toNanos();
         while (!node.isServing()) {
-            int voters = node.cluster().voters().size();
-            if (voters > 1) {
-                throw new StartRefusedException(
-                        ExitCode.IDENTITY_REFUSED,
-                        data + " belongs to a cluster of " + voters + " members, and local mode runs a single node;"
-                                + " start the cluster and connect to its addresses");
-            }
+            // The log may hold a later membership than the file that was checked before the start.
+            StoredMembers.requireSingle(data, node.cluster().voters().size());
             if (System.nanoTime() - end > 0) {
                 throw new StartRefusedException(
                         ExitCode.ZOMBIE, "the node is not ready after " + READY_TIMEOUT.toMinutes() + " minutes");
@@ -233,24 +233,31 @@ final class LocalMode {
 
     /** Announces the node and registers a hook that shuts it down cleanly when the JVM exits. */
     private Users publish(LocalDirectory directory, LocalNode local, boolean stopsWhenUnused) throws IOException {
-        var users = new Users(newSecret(), newSecret(), stopsWhenUnused);
+        var users = new Users(newSecret(), newSecret(), directory::hasProof, stopsWhenUnused);
         Runtime.getRuntime()
                 .addShutdownHook(Thread.ofPlatform()
                         .name("statehouse-shutdown")
                         .unstarted(() -> stop(directory, users, local.node())));
         directory.announce(new Announcement(
-                ProcessHandle.current().pid(), local.address(), local.httpUrl(), local.token(), users.handshake()));
+                ProcessHandle.current().pid(),
+                local.address(),
+                local.httpUrl(),
+                local.token(),
+                users.handshake(),
+                local.config().archive() != null));
         StartupCache.buildIfMissing(Instant.now());
         return users;
     }
 
     private static void stop(LocalDirectory directory, Users users, StatehouseNode node) {
         haltIfGone(directory);
-        try (node) {
+        try {
             users.close();
             directory.withdraw();
         } catch (IOException e) {
             LoggerFactory.getLogger(LocalMode.class).warn("cannot withdraw the node's announcement", e);
+        } finally {
+            node.close(ARCHIVE_WAIT, users::warn);
         }
     }
 

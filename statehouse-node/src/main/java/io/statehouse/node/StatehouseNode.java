@@ -69,6 +69,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,6 +87,9 @@ public final class StatehouseNode implements AutoCloseable {
     private static final int RESPONSE_HEADER_BYTES = 64 << 10;
 
     private static final Duration HAND_OVER_MAX = Duration.ofSeconds(3);
+
+    /** Short, because a service manager kills a node that takes too long to stop. */
+    private static final Duration ARCHIVE_WAIT = Duration.ofSeconds(5);
 
     private final NodeConfig config;
     private final NodeThreads threads = new NodeThreads(Runtime.getRuntime().availableProcessors());
@@ -324,6 +328,16 @@ public final class StatehouseNode implements AutoCloseable {
 
     @Override
     public void close() {
+        close(ARCHIVE_WAIT, warning -> {});
+    }
+
+    /**
+     * Stops the node.
+     *
+     * @param archiveWait how long a single node waits for its archive
+     * @param warnings is told if the archive lacks commits afterward
+     */
+    void close(Duration archiveWait, Consumer<String> warnings) {
         if (!isClosed.compareAndSet(false, true)) {
             return;
         }
@@ -334,6 +348,7 @@ public final class StatehouseNode implements AutoCloseable {
         deadlines.stopping();
         step("grpc", this::drain);
         step("http", http::close);
+        step("archive", () -> completeArchive(archiveWait, warnings));
         timer.shutdownNow();
         disk.close();
         step("log", log::close);
@@ -363,6 +378,22 @@ public final class StatehouseNode implements AutoCloseable {
             grpc.close();
             Thread.currentThread().interrupt();
         }
+    }
+
+    private void completeArchive(Duration timeout, Consumer<String> warnings) {
+        NodeArchive archive = config.archive();
+        if (archive == null || !isSoleLeader(log.cluster())) {
+            return;
+        }
+        String warning = new FinalUpload(log, archive.baseInterval(), timeout).run();
+        if (warning != null) {
+            LOG.warn("{}", warning);
+            warnings.accept(warning);
+        }
+    }
+
+    private static boolean isSoleLeader(ClusterView cluster) {
+        return cluster.role() == ClusterView.Role.LEADER && cluster.voters().size() == 1;
     }
 
     /** Transfers leadership before calls are rejected, so that clients can learn the new leader from this node. */

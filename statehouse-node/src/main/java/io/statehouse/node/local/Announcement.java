@@ -2,6 +2,8 @@ package io.statehouse.node.local;
 
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
@@ -12,8 +14,27 @@ import org.jspecify.annotations.Nullable;
  * @param address the gRPC address
  * @param token the access token; empty if the node requires none
  * @param handshake how to register as a user
+ * @param isArchived whether the node has an {@code archive.url}
  */
-public record Announcement(long pid, String address, String httpUrl, String token, Users.Handshake handshake) {
+public record Announcement(
+        long pid, String address, String httpUrl, String token, Users.Handshake handshake, boolean isArchived) {
+    /** Bash and zsh tell a sourced script its path. Other shells keep the file open, which Linux shows. */
+    private static final String SHELL_SCRIPT = """
+            _statehouse_own=%s
+            _statehouse_env="${BASH_SOURCE:-$0}"
+            [ -n "${BASH_VERSION:-}${ZSH_VERSION:-}" ] ||
+              _statehouse_env="$(readlink /proc/$$/fd/* 2>/dev/null | sed -n '\\|/local/env$|p')"
+            if [ -n "$_statehouse_env" ] && [ -e "${_statehouse_env%%env}lock" ] && [ -e "$_statehouse_own" ] &&
+              ! [ "${_statehouse_env%%env}." -ef "$_statehouse_own" ]; then
+            echo "statehouse: $_statehouse_env was copied from $_statehouse_own; open the copy with local() first" >&2
+            unset _statehouse_own _statehouse_env
+            false
+            else
+            unset _statehouse_own _statehouse_env
+            export STATEHOUSE_ADDRESS='%s' STATEHOUSE_HTTP_URL='%s' STATEHOUSE_TOKEN='%s'
+            fi
+            """;
+
     /** The token is in the fragment, which browsers do not send. */
     public String dashboardUrl() {
         return httpUrl + "/ui/" + (token.isEmpty() ? "" : "#token=" + token);
@@ -31,13 +52,19 @@ public record Announcement(long pid, String address, String httpUrl, String toke
                 "user_port=" + handshake.port(),
                 "user_request=" + handshake.request(),
                 "user_response=" + handshake.response(),
+                "user_proof_prefix=" + LocalDirectory.proofPrefix(pid),
+                "archived=" + isArchived,
                 "");
     }
 
-    /** Returns a script that points {@code statehousectl} and the clients at the node. */
-    String toShell() {
-        return "export STATEHOUSE_ADDRESS='" + address + "' STATEHOUSE_HTTP_URL='" + httpUrl + "' STATEHOUSE_TOKEN='"
-                + token + "'\n";
+    /**
+     * Returns a script that points {@code statehousectl} and the clients at the node. A copy of the script fails instead.
+     *
+     * @param directory the real path of the directory that holds the script
+     */
+    String toShell(Path directory) {
+        String quoted = "'" + directory.toString().replace("'", "'\\''") + "'";
+        return String.format(Locale.ROOT, SHELL_SCRIPT, quoted, address, httpUrl, token);
     }
 
     /** Returns null if the text is empty or damaged. */
@@ -53,7 +80,8 @@ public record Announcement(long pid, String address, String httpUrl, String toke
                     new Users.Handshake(
                             Integer.parseInt(fields.getProperty("user_port", "")),
                             fields.getProperty("user_request", ""),
-                            fields.getProperty("user_response", "")));
+                            fields.getProperty("user_response", "")),
+                    Boolean.parseBoolean(fields.getProperty("archived", "")));
         } catch (IllegalArgumentException e) {
             return null;
         }

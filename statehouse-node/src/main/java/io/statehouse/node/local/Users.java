@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,12 +21,14 @@ import org.slf4j.LoggerFactory;
  * ends.
  *
  * <ol>
- *   <li>The program sends the handshake's request, and the node sends its response. Both are secrets of this process,
- *       so neither side accepts another user of the machine as its peer.
+ *   <li>The program creates an empty proof file, named with the announced prefix and a random nonce, next to the
+ *       announcement, and sends the nonce. The node looks for the file in its own directory, so it admits neither another
+ *       user of the machine nor a program that has opened a copy. It then sends the handshake's response, a secret of this
+ *       process. Earlier launchers send the handshake's request, another secret, in place of the nonce.
  *   <li>To leave, the program sends any byte and waits for the connection to close. If it was the last user, that
  *       happens only when the node has exited, so the directory is then free.
  *   <li>Before an orderly stop, the node sends a byte to the remaining users. A connection that closes without one
- *       means a crash, and the program restarts the node.
+ *       means a crash, and the program restarts the node. Any bytes after the first are a warning for the program to show.
  * </ol>
  */
 public final class Users implements Closeable {
@@ -33,10 +36,11 @@ public final class Users implements Closeable {
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(100);
     private static final int BACKLOG = 256;
-    private static final int STOPPING = '.';
+    private static final String STOPPING = ".";
 
     private final ServerSocket listener;
     private final Handshake handshake;
+    private final Predicate<String> hasProof;
     private final boolean stopsWhenUnused;
 
     // The fields below are guarded by this.
@@ -47,10 +51,17 @@ public final class Users implements Closeable {
     /** The loopback port on which users register, and the two secrets that are exchanged there. */
     public record Handshake(int port, String request, String response) {}
 
-    /** @param stopsWhenUnused false if the node runs until it gets a signal */
-    public Users(String request, String response, boolean stopsWhenUnused) throws IOException {
+    /**
+     * Starts listening for users.
+     *
+     * @param hasProof tests whether the proof file of a nonce exists; a nonce is as long as the request
+     * @param stopsWhenUnused false if the node runs until it gets a signal
+     */
+    public Users(String request, String response, Predicate<String> hasProof, boolean stopsWhenUnused)
+            throws IOException {
         this.listener = new ServerSocket(0, BACKLOG, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
         this.handshake = new Handshake(listener.getLocalPort(), request, response);
+        this.hasProof = hasProof;
         this.stopsWhenUnused = stopsWhenUnused;
         Thread.ofPlatform().name("statehouse-users").daemon().start(this::accept);
     }
@@ -81,14 +92,23 @@ public final class Users implements Closeable {
     @Override
     public synchronized void close() throws IOException {
         isStopping = true;
+        send(STOPPING);
+        listener.close();
+    }
+
+    /** Sends a warning to the users that are still connected. Call it only after {@link #close}. */
+    public synchronized void warn(String text) {
+        send(text);
+    }
+
+    private synchronized void send(String text) {
         for (Socket user : connected) {
             try {
-                user.getOutputStream().write(STOPPING);
+                user.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
             } catch (IOException e) {
-                LOG.debug("a user disconnected before the stop notice", e);
+                LOG.debug("a user disconnected before the node stopped", e);
             }
         }
-        listener.close();
     }
 
     private void accept() {
@@ -120,7 +140,9 @@ public final class Users implements Closeable {
     private boolean isAuthentic(Socket user) throws IOException {
         byte[] expected = handshake.request().getBytes(StandardCharsets.US_ASCII);
         user.setSoTimeout((int) HANDSHAKE_TIMEOUT.toMillis());
-        return MessageDigest.isEqual(expected, user.getInputStream().readNBytes(expected.length));
+        byte[] received = user.getInputStream().readNBytes(expected.length);
+        return MessageDigest.isEqual(expected, received)
+                || hasProof.test(new String(received, StandardCharsets.US_ASCII));
     }
 
     private synchronized boolean admit(Socket user) throws IOException {
