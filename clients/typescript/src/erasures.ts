@@ -80,6 +80,7 @@ export interface Erasure {
   /** The commit at which the erasure finished, after which no API returns the data; 0 while the erasure is running. */
   readonly finishedTs: number;
   readonly versions: number;
+  /** The number of rewritten commits; 0 in a finished erasure means that nothing matched or was left. */
   readonly commits: number;
   /**
    * The number of affected commits made before feature level 11.

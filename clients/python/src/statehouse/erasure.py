@@ -141,6 +141,7 @@ class Erasure:
     """The commit at which the erasure finished, after which no API returns the data; 0 while the erasure is running."""
     versions: int
     commits: int
+    """The number of rewritten commits; 0 in a finished erasure means that nothing matched or was left."""
     legacy_commits: int
     """The number of affected commits made before feature level 11.
 

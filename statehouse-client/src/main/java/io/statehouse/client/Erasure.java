@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param finishedTs the commit at which the erasure finished, after which no API returns the data, or 0 while the
  *     erasure is running
  * @param versions the number of values erased so far
- * @param commits the number of commits rewritten so far
+ * @param commits the number of commits rewritten so far; 0 in a finished erasure means that nothing matched, or that
+ *     nothing was left to erase
  * @param legacyCommits how many of those commits were made before feature level 11; their hashes stay on disk, so
  *     someone with the disk can confirm a guess of an erased value
  * @param sharedParts the number of times that a part of a large value was kept because a value that is not erased

@@ -89,8 +89,11 @@ public final class FeatureLevel {
     /** A limit on the bytes that one log entry reads for retries and for failed conditions on agents. */
     public static final int BOUNDED_REPLY_READS = 11;
 
+    /** Erasure of lists, origins that survive in commits outside the scope, and receipts that locate reads and rewritten commits. */
+    public static final int EXACT_ERASURE = 12;
+
     /** The highest level that this release supports. */
-    public static final int LATEST = 11;
+    public static final int LATEST = 12;
 
     private FeatureLevel() {}
 }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "erase",
         description =
-                "Removes data from all history, on all timelines, and from the members' disks. This cannot be undone. Without --yes, shows what would be erased.",
+                "Removes data from all history, on all timelines, and from the members' disks. This cannot be undone. Without --yes, shows what would be erased. With --yes, fails if nothing matches.",
         footer = {
             "",
             "Examples:",
@@ -41,7 +41,7 @@ public final class EraseCommand extends CliCommand {
     @Nullable
     String agent;
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "KEY", description = "The key.")
+    @Parameters(index = "1", arity = "0..1", paramLabel = "KEY", description = "The key, or a list with its items.")
     @Nullable
     String key;
 
@@ -132,10 +132,10 @@ public final class EraseCommand extends CliCommand {
     private void reportProtected() {
         protectedKeys.forEach(name -> session.output().failure("Cannot be erased: " + name));
         session.output()
-                .failure(
-                        "The text remains in " + Plural.of(protectedKeys.size(), "key")
-                                + ". Erasure keeps the names and current values of keys that guard side effects, and the server's"
-                                + " own labels. Release or overwrite such a value and run find again, or use --whole-namespace.");
+                .failure("The text remains in " + Plural.of(protectedKeys.size(), "key")
+                        + ". Erasure keeps the names and current values of keys that guard side effects, and the server's"
+                        + " own labels. Release or overwrite such a value and run find again, or use --whole-namespace."
+                        + " The labels and actor of a commit that wrote to several namespaces must be erased in each.");
         exit = CommandExit.ERROR;
     }
 
@@ -211,9 +211,17 @@ public final class EraseCommand extends CliCommand {
     private void erase(List<ErasureTarget> targets) {
         ErasureClient erasures = session.client().erasures();
         Erasure erasure = erasures.erase(reason, targets, withNames);
+        // An erasure also rewrites nothing if an earlier one has left only tombstones.
+        if (erasure.commits() == 0 && erasures.preview(targets).commits() == 0) {
+            reportNoMatch(erasure);
+            return;
+        }
         if (!session.isJson()) {
-            String summary = "Erasure " + erasure.number() + ": " + Plural.of(erasure.versions(), "version")
-                    + " unreadable since commit " + erasure.finishedTs();
+            String summary = "Erasure " + erasure.number() + ": "
+                    + (erasure.commits() == 0
+                            ? "nothing was left to erase"
+                            : Plural.of(erasure.versions(), "version") + " unreadable since commit "
+                                    + erasure.finishedTs());
             if (protectedKeys.isEmpty()) {
                 session.output().success(summary);
             } else {
@@ -229,6 +237,22 @@ public final class EraseCommand extends CliCommand {
         } else {
             session.output().line(ReceiptText.disks(erasure));
         }
+    }
+
+    private void reportNoMatch(Erasure erasure) {
+        // The names may have gone with an earlier erasure, whose bytes this cleanup removes too.
+        Erasure receipt = isNow ? ErasureCommand.awaitClean(session, erasure) : erasure;
+        if (session.isJson()) {
+            session.output().line(ReceiptText.json(receipt));
+        }
+        session.output().failure("Erasure " + receipt.number() + " erased nothing. " + noMatch());
+        exit = CommandExit.ERROR;
+    }
+
+    private String noMatch() {
+        return "Nothing in namespace " + session.namespace()
+                + " matches. Check the namespace and the spelling; names are exact,"
+                + " and * is not a wildcard. Data that was erased with --names no longer matches.";
     }
 
     private void preview(ErasurePreview preview) {
@@ -248,6 +272,9 @@ public final class EraseCommand extends CliCommand {
                         + Plural.of(preview.versions(), "version") + " in " + Plural.of(preview.commits(), "commit")
                         + (preview.timelines() == 0 ? "" : ", some on " + Plural.of(preview.timelines(), "timeline"))
                         + ".");
+        if (preview.commits() == 0 && preview.complete()) {
+            session.output().line(noMatch());
+        }
         if (!preview.readers().isEmpty()) {
             String shown = preview.readers().stream()
                     .limit(READERS_SHOWN_MAX)

@@ -21,6 +21,9 @@ final class ReceiptText {
         lines.add("Erased: " + Plural.of(erasure.versions(), "version") + (erasure.names() ? " and their names" : "")
                 + " in " + Plural.of(erasure.commits(), "commit")
                 + (erasure.finished() ? ", unreadable since commit " + erasure.finishedTs() : " so far"));
+        if (erasure.finished() && erasure.commits() == 0) {
+            lines.add("Nothing matched, or an earlier erasure had left nothing to erase.");
+        }
         lines.add(disks(erasure));
         lines.addAll(caveats(erasure));
         return lines;

@@ -47,6 +47,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +66,8 @@ final class ErasurePlan {
     private final StateMachine machine;
     private final StateView view;
     private final String namespace;
+    private final ListTargets lists;
+    private final SessionSpending spending;
     private final boolean withNames;
     private boolean isPartial;
     private final Set<ErasureTarget> targets = new LinkedHashSet<>();
@@ -74,10 +77,12 @@ final class ErasurePlan {
         this.machine = past.machine();
         this.view = past.present();
         this.namespace = namespace;
+        this.lists = new ListTargets(past, namespace);
+        this.spending = new SessionSpending(past, namespace);
         this.withNames = withNames;
     }
 
-    /** Makes a plan. With {@code isSplit}, it covers only the first entries of a large index. */
+    /** Makes a plan. With {@code isSplit}, it covers only the first entries of a large index, or the first of many reservations. */
     static ErasurePlan of(
             PastViews past, String namespace, List<RequestedTarget> requested, boolean withNames, boolean isSplit) {
         ErasurePlan plan = new ErasurePlan(past, namespace, withNames);
@@ -87,10 +92,21 @@ final class ErasurePlan {
             plan.isPartial = true;
             return plan;
         }
+        for (RequestedTarget target : requested) {
+            if (withNames && target instanceof RequestedTarget.Session session) {
+                plan.spending.add(session.id());
+            }
+        }
+        plan.targets.addAll(plan.spending.versions());
+        if (isSplit && plan.spending.versions().size() >= SessionSpending.VERSIONS_MAX) {
+            plan.isPartial = true;
+            return plan;
+        }
+        plan.targets.addAll(plan.spending.budgets());
         Set<String> sessions = new HashSet<>();
         for (RequestedTarget target : requested) {
             switch (target) {
-                case RequestedTarget.Keys keys -> plan.addKeys(keys.target());
+                case RequestedTarget.Keys keys -> plan.addKeys(plan.lists.widen(keys.target(), requested));
                 case RequestedTarget.Index index -> {}
                 case RequestedTarget.ToolCall call -> plan.addToolCall(call.key());
                 case RequestedTarget.Approval approval -> plan.addApproval(approval.id());
@@ -140,9 +156,10 @@ final class ErasurePlan {
         return new ErasureScope(namespace, List.copyOf(targets), withNames);
     }
 
-    /** Returns the commits that must overwrite current tool records first. After them, the plan must be made again. */
+    /** Returns the commits that must overwrite current tool records and reservations first. After them, the plan must be made again. */
     List<CommitTransaction> blankings() {
-        return List.copyOf(blankings.values());
+        return Stream.concat(blankings.values().stream(), spending.blankings().stream())
+                .toList();
     }
 
     private void addKeys(ErasureTarget target) {
@@ -153,7 +170,7 @@ final class ErasurePlan {
         }
         boolean isRefusedIfShared = switch (target.kind()) {
             case NAMESPACE, AGENT, PREFIX -> true;
-            case KEY -> ProtectedKeys.areIn(target.agent());
+            case KEY, LIST -> ProtectedKeys.areIn(target.agent());
             case VERSION -> ProtectedKeys.isCurrent(view, key, target.version());
             case PAST -> false;
         };

@@ -8,13 +8,17 @@ import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.limit.LimitGuard;
+import io.statehouse.node.service.PastViews;
 import io.statehouse.node.service.ReadPoint;
 import io.statehouse.node.service.StateService;
 import io.statehouse.raft.ReplicatedLog;
+import io.statehouse.statemachine.Agent;
+import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.Grant;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.Role;
+import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.command.CommitTransaction;
@@ -28,13 +32,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
 
 /** Authorizes, audits and starts erasures, and reads their receipts. Neither errors nor audit lines name the erased data. */
 public final class ErasureService {
     private static final int PAGE_RECEIPTS = 100;
     private static final int EXPORTED_RECEIPTS = 4;
 
-    /** How often tool results are overwritten again because their calls changed meanwhile. */
+    /** How often tool results and reservations are overwritten again because they changed meanwhile. */
     private static final int BLANKING_ROUNDS_MAX = 8;
 
     private final StateService state;
@@ -75,11 +80,10 @@ public final class ErasureService {
     }
 
     private CompletableFuture<Started> erase(CallContext caller, Request request, int rounds) {
-        return state.queryHistory(
-                        caller,
-                        request.namespace(),
-                        ReadPoint.NOW,
-                        past -> ErasurePlan.of(past, request.namespace(), request.targets(), request.withNames(), true))
+        return state.queryHistory(caller, request.namespace(), ReadPoint.NOW, past -> {
+                    requireOneNamespace(past, request.namespace());
+                    return ErasurePlan.of(past, request.namespace(), request.targets(), request.withNames(), true);
+                })
                 .thenCompose(plan -> {
                     // A retry may find that the rest now fits, and must not get the receipt of the first part for it.
                     TxnId own = plan.isPartial() ? new TxnId(request.txnId().value() + "/part") : request.txnId();
@@ -94,7 +98,8 @@ public final class ErasureService {
                         return propose(caller, erase).thenApply(receipt -> new Started(receipt, plan.isPartial()));
                     }
                     if (rounds == 0) {
-                        throw Refusals.notReady("the tool calls to erase keep changing; stop their workers and retry");
+                        throw Refusals.notReady(
+                                "the tool calls or reservations to erase keep changing; stop their workers and retry");
                     }
                     return blank(caller, plan.blankings()).thenCompose(done -> erase(caller, request, rounds - 1));
                 });
@@ -141,6 +146,7 @@ public final class ErasureService {
             CallContext caller, String namespace, List<RequestedTarget> targets) {
         requireOperator(caller, namespace);
         return state.queryHistory(caller, namespace, ReadPoint.NOW, past -> {
+            requireOneNamespace(past, namespace);
             ErasureScope scope =
                     ErasurePlan.of(past, namespace, targets, false, false).scope();
             requireValid(new Erase(new TxnId("preview"), scope, "preview", ""));
@@ -158,7 +164,7 @@ public final class ErasureService {
         return state.queryHistory(caller, namespace, ReadPoint.NOW, past -> {
             List<ErasureReceipt> all = past.machine().erasures().list(after, PAGE_RECEIPTS);
             List<Receipts.Receipt> own = all.stream()
-                    .filter(erasure -> erasure.request().namespace().equals(namespace))
+                    .filter(erasure -> isIn(namespace, erasure))
                     .map(erasure -> Receipts.of(past.machine(), erasure, log.archiveStatus()))
                     .toList();
             return new Page(own, all.size() < PAGE_RECEIPTS ? 0 : all.getLast().number());
@@ -185,13 +191,35 @@ public final class ErasureService {
             CallContext caller, String namespace, String text, TextSearch.Position from) {
         requireOperator(caller, namespace);
         TextPattern pattern = new TextPattern(text);
-        return state.queryHistory(
-                caller, namespace, ReadPoint.NOW, past -> new TextSearch(past, namespace, pattern).page(from));
+        return state.queryHistory(caller, namespace, ReadPoint.NOW, past -> {
+            requireOneNamespace(past, namespace);
+            return new TextSearch(past, namespace, pattern).page(from);
+        });
     }
 
     private void requireOperator(CallContext caller, String namespace) {
         guard.checkNamespace(namespace);
         policy.require(caller, Role.OPERATOR, namespace);
+    }
+
+    /** In grants and listings, {@code *} means all namespaces. It is accepted here only if a namespace has that very name. */
+    private static void requireOneNamespace(PastViews past, String namespace) {
+        if (namespace.equals(Grant.EVERYWHERE) && !hasCommits(past.machine(), namespace)) {
+            throw Refusals.invalid(
+                    "namespace",
+                    "erasure and its search cover one namespace, and * is not a wildcard; repeat the request for each namespace");
+        }
+    }
+
+    private static boolean hasCommits(StateMachine machine, String namespace) {
+        return IntStream.rangeClosed(0, machine.lastTimeline())
+                .mapToObj(timeline -> new Agent(new TimelineId(timeline), namespace, ""))
+                .anyMatch(all -> machine.journal().next(all, CommitTs.ZERO) != null);
+    }
+
+    private static boolean isIn(String namespace, ErasureReceipt erasure) {
+        return namespace.equals(Grant.EVERYWHERE)
+                || erasure.request().namespace().equals(namespace);
     }
 
     private static void requireValid(Erase erase) {
@@ -203,7 +231,7 @@ public final class ErasureService {
 
     private Receipts.Receipt require(StateMachine machine, String namespace, long number) {
         ErasureReceipt found = machine.erasures().find(number);
-        if (found == null || !found.request().namespace().equals(namespace)) {
+        if (found == null || !isIn(namespace, found)) {
             throw new ServiceException(
                     ErrorKind.NOT_FOUND,
                     "namespace " + namespace + " has no erasure " + number,

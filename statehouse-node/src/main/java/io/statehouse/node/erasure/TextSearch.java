@@ -11,7 +11,7 @@ import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.command.CommitOrigin;
-import io.statehouse.statemachine.erasure.Eraser;
+import io.statehouse.statemachine.erasure.Origins;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.event.KeyEvent;
 import io.statehouse.statemachine.view.StateView;
@@ -107,11 +107,13 @@ public final class TextSearch {
         CommitOrigin origin = commit.origin();
         boolean isInActor = pattern.isIn(origin.actor());
         boolean isInOrigin = isInActor || pattern.isIn(origin.traceId()) || isInLabels(origin, false);
+        boolean isShared = isInOrigin
+                && Origins.isNeededOutside(namespace, machine.journal().record(commit.commitTs()), isInActor);
         // Erasing any version removes the labels, but the actor only together with names.
         if (carrier != null && (isInActor || (isInOrigin && !isCarrierListed))) {
             add(carrier, commit, isInActor ? "actor" : "label");
         }
-        if ((carrier == null && isInOrigin) || isInLabels(origin, true)) {
+        if (isShared || (carrier == null && isInOrigin) || isInLabels(origin, true)) {
             add(first, commit, PROTECTED);
         }
     }
@@ -161,7 +163,7 @@ public final class TextSearch {
     /** Searches either the labels that an erasure keeps, or the others. */
     private boolean isInLabels(CommitOrigin origin, boolean areKept) {
         return origin.labels().stream()
-                .filter(label -> Eraser.keepsLabel(label.name()) == areKept)
+                .filter(label -> Origins.keepsLabel(label.name()) == areKept)
                 .anyMatch(label -> pattern.isIn(label.name()) || pattern.isIn(label.value()));
     }
 

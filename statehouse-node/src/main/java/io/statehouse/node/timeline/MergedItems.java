@@ -8,6 +8,7 @@ import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.event.KeyEvent;
 import io.statehouse.statemachine.journal.JournalPage;
 import io.statehouse.statemachine.journal.JournalQuery;
+import io.statehouse.statemachine.view.StateView;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +60,7 @@ final class MergedItems {
                 new JournalQuery(marks, next, sides.at(), false), MERGES_PER_STEP, TimelineComparison.BYTES_PER_STEP);
         for (CommittedTransaction mark : page.events()) {
             // The page has only the events of the mark.
-            add(Objects.requireNonNull(past.machine().journal().find(mark.commitTs())));
+            add(Objects.requireNonNull(past.machine().journal().find(mark.commitTs())), past.present());
         }
         if (page.next() == null) {
             return true;
@@ -89,12 +90,13 @@ final class MergedItems {
         return found == null ? null : found.getValue();
     }
 
-    private void add(CommittedTransaction merge) {
+    private void add(CommittedTransaction merge, StateView present) {
         Map<Key, Long> firsts = new HashMap<>();
         Map<Key, Long> counts = new HashMap<>();
         List<KeyEvent> events = merge.events();
         for (int index = 0; index < events.size(); index++) {
-            if (ListItem.isAppend(events, index)) {
+            if (ListItem.isAppend(events, index)
+                    || ListItem.isAppendOfErasedItem(events.get(index), merge.commitTs(), present)) {
                 KeyEvent counter = events.get(index);
                 firsts.putIfAbsent(counter.key(), counter.version());
                 counts.merge(counter.key(), 1L, Long::sum);

@@ -6,6 +6,7 @@ import io.statehouse.node.service.PastViews;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.erasure.Eraser;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.event.KeyEvent;
 import io.statehouse.statemachine.journal.JournalPage;
@@ -88,6 +89,10 @@ final class TimelineWrites {
 
     private void add(CommittedTransaction commit, PastViews past) {
         List<KeyEvent> events = commit.events();
+        if (commit.origin().labels().stream().anyMatch(label -> label.name().equals(Eraser.LABEL))) {
+            events.forEach(event -> forget(event.key()));
+            return;
+        }
         for (int index = 0; index < events.size(); index++) {
             KeyEvent event = events.get(index);
             Key key = event.key();
@@ -96,14 +101,22 @@ final class TimelineWrites {
             if (isExpiry || LayerKeys.isOfOneTimeline(key) || !commit.commitTs().isAfter(baseOf(key.agent(), past))) {
                 continue;
             }
-            if (ListItem.isAppend(events, index)) {
+            boolean hasItem = ListItem.isAppend(events, index);
+            if (hasItem || ListItem.isAppendOfErasedItem(event, commit.commitTs(), past.present())) {
                 appended.computeIfAbsent(key, list -> new ArrayList<>()).add(event.version());
                 items++;
-                index++;
+                index += hasItem ? 1 : 0;
             } else if (!isNewItem(key)) {
                 overwritten.add(key);
             }
         }
+    }
+
+    /** An erasure takes back the timeline's writes to a key. Its delete is not a change: the parent's value may be outside its scope. */
+    private void forget(Key key) {
+        overwritten.remove(key);
+        items -= appendedTo(key).size();
+        appended.remove(key);
     }
 
     private boolean isNewItem(Key key) {

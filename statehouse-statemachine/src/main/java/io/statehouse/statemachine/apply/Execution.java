@@ -290,9 +290,9 @@ final class Execution {
     }
 
     private Reply erase(Erase erase) {
-        return writer.applied().featureLevel() >= FeatureLevel.ERASURE
+        return writer.applied().featureLevel() >= erase.featureLevel()
                 ? writer.eraser().begin(erase)
-                : new Reply.Invalid("erase", "requires feature level " + FeatureLevel.ERASURE);
+                : new Reply.Invalid("erase", "requires feature level " + erase.featureLevel());
     }
 
     private Reply create(CreateTimeline create, CommitPoint point) {

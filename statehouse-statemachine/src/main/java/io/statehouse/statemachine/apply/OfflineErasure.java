@@ -1,18 +1,12 @@
 package io.statehouse.statemachine.apply;
 
 import io.statehouse.statemachine.CommitTs;
-import io.statehouse.statemachine.FeatureLevel;
-import io.statehouse.statemachine.Key;
-import io.statehouse.statemachine.codec.JournalRecord;
 import io.statehouse.statemachine.command.ErasureScope;
-import io.statehouse.statemachine.command.ErasureTarget;
 import io.statehouse.statemachine.command.RaiseFeatureLevel;
 import io.statehouse.statemachine.command.Stamp;
-import io.statehouse.statemachine.event.KeyEvent;
+import io.statehouse.statemachine.erasure.Anchors;
 import io.statehouse.statemachine.state.ErasureReceipt;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,59 +42,17 @@ public final class OfflineErasure {
         Map<ErasureReceipt.Request, ErasureScope> scopes = new LinkedHashMap<>();
         list.stream()
                 .filter(receipt -> known.add(receipt.request()))
-                .forEach(receipt -> scopes.put(receipt.request(), offline.scopeOf(receipt, last)));
+                .forEach(receipt ->
+                        scopes.put(receipt.request(), Anchors.scopeOf(receipt, last, state.journal()::record)));
         scopes.values().removeIf(scope -> scope.targets().isEmpty());
         offline.finishRunning();
         scopes.forEach(offline::erase);
         return scopes.size();
     }
 
-    private ErasureScope scopeOf(ErasureReceipt receipt, CommitTs last) {
-        List<ErasureTarget> targets = new ArrayList<>();
-        for (ErasureReceipt.Anchor anchor : receipt.anchors()) {
-            if (!anchor.commitTs().isAfter(last)) {
-                KeyEvent event = eventOf(anchor, receipt.number());
-                Key key = event.key();
-                String agent = key.agent().id();
-                targets.add(
-                        switch (anchor.kind()) {
-                            case NAMESPACE -> ErasureTarget.namespace();
-                            case AGENT -> ErasureTarget.agent(agent);
-                            case PREFIX ->
-                                ErasureTarget.prefix(
-                                        agent,
-                                        key.name()
-                                                .substring(
-                                                        0,
-                                                        Math.min(
-                                                                anchor.prefixLength(),
-                                                                key.name().length())));
-                            case VERSION -> ErasureTarget.version(key, event.version(), anchor.commitTs());
-                            case KEY -> ErasureTarget.key(agent, key.name());
-                            case PAST -> ErasureTarget.past(agent, key.name()).sparing(anchor.sparedVersion());
-                        });
-            }
-        }
-        targets.removeIf(target ->
-                target.kind() == ErasureTarget.Kind.PREFIX && target.name().isEmpty());
-        return new ErasureScope(
-                receipt.request().namespace(), targets, receipt.request().withNames());
-    }
-
-    private KeyEvent eventOf(ErasureReceipt.Anchor anchor, long number) {
-        JournalRecord record = state.journal().record(anchor.commitTs());
-        List<KeyEvent> events = record.commit().events();
-        if (!HexFormat.of().formatHex(record.chainHash()).equals(anchor.chainHash())
-                || anchor.operation() >= events.size()) {
-            throw new IllegalArgumentException("erasure " + number + " refers to a commit " + anchor.commitTs()
-                    + " that differs from the backup's; use the list of the cluster that the backup was taken from");
-        }
-        return events.get(anchor.operation());
-    }
-
     private void erase(ErasureReceipt.Request request, ErasureScope scope) {
-        if (state.featureLevel() < FeatureLevel.ERASURE) {
-            step(execution -> execution.execute(List.of(new RaiseFeatureLevel(FeatureLevel.ERASURE))));
+        if (state.featureLevel() < request.featureLevel()) {
+            step(execution -> execution.execute(List.of(new RaiseFeatureLevel(request.featureLevel()))));
         }
         step(execution -> execution.eraser().begin(request, scope, null));
         finishRunning();

@@ -8,12 +8,14 @@ import io.statehouse.proto.storage.v1.LoggedErase;
 import io.statehouse.proto.storage.v1.LoggedErasureScope;
 import io.statehouse.proto.storage.v1.LoggedErasureTarget;
 import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.command.Erase;
 import io.statehouse.statemachine.command.ErasureScope;
 import io.statehouse.statemachine.command.ErasureTarget;
 import io.statehouse.statemachine.state.CommitPoint;
+import io.statehouse.statemachine.state.CommitRanges;
 import io.statehouse.statemachine.state.ErasureReceipt;
 import io.statehouse.statemachine.state.ErasureWalk;
 import io.statehouse.statemachine.storage.KeyRange;
@@ -21,6 +23,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The meta rows of erasures.
@@ -98,16 +102,21 @@ public final class ErasureCodec {
                 .setFirstTs(tally.firstCommit().value())
                 .setLastTs(tally.lastCommit().value())
                 .setFinishedTs(receipt.finished().commitTs().value())
-                .setFinishedMs(receipt.finished().wallMillis());
+                .setFinishedMs(receipt.finished().wallMillis())
+                .setFeatureLevel(request.isExact() ? request.featureLevel() : 0);
+        tally.rewritten()
+                .ranges()
+                .forEach(range -> row.addRewrittenTs(range.first()).addRewrittenTs(range.last()));
         for (ErasureReceipt.Anchor anchor : receipt.anchors()) {
-            row.addAnchors(ErasureAnchor.newBuilder()
-                    .setTarget(anchor.target())
+            ErasureAnchor.Builder stored = anchor.isRead() ? row.addReadAnchorsBuilder() : row.addAnchorsBuilder();
+            stored.setTarget(anchor.target())
                     .setKind(numberOf(anchor.kind()))
                     .setCommitTs(anchor.commitTs().value())
                     .setChainHash(ByteString.fromHex(anchor.chainHash()))
-                    .setOperation(anchor.operation())
+                    .setOperation(anchor.position())
                     .setPrefixLength(anchor.prefixLength())
-                    .setSparedVersion(anchor.sparedVersion()));
+                    .setSparedVersion(anchor.sparedVersion())
+                    .setReads(anchor.reads());
         }
         return row.build().toByteArray();
     }
@@ -122,15 +131,19 @@ public final class ErasureCodec {
                         row.getWithNames(),
                         row.getReason(),
                         row.getActor(),
-                        row.getRequestedMs()),
+                        row.getRequestedMs(),
+                        Math.max(FeatureLevel.ERASURE, row.getFeatureLevel())),
                 new ErasureReceipt.Tally(
                         row.getVersions(),
                         row.getCommits(),
                         row.getLegacyCommits(),
                         row.getSharedParts(),
                         new CommitTs(row.getFirstTs()),
-                        new CommitTs(row.getLastTs())),
-                row.getAnchorsList().stream().map(ErasureCodec::toAnchor).toList(),
+                        new CommitTs(row.getLastTs()),
+                        toRanges(row.getRewrittenTsList())),
+                Stream.concat(row.getAnchorsList().stream(), row.getReadAnchorsList().stream())
+                        .map(ErasureCodec::toAnchor)
+                        .toList(),
                 new CommitPoint(new CommitTs(row.getFinishedTs()), row.getFinishedMs()));
     }
 
@@ -142,7 +155,14 @@ public final class ErasureCodec {
                 HexFormat.of().formatHex(stored.getChainHash().toByteArray()),
                 stored.getOperation(),
                 stored.getPrefixLength(),
-                stored.getSparedVersion());
+                stored.getSparedVersion(),
+                stored.getReads());
+    }
+
+    private static CommitRanges toRanges(List<Long> ends) {
+        return new CommitRanges(IntStream.range(0, ends.size() / 2)
+                .mapToObj(index -> new CommitRanges.Range(ends.get(2 * index), ends.get(2 * index + 1)))
+                .toList());
     }
 
     public static byte[] encode(ErasureWalk walk) {

@@ -15,6 +15,8 @@ import io.statehouse.statemachine.event.Voucher;
 import io.statehouse.statemachine.storage.Rows;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,6 +113,25 @@ public final class JournalRecord {
     /** Whether an operation is a put whose value can still be read, or confirmed through its commitment. */
     public boolean hasCommitment(int position) {
         return event.getOperations(position).hasValueCommitment();
+    }
+
+    /** Whether an erasure has removed an operation's value. */
+    public boolean isErasedPut(int position) {
+        return event.getOperations(position).getErasedPut();
+    }
+
+    /** Returns the size of the read set before erasures. Those below feature level 12 left no record of the reads that they removed. */
+    public int originalReads() {
+        return event.getReadSetCount() + row.getErasedReadsCount();
+    }
+
+    /** Returns the original position of each read that is left. */
+    public List<Integer> readPositions() {
+        Set<Integer> erased = Set.copyOf(row.getErasedReadsList());
+        return IntStream.range(0, originalReads())
+                .filter(position -> !erased.contains(position))
+                .boxed()
+                .toList();
     }
 
     /** Returns the deadline that an operation gave its value; 0 = none. */

@@ -64,6 +64,13 @@ public final class JournalRedaction {
         reads.forEach(read -> event.addReadSet(Stored.toStored(read)));
     }
 
+    /** Records the original positions of reads that were removed. */
+    public void addErasedReads(List<Integer> positions) {
+        Set<Integer> all = new TreeSet<>(row.getErasedReadsList());
+        all.addAll(positions);
+        row.clearErasedReads().addAllErasedReads(all);
+    }
+
     public void setOrigin(CommitOrigin origin) {
         event.setOrigin(Stored.toStored(origin));
     }

@@ -12,7 +12,9 @@ import io.statehouse.statemachine.TxnId;
 public record Erase(TxnId txnId, ErasureScope scope, String reason, String actor) implements SettingCommand {
     @Override
     public int featureLevel() {
-        return FeatureLevel.ERASURE;
+        return scope.targets().stream().anyMatch(target -> target.kind() == ErasureTarget.Kind.LIST)
+                ? FeatureLevel.EXACT_ERASURE
+                : FeatureLevel.ERASURE;
     }
 
     @Override

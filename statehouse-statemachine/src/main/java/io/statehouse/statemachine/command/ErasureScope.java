@@ -111,10 +111,13 @@ public final class ErasureScope {
         if (!key.agent().namespace().equals(namespace)) {
             return Stream.empty();
         }
+        String agent = key.agent().id();
+        String list = KeyOperation.Append.listOf(key.name());
         return Stream.of(
                         listed("", ""),
-                        listed(key.agent().id(), ""),
-                        listed(key.agent().id(), key.name()))
+                        listed(agent, ""),
+                        listed(agent, key.name()),
+                        list == null ? List.<Integer>of() : listed(agent, list))
                 .flatMap(List::stream);
     }
 

@@ -25,7 +25,9 @@ public record ErasureTarget(
         /** All versions of a key, except the current and later ones on main. */
         PAST,
         /** One version on one timeline. Finding it does not require a walk over the agent's history. */
-        VERSION
+        VERSION,
+        /** A key, and the keys that are its items if it is a list. */
+        LIST
     }
 
     private ErasureTarget(Kind kind, String agent, String name, long version) {
@@ -46,6 +48,10 @@ public record ErasureTarget(
 
     public static ErasureTarget key(String agent, String key) {
         return new ErasureTarget(Kind.KEY, agent, key, 0);
+    }
+
+    public static ErasureTarget list(String agent, String key) {
+        return new ErasureTarget(Kind.LIST, agent, key, 0);
     }
 
     public static ErasureTarget past(String agent, String key) {
@@ -79,6 +85,7 @@ public record ErasureTarget(
             case NAMESPACE, AGENT -> true;
             case PREFIX -> key.name().startsWith(name);
             case KEY -> key.name().equals(name);
+            case LIST -> key.name().equals(name) || name.equals(KeyOperation.Append.listOf(key.name()));
             case VERSION ->
                 key.name().equals(name)
                         && number == version

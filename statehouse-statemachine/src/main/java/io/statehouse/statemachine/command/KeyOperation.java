@@ -94,6 +94,20 @@ public sealed interface KeyOperation {
             return list.agent().key(list.name() + "/" + "0".repeat(DIGITS - digits.length()) + digits);
         }
 
+        /** Returns the prefix of all items' names. No list is long enough to need the first digit. */
+        public static String itemPrefix(String list) {
+            return list + "/0";
+        }
+
+        /** Returns the name of the list if a name has the form of an item's, or else null. */
+        public static @Nullable String listOf(String name) {
+            int end = name.length() - ITEM_NAME_BYTES;
+            boolean isItem = end > 0
+                    && name.startsWith(itemPrefix(""), end)
+                    && name.chars().skip(end + 1L).allMatch(digit -> digit >= '0' && digit <= '9');
+            return isItem ? name.substring(0, end) : null;
+        }
+
         @Override
         public int featureLevel() {
             return value.isInParts() ? FeatureLevel.ANY_VALUE_IN_PARTS : FeatureLevel.EDITS;

@@ -13,7 +13,6 @@ import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.codec.LedgerCodec;
 import io.statehouse.statemachine.command.CommitOrigin;
 import io.statehouse.statemachine.command.ErasureScope;
-import io.statehouse.statemachine.command.ErasureTarget;
 import io.statehouse.statemachine.command.RecordedRead;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.event.CommittedTransaction;
@@ -28,43 +27,34 @@ import io.statehouse.statemachine.storage.Table;
 import io.statehouse.statemachine.storage.WriteUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Rewrites commits for one step of an erasure: their events, the rows derived from them, and their stored replies. */
 final class CommitRewriter {
-    /** Labels that the server sets from method names and numbers. All others may hold or identify erased data. */
-    static final Set<String> KEPT_LABELS = Set.of(
-            Eraser.LABEL,
-            "statehouse.method",
-            "statehouse.timeline",
-            "statehouse.merge",
-            "statehouse.merge.transactions",
-            "statehouse.revert.namespace");
-
     private final ErasureScope scope;
+    private final ErasureReceipt.Request request;
     private final ErasureContext context;
     private final WriteUnit unit;
     private final ErasureBudget budget;
     private final VersionRows versions;
-    private final TreeMap<Integer, ErasureReceipt.Anchor> anchors = new TreeMap<>();
+    private final Anchors anchors;
     private final Set<CommitTs> rewritten = new TreeSet<>();
     private final Map<CommitTs, byte[]> chainHashesBefore = new HashMap<>();
     private ErasureReceipt.Tally tally;
 
     CommitRewriter(ErasureScope scope, ErasureReceipt before, ErasureContext context, ErasureBudget budget) {
         this.scope = scope;
+        this.request = before.request();
         this.context = context;
         this.unit = context.unit();
         this.budget = budget;
         this.versions = new VersionRows(context);
         this.tally = before.tally();
-        before.anchors().forEach(anchor -> anchors.put(anchor.target(), anchor));
+        this.anchors = new Anchors(scope, before.anchors());
     }
 
     ErasureReceipt.Tally tally() {
@@ -72,7 +62,7 @@ final class CommitRewriter {
     }
 
     List<ErasureReceipt.Anchor> anchors() {
-        return List.copyOf(anchors.values());
+        return anchors.all();
     }
 
     /**
@@ -90,11 +80,12 @@ final class CommitRewriter {
         JournalRecord record = JournalRecord.of(at, unit);
         CommittedTransaction commit = record.commit();
         JournalRedaction redaction = record.redact();
-        boolean isChanged = !erased(commit.origin()).equals(commit.origin());
+        CommitOrigin origin = Origins.ofWriter(record, request);
+        boolean isChanged = !origin.equals(commit.origin());
         Set<Agent> unnamedAgents = new LinkedHashSet<>();
         for (int position : lane.covered(commit, scope)) {
             KeyEvent event = commit.events().get(position);
-            anchor(record, position);
+            anchors.addOperation(record, position);
             if (record.hasCommitment(position)) {
                 redaction.eraseValue(position);
                 tally = tally.plus(1, 0);
@@ -116,7 +107,7 @@ final class CommitRewriter {
         }
         unnamedAgents.forEach(agent -> versions.unlist(agent, at));
         if (isChanged) {
-            store(record, redaction);
+            store(record, redaction, origin);
         }
         return isChanged;
     }
@@ -126,7 +117,7 @@ final class CommitRewriter {
         JournalRecord record = JournalRecord.of(at, unit);
         budget.spend(record);
         reserve(record);
-        store(record, record.redact());
+        store(record, record.redact(), Origins.ofReader(record.commit(), request));
     }
 
     void eraseParts(byte[] version, JsonBytes value) {
@@ -161,18 +152,34 @@ final class CommitRewriter {
         return JournalCodec.decodeChainHash(row);
     }
 
-    private void store(JournalRecord record, JournalRedaction redaction) {
+    private void store(JournalRecord record, JournalRedaction redaction, CommitOrigin origin) {
         CommittedTransaction commit = record.commit();
         CommitTs at = commit.commitTs();
-        redaction.setOrigin(erased(commit.origin()));
+        redaction.setOrigin(origin);
+        if (request.isExact() && scope.withNames()) {
+            locateErasedReads(record, redaction);
+        }
         redaction.setReadSet(eraseReads(commit));
         // The closing commit's number is not known yet; vouch() corrects it.
         context.rewrites().put(at, redaction.build(context.entropy(), at), unit);
         eraseReply(commit, commit.txnId().common());
         eraseReply(commit, commit.txnId().ownedBy(commit.owner()));
         if (rewritten.add(at)) {
-            tally = tally.plusCommit(at, record.isLegacy());
+            tally = tally.plusCommit(at, record.isLegacy(), request);
         }
+    }
+
+    private void locateErasedReads(JournalRecord record, JournalRedaction redaction) {
+        List<Integer> positions = record.readPositions();
+        List<Integer> erased = new ArrayList<>();
+        for (int index = 0; index < positions.size(); index++) {
+            Key key = record.commit().readSet().get(index).key();
+            if (scope.coversName(key)) {
+                anchors.addRead(record, key, positions.get(index));
+                erased.add(positions.get(index));
+            }
+        }
+        redaction.addErasedReads(erased);
     }
 
     /** Returns the reads that stay. A rewritten event has a nonce, so all of them are indexed, also those of absent keys. */
@@ -193,15 +200,6 @@ final class CommitRewriter {
         return kept;
     }
 
-    private CommitOrigin erased(CommitOrigin origin) {
-        return new CommitOrigin(
-                scope.withNames() ? "" : origin.actor(),
-                "",
-                origin.labels().stream()
-                        .filter(label -> KEPT_LABELS.contains(label.name()))
-                        .toList());
-    }
-
     /** Without a fingerprint, the reply answers any retry under the id. */
     private void eraseReply(CommittedTransaction commit, TxnId id) {
         byte[] key = KeyCodec.ofTxn(id);
@@ -216,29 +214,5 @@ final class CommitRewriter {
                     key,
                     LedgerCodec.encode(new KeptReply(Fingerprint.NO_REQUEST, kept.keptWallMillis(), left, false)));
         }
-    }
-
-    /** Records the operation for each target that has matched nothing older. */
-    private void anchor(JournalRecord record, int position) {
-        KeyEvent event = record.commit().events().get(position);
-        CommitTs at = record.commit().commitTs();
-        for (int index : scope.covering(event.key(), event.version())) {
-            ErasureTarget target = scope.targets().get(index);
-            if (isBeforeAnchor(index, at)) {
-                int prefixLength = target.kind() == ErasureTarget.Kind.PREFIX
-                        ? target.name().length()
-                        : 0;
-                String chainHash = HexFormat.of().formatHex(record.chainHash());
-                anchors.put(
-                        index,
-                        new ErasureReceipt.Anchor(
-                                index, target.kind(), at, chainHash, position, prefixLength, target.version()));
-            }
-        }
-    }
-
-    private boolean isBeforeAnchor(int target, CommitTs at) {
-        ErasureReceipt.Anchor known = anchors.get(target);
-        return known == null || known.commitTs().isAfter(at);
     }
 }

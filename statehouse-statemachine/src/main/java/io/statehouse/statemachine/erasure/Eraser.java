@@ -38,11 +38,6 @@ public final class Eraser {
         this.budget = budget;
     }
 
-    /** Returns whether a rewritten commit keeps the label with this name. */
-    public static boolean keepsLabel(String name) {
-        return CommitRewriter.KEPT_LABELS.contains(name);
-    }
-
     /** Starts an erasure and takes its first step, which ends with a commit under the request's id. */
     public Reply begin(Erase erase) {
         int running = runningNumbers().size();
@@ -52,7 +47,13 @@ public final class Eraser {
         ErasureScope scope = erase.scope();
         long nowMillis = context.committer().nextPoint().wallMillis();
         var request = new ErasureReceipt.Request(
-                erase.txnId().value(), scope.namespace(), scope.withNames(), erase.reason(), erase.actor(), nowMillis);
+                erase.txnId().value(),
+                scope.namespace(),
+                scope.withNames(),
+                erase.reason(),
+                erase.actor(),
+                nowMillis,
+                context.heads().featureLevel());
         long number = begin(request, scope, erase.txnId());
         return new Reply.Committed(context.lastCommit(), nowMillis, List.of(number), false);
     }

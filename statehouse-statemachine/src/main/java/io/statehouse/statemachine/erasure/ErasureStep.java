@@ -177,11 +177,18 @@ final class ErasureStep {
 
     private void eraseReads() {
         for (KeyRange range : lane().readers(scope)) {
-            if (!scan(Table.READERS, range, row -> rewriter.eraseReads(KeyCodec.commitTsOfListed(row.key())))) {
+            if (!scan(Table.READERS, range, this::eraseRead)) {
                 return;
             }
         }
         nextLane();
+    }
+
+    /** The range of a list's items may also hold other keys. */
+    private void eraseRead(Row read) {
+        if (scope.coversName(KeyCodec.keyAt(read.key(), 0))) {
+            rewriter.eraseReads(KeyCodec.commitTsOfListed(read.key()));
+        }
     }
 
     private void nextLane() {

@@ -3,12 +3,12 @@ package io.statehouse.statemachine.erasure;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.Allowance;
 import io.statehouse.statemachine.CommitTs;
-import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.codec.EntryCodec;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.command.ErasureScope;
 import io.statehouse.statemachine.command.ErasureTarget;
+import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.event.KeyEvent;
 import io.statehouse.statemachine.journal.JournalIndex;
@@ -76,18 +76,23 @@ record Lane(Agent agent, @Nullable NavigableSet<CommitTs> only) {
                 if (target.timeline().equals(agent.timeline())) {
                     commits.add(target.commitTs());
                 }
-            } else if (!hasAllVersions
-                    || !target.isOneKey()
-                    || !addCommits(agent.key(target.name()), commits, rows, read, bytes)) {
+            } else if (!hasAllVersions || !(target.isOneKey() || target.kind() == ErasureTarget.Kind.LIST)) {
                 return null;
+            } else {
+                for (byte[] prefix : prefixesOf(target, agent)) {
+                    if (!addCommits(prefix, commits, rows, read, bytes)) {
+                        return null;
+                    }
+                }
             }
         }
         return commits;
     }
 
-    private static boolean addCommits(Key key, Set<CommitTs> commits, Rows rows, Allowance read, Allowance bytes) {
+    private static boolean addCommits(
+            byte[] prefix, Set<CommitTs> commits, Rows rows, Allowance read, Allowance bytes) {
         read.spend(1);
-        try (Cursor versions = rows.ascending(Table.VERSIONS, KeyRange.ofPrefix(KeyCodec.ofKey(key)))) {
+        try (Cursor versions = rows.ascending(Table.VERSIONS, KeyRange.ofPrefix(prefix))) {
             while (read.hasRoom() && bytes.hasRoom() && versions.advance()) {
                 read.spend(1);
                 // Not the length of the row: replicas may store the same value in different places.
@@ -103,16 +108,24 @@ record Lane(Agent agent, @Nullable NavigableSet<CommitTs> only) {
     List<KeyRange> readers(ErasureScope scope) {
         return scope.targetsOf(agent.id()).stream()
                 .filter(ErasureTarget::isWholeHistory)
-                .map(target -> target.isOneKey() ? KeyCodec.ofKey(agent.key(target.name())) : prefixOf(target))
+                .flatMap(target -> prefixesOf(target, agent).stream())
                 .sorted(Arrays::compareUnsigned)
                 .map(KeyRange::ofPrefix)
                 .toList();
     }
 
-    private byte[] prefixOf(ErasureTarget target) {
-        return agent.id().isEmpty()
-                ? KeyCodec.ofNamespace(agent)
-                : KeyCodec.ofPrefix(KeyCodec.ofAgent(agent), target.name());
+    /** Returns the prefixes of the rows that may belong to a target, in the tables that are ordered by key. */
+    private static List<byte[]> prefixesOf(ErasureTarget target, Agent agent) {
+        if (agent.id().isEmpty()) {
+            return List.of(KeyCodec.ofNamespace(agent));
+        }
+        byte[] key = KeyCodec.ofKey(agent.key(target.name()));
+        return switch (target.kind()) {
+            case NAMESPACE, AGENT, PREFIX -> List.of(KeyCodec.ofPrefix(KeyCodec.ofAgent(agent), target.name()));
+            case KEY, PAST, VERSION -> List.of(key);
+            case LIST ->
+                List.of(key, KeyCodec.ofPrefix(KeyCodec.ofAgent(agent), KeyOperation.Append.itemPrefix(target.name())));
+        };
     }
 
     /** Returns the next commit to visit after one commit through another; null if there is none. */

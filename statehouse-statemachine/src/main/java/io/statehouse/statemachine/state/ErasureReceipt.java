@@ -1,6 +1,7 @@
 package io.statehouse.statemachine.state;
 
 import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.command.ErasureTarget;
 import java.util.List;
 
@@ -26,9 +27,20 @@ public record ErasureReceipt(long number, Request request, Tally tally, List<Anc
      * The requester, time and reason of an erasure.
      *
      * @param id the transaction id of the request; with the time, it identifies the erasure across restores
+     * @param featureLevel the level at which it began, whose rules it follows to its end and in every restore
      */
     public record Request(
-            String id, String namespace, boolean withNames, String reason, String actor, long wallMillis) {}
+            String id,
+            String namespace,
+            boolean withNames,
+            String reason,
+            String actor,
+            long wallMillis,
+            int featureLevel) {
+        public boolean isExact() {
+            return featureLevel >= FeatureLevel.EXACT_ERASURE;
+        }
+    }
 
     /**
      * The work done so far.
@@ -38,6 +50,7 @@ public record ErasureReceipt(long number, Request request, Tally tally, List<Anc
      * @param legacyCommits those among them that were made before feature level 11
      * @param sharedParts how often a part of a large value stayed because a value outside the scope uses it
      * @param firstCommit the lowest rewritten commit; 0 = none
+     * @param rewritten contains every rewritten commit; empty below feature level 12
      */
     public record Tally(
             long versions,
@@ -45,8 +58,9 @@ public record ErasureReceipt(long number, Request request, Tally tally, List<Anc
             long legacyCommits,
             long sharedParts,
             CommitTs firstCommit,
-            CommitTs lastCommit) {
-        public static final Tally NONE = new Tally(0, 0, 0, 0, CommitTs.ZERO, CommitTs.ZERO);
+            CommitTs lastCommit,
+            CommitRanges rewritten) {
+        public static final Tally NONE = new Tally(0, 0, 0, 0, CommitTs.ZERO, CommitTs.ZERO, CommitRanges.NONE);
 
         public Tally plus(long moreVersions, long moreSharedParts) {
             return new Tally(
@@ -55,32 +69,43 @@ public record ErasureReceipt(long number, Request request, Tally tally, List<Anc
                     legacyCommits,
                     sharedParts + moreSharedParts,
                     firstCommit,
-                    lastCommit);
+                    lastCommit,
+                    rewritten);
         }
 
-        public Tally plusCommit(CommitTs at, boolean isLegacy) {
+        public Tally plusCommit(CommitTs at, boolean isLegacy, Request request) {
             return new Tally(
                     versions,
                     commits + 1,
                     legacyCommits + (isLegacy ? 1 : 0),
                     sharedParts,
                     commits == 0 || firstCommit.isAfter(at) ? at : firstCommit,
-                    at.isAfter(lastCommit) ? at : lastCommit);
+                    at.isAfter(lastCommit) ? at : lastCommit,
+                    request.isExact() ? rewritten.plus(at) : rewritten);
         }
     }
 
     /**
-     * Identifies a target by the first operation that it matched, so that a restore can read the name from a backup.
+     * Identifies a target by the first operation that it matched, so that a restore can read the name from a backup. A target that
+     * matched a read before that operation has a second anchor there.
      *
      * @param target the position of the target in the scope
      * @param chainHash of the commit, in hexadecimal
+     * @param position of the operation, or the original position of the read
+     * @param prefixLength the length of a prefix or of a list's name
+     * @param reads the original size of the commit's read set; 0 for an operation
      */
     public record Anchor(
             int target,
             ErasureTarget.Kind kind,
             CommitTs commitTs,
             String chainHash,
-            int operation,
+            int position,
             int prefixLength,
-            long sparedVersion) {}
+            long sparedVersion,
+            int reads) {
+        public boolean isRead() {
+            return reads > 0;
+        }
+    }
 }

@@ -86,6 +86,15 @@ class ErasurePropertiesTest {
 
     private static void assertSameOutsideOf(ErasureScope scope, JournalRecord before, JournalRecord after) {
         assertThat(after.chainHash()).isEqualTo(before.chainHash());
+        List<KeyEvent> events = before.commit().events();
+        if (events.stream().anyMatch(event -> !event.key().agent().namespace().equals(scope.namespace()))) {
+            assertThat(after.commit().origin()).isEqualTo(before.commit().origin());
+        }
+        assertThat(after.commit().readSet())
+                .isEqualTo(before.commit().readSet().stream()
+                        .filter(read -> !scope.coversName(read.key())
+                                || (read.version() == 0 && !after.isRewritten() && after.isLegacy()))
+                        .toList());
         for (int position = 0; position < before.commit().events().size(); position++) {
             KeyEvent was = before.commit().events().get(position);
             KeyEvent is = after.commit().events().get(position);

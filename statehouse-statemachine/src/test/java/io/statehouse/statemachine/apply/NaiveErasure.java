@@ -2,6 +2,7 @@ package io.statehouse.statemachine.apply;
 
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.TxnId;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiPredicate;
+import java.util.regex.Pattern;
 
 /** An erasure of values that fits into one step. {@link ErasurePropertiesTest} covers names and longer walks. */
 final class NaiveErasure {
@@ -55,7 +57,7 @@ final class NaiveErasure {
                 delete(new Agent(timeline, namespace, agent), isErased, nowMillis);
             }
         }
-        commits.replaceAll(commit -> rewrite(commit, isErased));
+        commits.replaceAll(commit -> rewrite(commit, namespace, isErased));
         histories.forEach((key, history) -> history.replaceAll(entry -> {
             Agent madeBy = new Agent(
                     timelines.madeOn(key.agent().timeline(), entry.commitTs()),
@@ -77,6 +79,7 @@ final class NaiveErasure {
                     case AGENT -> isAgent;
                     case VERSION -> throw new IllegalArgumentException("the model erases whole keys");
                     case PREFIX -> isAgent && key.name().startsWith(target.name());
+                    case LIST -> isAgent && key.name().matches(Pattern.quote(target.name()) + "(/0[0-9]{18})?");
                     case KEY, PAST -> isAgent && key.name().equals(target.name());
                 };
     }
@@ -107,7 +110,8 @@ final class NaiveErasure {
         }
     }
 
-    private CommittedTransaction rewrite(CommittedTransaction commit, BiPredicate<Key, Long> isErased) {
+    private CommittedTransaction rewrite(
+            CommittedTransaction commit, String namespace, BiPredicate<Key, Long> isErased) {
         List<KeyEvent> events = commit.events().stream()
                 .map(event -> event instanceof KeyEvent.EntryPut && isErased.test(event.key(), event.version())
                         ? new KeyEvent.EntryDeleted(event.key(), event.version(), false, true)
@@ -116,12 +120,18 @@ final class NaiveErasure {
         if (commit.events().stream().noneMatch(event -> isErased.test(event.key(), event.version()))) {
             return commit;
         }
-        CommitOrigin origin = new CommitOrigin(
-                commit.origin().actor(),
-                "",
-                commit.origin().labels().stream()
-                        .filter(label -> label.name().equals("statehouse.erasure"))
-                        .toList());
+        boolean isShared = replies.level() >= FeatureLevel.EXACT_ERASURE
+                && events.stream()
+                        .map(event -> event.key().agent().namespace())
+                        .anyMatch(other -> !other.equals(namespace) && !hasErasedPut(events, other));
+        CommitOrigin origin = isShared
+                ? commit.origin()
+                : new CommitOrigin(
+                        commit.origin().actor(),
+                        "",
+                        commit.origin().labels().stream()
+                                .filter(label -> label.name().equals("statehouse.erasure"))
+                                .toList());
         var rewritten = new CommittedTransaction(
                 commit.commitTs(),
                 commit.wallMillis(),
@@ -134,6 +144,13 @@ final class NaiveErasure {
             replies.forgetRequest(commit);
         }
         return rewritten;
+    }
+
+    private static boolean hasErasedPut(List<KeyEvent> events, String namespace) {
+        return events.stream()
+                .anyMatch(event -> event instanceof KeyEvent.EntryDeleted deleted
+                        && deleted.isErasedPut()
+                        && event.key().agent().namespace().equals(namespace));
     }
 
     private void commit(TxnId id, List<KeyEvent> events, String namespace, long nowMillis) {

@@ -205,8 +205,8 @@ public final class NaiveState {
     }
 
     private Reply erase(Erase erase) {
-        if (replies.level() < FeatureLevel.ERASURE) {
-            return new Reply.Invalid("erase", "requires feature level 11");
+        if (replies.level() < erase.featureLevel()) {
+            return new Reply.Invalid("erase", "requires feature level " + erase.featureLevel());
         }
         return erasure.erase(erase, logMillis);
     }

@@ -178,7 +178,8 @@ public final class RandomLog {
     }
 
     private ErasureTarget erasureTarget() {
-        return switch (random.nextInt(12)) {
+        return switch (random.nextInt(14)) {
+            case 12, 13 -> ErasureTarget.list(hostile(6), hostile(HOSTILE.size()));
             case 0 -> ErasureTarget.namespace();
             case 1, 2, 3 -> ErasureTarget.agent(hostile(6));
             case 4, 5, 6, 7 -> ErasureTarget.prefix(hostile(6), random.nextBoolean() ? "a" : hostile(6));

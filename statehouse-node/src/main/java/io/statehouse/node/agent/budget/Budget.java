@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 record Budget(String subject, BudgetPeriod period) {
     private static final String NAMESPACE = "namespace";
     private static final String AGENT = "agent:";
-    private static final String SESSION = "session:";
+    static final String SESSION = "session:";
     private static final String LABEL = "label:";
 
     private static final int LABELS_MAX = 16;

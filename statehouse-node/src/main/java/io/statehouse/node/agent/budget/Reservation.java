@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param isHeld false if the reservation has expired, which freed its amounts
  */
 record Reservation(String id, DocumentBuilder document, long version, List<HeldPlace> places, boolean isHeld) {
+    static final String PREFIX = "reservation/";
+
     /** How long a reservation can be settled and read. */
     private static final Duration KEPT = Duration.ofDays(30);
 
@@ -37,7 +39,7 @@ record Reservation(String id, DocumentBuilder document, long version, List<HeldP
     record HeldPlace(Account.Place at, int number, long version) {}
 
     static Key key(MethodCall call, String id) {
-        return call.agent(ReservedKeys.SPENDING).key("reservation/" + id);
+        return call.agent(ReservedKeys.SPENDING).key(PREFIX + id);
     }
 
     static KeyOperation put(MethodCall call, String id, DocumentBuilder document) {
@@ -78,7 +80,7 @@ record Reservation(String id, DocumentBuilder document, long version, List<HeldP
     }
 
     /** The first version of the document has no {@code reserved_ms}, because its commit time is the reservation time. */
-    private static long reservedMillis(DocumentBuilder document, long writtenMillis) {
+    static long reservedMillis(DocumentBuilder document, long writtenMillis) {
         return document.has("reserved_ms") ? document.number("reserved_ms") : writtenMillis;
     }
 

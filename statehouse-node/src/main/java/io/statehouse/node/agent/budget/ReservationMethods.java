@@ -143,6 +143,7 @@ public final class ReservationMethods {
             operations.add(account.passGate(call));
         }
         wanted.document.with("day", day.name()).with("held", DocumentBuilder.list(held));
+        operations.addAll(SessionBudgets.list(call, wanted.document));
         operations.add(0, Reservation.put(call, wanted.id, wanted.document));
         conditions.add(new CommitCondition.Absent(Reservation.key(call, wanted.id)));
         return recording.propose(view, operations, conditions);
