@@ -162,7 +162,7 @@ public interface ReplicatedLog extends AutoCloseable {
     }
 
     /**
-     * Starts the disk cleanup for all finished erasures without waiting for the hourly run, and returns immediately. It
+     * Starts the disk cleanup for all finished erasures without waiting for its interval, and returns immediately. It
      * takes effect only on the leader and is lost on a leader change, so repeat it while waiting for a receipt.
      */
     default void requestScrub() {}

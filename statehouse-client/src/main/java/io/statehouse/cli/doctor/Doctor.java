@@ -42,7 +42,7 @@ final class Doctor {
             "raft.tls.cert",
             "raft.tls.key");
 
-    /** A cleanup starts within an hour, so after this long it is stuck. */
+    /** A cleanup starts within 18 hours, so after this long it is stuck. */
     static final Duration CLEANUP_WARNING = Duration.ofHours(24);
 
     private static final String CLUSTER = "cluster";

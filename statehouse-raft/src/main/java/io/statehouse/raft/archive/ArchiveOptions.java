@@ -10,8 +10,8 @@ import java.time.Duration;
  * @param baseInterval the time between bases
  * @param baseCommits the number of commits after which a base is taken early
  * @param keep how far back a restore must be possible
- * @param cleanupWait how long the disk cleanup after an erasure waits for the archive. It then cancels a base upload, or purges
- *     entries that are not archived, which leaves a gap
+ * @param cleanupWait how long the disk cleanup after an erasure waits for the log's upload. It then purges entries that
+ *     are not archived, which leaves a gap
  */
 public record ArchiveOptions(
         ObjectStore store,

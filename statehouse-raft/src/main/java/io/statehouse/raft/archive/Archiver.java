@@ -169,11 +169,6 @@ public final class Archiver implements AutoCloseable {
         return options.cleanupWait();
     }
 
-    /** Cancels a base upload whose checkpoint is from before a {@link System#nanoTime}. The next one reuses its pieces. */
-    public void cancelBaseBegunBefore(long nanos) {
-        bases.cancelIfBegunBefore(nanos);
-    }
-
     public ArchiveStatus status() {
         boolean isLeader = member.isLeading();
         List<ArchiveStatus.Window> windows = shipper.isResumed() ? catalog.windows() : List.of();

@@ -46,11 +46,6 @@ final class BaseUpload {
     /** The pieces of the SST files that were read before, which spares reading them again. A restart only costs that read. */
     private final Map<FileIdentity, List<Manifest.Piece>> known = new HashMap<>();
 
-    /** Guarded by this: the thread that has a checkpoint open, and since when. */
-    private @Nullable Thread reader;
-
-    private long readerSinceNanos;
-
     /**
      * Identifies an SST file, which never changes. The name is not enough, because an installed snapshot reuses names. A checkpoint
      * links the file, so the inode and the time are the same in each.
@@ -97,26 +92,11 @@ final class BaseUpload {
         }
     }
 
-    /** Interrupts the upload if it has had its checkpoint since before a {@link System#nanoTime}. */
-    synchronized void cancelIfBegunBefore(long nanos) {
-        if (reader != null && readerSinceNanos - nanos <= 0) {
-            LOG.warn("canceling a base upload, because its checkpoint holds erased data member={}", member.id());
-            reader.interrupt();
-            reader = null;
-        }
-    }
-
-    private synchronized void setReader(@Nullable Thread thread) {
-        reader = thread;
-        readerSinceNanos = System.nanoTime();
-    }
-
     private Uploaded uploadCheckpoint(Map<String, Long> stored) throws IOException {
         // Read before the checkpoint, for which it then holds too.
         CommitTs clean =
                 member.replica().query(state -> state.cleanups().latest().closedThrough());
         long now = member.clock().millis();
-        setReader(Thread.currentThread());
         try (StateCopy copy = member.replica().copyFileByFile(member.directory())) {
             var files = new Pass(copy, stored);
             List<Manifest.File> uploaded = files.uploadAll();
@@ -129,8 +109,6 @@ final class BaseUpload {
             return new Uploaded(
                     new BaseName(mark, archive.keys().writer().id()),
                     new Manifest(StateHashes.of(holds), clean, files.sentBytes, uploaded));
-        } finally {
-            setReader(null);
         }
     }
 

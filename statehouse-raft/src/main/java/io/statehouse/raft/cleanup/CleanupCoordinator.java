@@ -96,7 +96,9 @@ public final class CleanupCoordinator extends PeriodicTask {
         var scrubbers = cluster.scrubbers();
         var round = new CleanupRound(scrubbers.keySet(), statuses(scrubbers), isJoining);
         previous = round;
-        for (String member : round.due(last, urgentThrough, clock.millis(), rounds++)) {
+        Duration interval = CleanupRound.interval(
+                leader.query(state -> state.storeStatistics().fileBytes()));
+        for (String member : round.due(last, urgentThrough, interval, clock.millis(), rounds++)) {
             // The next poll shows whether it has started.
             var unused = Objects.requireNonNull(scrubbers.get(member)).apply(Scrubber.request(last));
         }

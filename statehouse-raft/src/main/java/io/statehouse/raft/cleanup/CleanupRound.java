@@ -23,10 +23,21 @@ import java.util.TreeMap;
 record CleanupRound(Set<String> members, SortedMap<String, CleanupStatus> responses, boolean isJoining) {
     static final CleanupRound NONE = new CleanupRound(Set.of(), new TreeMap<>(), false);
 
-    /** A cleanup rewrites whole tables, so erasures that are not urgent share one. */
-    static final Duration INTERVAL = Duration.ofHours(1);
+    /** Each hour between two cleanups allows for this much of the store. */
+    private static final long STORE_BYTES_PER_HOUR = 32L << 20;
+
+    /** Leaves six hours for all members to finish before the alert that erased data is a day old. */
+    private static final int INTERVAL_HOURS_MAX = 18;
 
     static final String NO_RESPONSE = "a response";
+
+    /**
+     * Returns the time between two cleanups of a member. A cleanup rewrites much of the store, which the next base then uploads, so
+     * erasures that are not urgent share one.
+     */
+    static Duration interval(long storeBytes) {
+        return Duration.ofHours(Math.clamp(storeBytes / STORE_BYTES_PER_HOUR, 1, INTERVAL_HOURS_MAX));
+    }
 
     /**
      * Returns the members that should start a cleanup now: all of them for an urgent erasure, and otherwise one at a time, so that
@@ -34,7 +45,7 @@ record CleanupRound(Set<String> members, SortedMap<String, CleanupStatus> respon
      *
      * @param turn counts the rounds, so that a member that cannot start yet does not hold up the others
      */
-    List<String> due(CommitTs lastFinished, CommitTs urgentThrough, long nowMillis, long turn) {
+    List<String> due(CommitTs lastFinished, CommitTs urgentThrough, Duration interval, long nowMillis, long turn) {
         List<String> idle = responses.keySet().stream()
                 .filter(id -> status(id).phase() == Phase.IDLE && lastFinished.isAfter(mark(id).through()))
                 .toList();
@@ -45,7 +56,7 @@ record CleanupRound(Set<String> members, SortedMap<String, CleanupStatus> respon
             return urgent;
         }
         List<String> rested = idle.stream()
-                .filter(id -> Math.abs(nowMillis - mark(id).wallMillis()) >= INTERVAL.toMillis())
+                .filter(id -> Math.abs(nowMillis - mark(id).wallMillis()) >= interval.toMillis())
                 .toList();
         return rested.isEmpty() ? rested : List.of(rested.get(Math.floorMod(turn, rested.size())));
     }

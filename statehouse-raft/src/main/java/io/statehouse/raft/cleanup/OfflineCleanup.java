@@ -20,7 +20,8 @@ public final class OfflineCleanup {
         Scrub scrub;
         try (StateMachine state = StateMachine.open(RocksStore.open(database), Limits.DEFAULT)) {
             mark = new CleanMark(state.erasures().lastFinished(), state.logWallMillis());
-            scrub = state.scrub(CleanupScope.after(directory.cleanMark().through(), state.erasures()));
+            CleanMark before = directory.cleanMark();
+            scrub = state.scrub(CleanupScope.after(before.through(), before, state.erasures()));
             if (!scrub.hasRoom() || !scrub.compact()) {
                 return false;
             }

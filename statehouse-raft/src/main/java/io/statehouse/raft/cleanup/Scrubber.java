@@ -118,7 +118,7 @@ public final class Scrubber implements AutoCloseable {
         if (target.isAfter(through) || through.isAfter(applied.commitTs()) || !through.isAfter(clean)) {
             return null;
         }
-        Scrub scrub = state.scrub(CleanupScope.after(clean, state.erasures()));
+        Scrub scrub = state.scrub(CleanupScope.after(clean, mark, state.erasures()));
         return new Job(database, through, applied.position().index(), scrub);
     }
 
@@ -169,16 +169,13 @@ public final class Scrubber implements AutoCloseable {
         }
     }
 
-    /** Checkpoints link the old SST files and copy the old MANIFEST. Later ones are clean. */
+    /**
+     * Checkpoints link the old SST files and copy the old MANIFEST. Later ones are clean. A base is never canceled, or a large one might
+     * never finish; one that stalls fails on the timeout of its call.
+     */
     private void awaitCopies(Job job) throws IOException {
         long lastCopy = directory.lastCopyNumber();
-        long began = System.nanoTime();
-        await(job, Phase.COPIES, () -> {
-            if (archiver != null && !waitsForArchive(began)) {
-                archiver.cancelBaseBegunBefore(began);
-            }
-            return !directory.hasCopiesUpTo(lastCopy);
-        });
+        await(job, Phase.COPIES, () -> !directory.hasCopiesUpTo(lastCopy));
     }
 
     /** Erasure takes precedence over a stalled archive, which then reports a gap and takes a new base. */

@@ -7,6 +7,7 @@ import io.statehouse.raft.disk.CleanMark;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.command.CleanupProgress;
 import io.statehouse.statemachine.command.MemberCleanup;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 class CleanupRoundTest {
     private static final CommitTs LAST = new CommitTs(20);
     private static final long NOW = 1_800_000_000_000L;
+    private static final Duration INTERVAL = Duration.ofHours(3);
     private static final Set<String> MEMBERS = Set.of("n1", "n2");
     private static final CleanupStatus CLEAN = status(20, NOW, Phase.IDLE);
     private static final CleanupStatus DIRTY = status(0, 0, Phase.IDLE);
@@ -79,22 +81,31 @@ class CleanupRoundTest {
 
     @Test
     void membersTakeTurnsUnlessTheErasureIsUrgent() {
-        assertThat(round(DIRTY, DIRTY).due(LAST, CommitTs.ZERO, NOW, 0)).containsExactly("n1");
-        assertThat(round(DIRTY, DIRTY).due(LAST, CommitTs.ZERO, NOW, 1)).containsExactly("n2");
-        assertThat(round(status(0, 0, Phase.COMPACTION), DIRTY).due(LAST, CommitTs.ZERO, NOW, 0))
-                .isEmpty();
-        assertThat(round(status(0, 0, Phase.COPIES), DIRTY).due(LAST, CommitTs.ZERO, NOW, 0))
+        assertThat(round(DIRTY, DIRTY).due(LAST, CommitTs.ZERO, INTERVAL, NOW, 0))
+                .containsExactly("n1");
+        assertThat(round(DIRTY, DIRTY).due(LAST, CommitTs.ZERO, INTERVAL, NOW, 1))
                 .containsExactly("n2");
-        assertThat(round(DIRTY, DIRTY).due(LAST, LAST, NOW, 0)).containsExactly("n1", "n2");
+        assertThat(round(status(0, 0, Phase.COMPACTION), DIRTY).due(LAST, CommitTs.ZERO, INTERVAL, NOW, 0))
+                .isEmpty();
+        assertThat(round(status(0, 0, Phase.COPIES), DIRTY).due(LAST, CommitTs.ZERO, INTERVAL, NOW, 0))
+                .containsExactly("n2");
+        assertThat(round(DIRTY, DIRTY).due(LAST, LAST, INTERVAL, NOW, 0)).containsExactly("n1", "n2");
     }
 
     @Test
-    void aMemberCleansAtMostHourlyUnlessTheErasureIsUrgent() {
+    void aMemberCleansOncePerIntervalUnlessTheErasureIsUrgent() {
         var recent = round(CLEAN, status(10, NOW, Phase.IDLE));
-        long hourLater = NOW + CleanupRound.INTERVAL.toMillis();
+        long later = NOW + INTERVAL.toMillis();
 
-        assertThat(recent.due(LAST, CommitTs.ZERO, hourLater - 1, 0)).isEmpty();
-        assertThat(recent.due(LAST, CommitTs.ZERO, hourLater, 0)).containsExactly("n2");
-        assertThat(recent.due(LAST, LAST, NOW, 0)).containsExactly("n2");
+        assertThat(recent.due(LAST, CommitTs.ZERO, INTERVAL, later - 1, 0)).isEmpty();
+        assertThat(recent.due(LAST, CommitTs.ZERO, INTERVAL, later, 0)).containsExactly("n2");
+        assertThat(recent.due(LAST, LAST, INTERVAL, NOW, 0)).containsExactly("n2");
+    }
+
+    @Test
+    void largerStoresCleanLessOftenButWithinADay() {
+        assertThat(CleanupRound.interval(0)).hasHours(1);
+        assertThat(CleanupRound.interval(320L << 20)).hasHours(10);
+        assertThat(CleanupRound.interval(1L << 40)).hasHours(18);
     }
 }

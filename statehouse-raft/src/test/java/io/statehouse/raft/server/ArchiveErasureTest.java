@@ -128,12 +128,15 @@ class ArchiveErasureTest {
         try (var cluster = rig.start(1)) {
             CommitTs early = put(cluster, name, value);
             sync(cluster);
-            rig.stall((operation, object) -> object.contains("/pieces/") && operation.equals("put"));
+            rig.stall((operation, object) -> operation.equals("put") && !object.contains("/pieces/"));
+            ArchiveRig.Hook stalling = rig.hook;
+            rig.hook = (operation, object) -> {
+                stalling.before(operation, object);
+                if (operation.equals("put") && object.contains("/pieces/")) {
+                    throw new IOException("timed out");
+                }
+            };
             put(cluster, "base");
-            rig.awaitStalledCall();
-            assertThat(search(directory.resolve("live")).get(value))
-                    .anyMatch(file -> file.toString().contains("checkpoint"));
-            rig.stall((operation, object) -> operation.equals("put"));
             CommitTs finished = erase(cluster, name);
 
             awaitClean(cluster);
@@ -150,6 +153,33 @@ class ArchiveErasureTest {
             String restored =
                     rig.restored(new RestorePoint.AtCommit(early), state -> LocalCluster.valueOf(state, name));
             assertThat(restored).isEmpty();
+        }
+    }
+
+    @Test
+    void cleanupLetsASlowBaseFinishAndThenRemovesItsCheckpoint() throws IOException {
+        rig.cleanupWait = Duration.ofMillis(100);
+        rig.baseCommits = 5;
+        try (var cluster = rig.start(1)) {
+            rig.stall((operation, object) -> object.contains("/pieces/") && operation.equals("put"));
+            put(cluster, name, value);
+            List.of("a", "b", "c", "d").forEach(key -> put(cluster, key));
+            rig.awaitStalledCall();
+            CommitTs based = onLeader(cluster, state -> state.progress().commitTs());
+            assertThat(search(directory.resolve("live")).get(value))
+                    .anyMatch(file -> file.toString().contains("checkpoint"));
+            erase(cluster, name);
+
+            await().atMost(TIMEOUT).during(rig.cleanupWait.multipliedBy(20)).until(() -> {
+                cluster.log("n1").requestScrub();
+                return onLeader(cluster, state -> state.cleanups().latest().members()).stream()
+                        .anyMatch(member -> member.waitingFor().contains("a backup"));
+            });
+            rig.resume();
+
+            awaitBase(cluster, base -> base.at().equals(based));
+            awaitClean(cluster);
+            assertThat(search(directory.resolve("live"))).isEmpty();
         }
     }
 

@@ -41,6 +41,7 @@ import io.statehouse.statemachine.state.KeptReply;
 import io.statehouse.statemachine.state.LiveTimeline;
 import io.statehouse.statemachine.state.Retained;
 import io.statehouse.statemachine.state.Usage;
+import io.statehouse.statemachine.storage.KeyRange;
 import io.statehouse.statemachine.storage.Scrub;
 import io.statehouse.statemachine.storage.Store;
 import io.statehouse.statemachine.storage.StoreStatistics;
@@ -207,9 +208,9 @@ public final class StateMachine implements AutoCloseable {
     }
 
     /** Begins to remove the rows that applied entries have deleted or overwritten from the files of the store. */
-    public Scrub scrub(Map<Table, byte[]> firstKeys) {
+    public Scrub scrub(Map<Table, List<KeyRange>> ranges) {
         synchronized (publisher.wholeEntry()) {
-            return store.scrub(firstKeys);
+            return store.scrub(ranges);
         }
     }
 

@@ -103,27 +103,36 @@ public final class Compactor {
     }
 
     /**
-     * Replaces every file of a table that has keys from the given one on, dropping all rows that no snapshot can see.
+     * Replaces every file of a table that has keys in the ranges, dropping all rows that no snapshot can see.
      *
      * @return false if one of these files is still in use, because the compaction was canceled or the store was closed
      */
-    synchronized boolean rewrite(Table table, byte[] first) {
-        if (isClosed) {
-            return false;
-        }
-        Set<String> old = files(table).namesFrom(first);
-        // kForceOptimized would skip the output of a compaction that began while an earlier snapshot was still open.
+    synchronized boolean rewrite(Table table, List<KeyRange> ranges) {
+        return !isClosed && files(table).join(ranges).stream().allMatch(range -> !isClosed && rewrite(table, range));
+    }
+
+    private synchronized boolean rewrite(Table table, KeyRange range) {
+        TableFiles before = files(table);
+        Set<String> old = before.namesIn(range);
+        // kForceOptimized does not rewrite its own output again. It would also skip the output of a compaction that
+        // began while an
+        // earlier snapshot was still open, and may leave tombstones, whose keys hold names in every table but the
+        // journal.
+        BottommostLevelCompaction bottommost = table == Table.JOURNAL && !before.isAnyBeingCompacted()
+                ? BottommostLevelCompaction.kForceOptimized
+                : BottommostLevelCompaction.kForce;
+        byte[] first = range.from().length == 0 ? null : range.from();
         return old.isEmpty()
-                || (compactRange(table, first.length == 0 ? null : first, null, BottommostLevelCompaction.kForce)
+                || (compactRange(table, first, range.to(), bottommost)
                         && !isClosed
-                        && Collections.disjoint(old, files(table).namesFrom(first)));
+                        && Collections.disjoint(old, files(table).namesIn(range)));
     }
 
     /** Returns the names of the SST files in use, or none if the store is closed. */
     synchronized Set<String> liveFiles() {
         Set<String> names = new HashSet<>();
         for (Table table : tables.keySet()) {
-            names.addAll(isClosed ? Set.of() : files(table).namesFrom(new byte[0]));
+            names.addAll(isClosed ? Set.of() : files(table).namesIn(KeyRange.all()));
         }
         return names;
     }

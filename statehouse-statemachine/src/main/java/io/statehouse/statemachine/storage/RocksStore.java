@@ -289,8 +289,8 @@ public final class RocksStore implements Store {
     }
 
     @Override
-    public Scrub scrub(Map<Table, byte[]> firstKeys) {
-        return new Scrub(this, Path.of(database().getName()), new EnumMap<>(firstKeys));
+    public Scrub scrub(Map<Table, List<KeyRange>> ranges) {
+        return new Scrub(this, Path.of(database().getName()), new EnumMap<>(ranges));
     }
 
     Set<RocksSnapshot> openSnapshots() {

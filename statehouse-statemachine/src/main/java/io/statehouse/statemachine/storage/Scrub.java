@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -21,17 +22,17 @@ public final class Scrub {
     private final Path directory;
     private final Set<RocksSnapshot> earlierReaders;
 
-    /** The tables that are still to be compacted, each with the first key to compact. */
-    private final Map<Table, byte[]> pending;
+    /** The tables that are still to be compacted, each with the keys to compact. */
+    private final Map<Table, List<KeyRange>> pending;
 
     /** The files that were on disk but not in use after the compaction, and are still so. */
     private final Set<String> obsolete = new HashSet<>();
 
-    Scrub(RocksStore store, Path directory, Map<Table, byte[]> from) {
+    Scrub(RocksStore store, Path directory, Map<Table, List<KeyRange>> ranges) {
         this.store = store;
         this.directory = directory;
         this.earlierReaders = store.openSnapshots();
-        this.pending = from;
+        this.pending = ranges;
     }
 
     /** Returns whether the store was closed, after which this scrub cannot finish. */

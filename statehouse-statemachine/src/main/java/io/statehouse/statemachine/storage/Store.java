@@ -1,6 +1,7 @@
 package io.statehouse.statemachine.storage;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -40,9 +41,9 @@ public interface Store extends Rows, AutoCloseable {
     /**
      * Begins to remove deleted and overwritten rows from the files. Only a store on disk supports it.
      *
-     * @param firstKeys the tables to rewrite, each from this key to its end
+     * @param ranges the keys to rewrite in each table
      */
-    default Scrub scrub(Map<Table, byte[]> firstKeys) {
+    default Scrub scrub(Map<Table, List<KeyRange>> ranges) {
         throw new UnsupportedOperationException("this store has no files");
     }
 

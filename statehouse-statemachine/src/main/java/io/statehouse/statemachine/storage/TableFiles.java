@@ -1,5 +1,6 @@
 package io.statehouse.statemachine.storage;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -58,12 +59,42 @@ final class TableFiles {
         return metadata.size();
     }
 
-    /** Returns the names, without a directory, of the files that have keys from the given one on. */
-    Set<String> namesFrom(byte[] first) {
+    /** Returns the names, without a directory, of the files that may have keys in a range. */
+    Set<String> namesIn(KeyRange range) {
         return all().stream()
-                .filter(file -> Arrays.compareUnsigned(file.largestKey(), first) >= 0)
+                .filter(file -> overlaps(file, range))
                 .map(file -> file.fileName().substring(file.fileName().lastIndexOf('/') + 1))
                 .collect(Collectors.toSet());
+    }
+
+    boolean isAnyBeingCompacted() {
+        return all().stream().anyMatch(SstFileMetaData::beingCompacted);
+    }
+
+    /** Sorts ranges, and joins those that overlap or share a file of the last level, which would otherwise be rewritten for each. */
+    List<KeyRange> join(List<KeyRange> ranges) {
+        List<SstFileMetaData> last = metadata.levels().stream()
+                .map(LevelMetaData::files)
+                .filter(files -> !files.isEmpty())
+                .reduce(List.of(), (upper, lower) -> lower);
+        List<KeyRange> joined = new ArrayList<>();
+        for (KeyRange next : ranges.stream()
+                .sorted(Comparator.comparing(KeyRange::from, Arrays::compareUnsigned))
+                .toList()) {
+            if (joined.isEmpty() || areApart(joined.getLast(), next, last)) {
+                joined.add(next);
+            } else {
+                KeyRange before = joined.removeLast();
+                byte[] end = before.to();
+                joined.add(end == null || next.isBeyond(end) ? before : KeyRange.between(before.from(), next.to()));
+            }
+        }
+        return joined;
+    }
+
+    private static boolean areApart(KeyRange lower, KeyRange upper, List<SstFileMetaData> files) {
+        return lower.isBeyond(upper.from())
+                && files.stream().noneMatch(file -> overlaps(file, lower) && overlaps(file, upper));
     }
 
     /** Returns the size of the files that a compaction of the garbage would read. Universal compaction reads them all. */
@@ -135,6 +166,10 @@ final class TableFiles {
         return metadata.levels().stream()
                 .flatMap(level -> level.files().stream())
                 .toList();
+    }
+
+    private static boolean overlaps(SstFileMetaData file, KeyRange range) {
+        return !range.isBeyond(file.smallestKey()) && !range.isBefore(file.largestKey());
     }
 
     private static boolean overlaps(SstFileMetaData file, byte[] first, byte[] last) {
