@@ -20,6 +20,7 @@ import picocli.CommandLine.Command;
             CompareCommand.class,
             CoreCommand.class,
             FailoverCommand.class,
+            ForgetCommand.class,
             GreedyCommand.class,
             GrowthCommand.class,
             LargeCommand.class,

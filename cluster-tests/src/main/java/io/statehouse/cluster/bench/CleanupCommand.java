@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         description = {
             "Latency of other commits while three nodes clean their disks after erasures.",
-            "The worst case: all nodes clean at once, back to back, and rewrite the whole journal."
+            "The worst case: all nodes clean at once, back to back."
         })
 final class CleanupCommand extends Benchmark {
     private static final int MEGABYTES_MAX = 100_000;

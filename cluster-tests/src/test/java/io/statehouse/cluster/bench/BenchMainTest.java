@@ -34,6 +34,7 @@ class BenchMainTest {
                         "compare",
                         "core",
                         "failover",
+                        "forget",
                         "greedy",
                         "growth",
                         "large",
@@ -57,6 +58,7 @@ class BenchMainTest {
             failover --kills 0                    | --kills is 0; it must be 1 to 10000
             failover --systems redis              | unknown system redis; there are statehouse, etcd
             failover --election-millis 5          | --election-millis is 5; it must be 100 to 25000
+            forget --days 31                      | --days is 31; it must be 1 to 30
             greedy --seconds 9                    | --seconds is 9; it must be 1 to 8
             growth --events 100000                | --events is 100000; it must be two different numbers
             growth --events 9999,100000           | a store of 9999 events; it must be at least 10000
