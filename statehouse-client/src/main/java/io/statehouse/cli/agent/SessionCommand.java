@@ -17,6 +17,7 @@ import io.statehouse.proto.agent.EventContract.GetState;
 import io.statehouse.proto.agent.EventContract.GetTotals;
 import io.statehouse.proto.agent.EventContract.StateInfo;
 import io.statehouse.proto.agent.SessionContract.SessionInfo;
+import io.statehouse.proto.text.TypedTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -114,6 +116,10 @@ public final class SessionCommand {
         static @Nullable String time(String option, String text) {
             if (text.isEmpty()) {
                 return null;
+            }
+            Optional<Instant> epoch = TypedTime.epoch(text);
+            if (epoch.isPresent()) {
+                return epoch.get().toString();
             }
             if (Moment.parse(text) instanceof Moment.Time moment) {
                 return moment.time().toString();

@@ -2,6 +2,7 @@ package io.statehouse.cli.input;
 
 import io.statehouse.client.Read;
 import io.statehouse.proto.text.AmbiguousAmountException;
+import io.statehouse.proto.text.AmbiguousTimeException;
 import io.statehouse.proto.text.TypedTime;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -22,7 +23,7 @@ public sealed interface Moment {
         }
         try {
             return new Time(TypedTime.parse(text, Instant.now()));
-        } catch (AmbiguousAmountException e) {
+        } catch (AmbiguousAmountException | AmbiguousTimeException e) {
             throw new UsageError(String.valueOf(e.getMessage()), e);
         } catch (DateTimeException e) {
             throw new UsageError(

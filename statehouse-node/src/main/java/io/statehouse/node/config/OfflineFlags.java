@@ -2,13 +2,16 @@ package io.statehouse.node.config;
 
 import io.statehouse.node.audit.AuditPlace;
 import io.statehouse.proto.text.AmbiguousAmountException;
+import io.statehouse.proto.text.AmbiguousTimeException;
 import io.statehouse.proto.text.TypedTime;
 import io.statehouse.raft.backup.RestorePoint;
 import io.statehouse.statemachine.CommitTs;
 import java.nio.file.Path;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -79,11 +82,12 @@ final class OfflineFlags {
                         "FILE",
                         "Apply the later erasures in this file, which statehousectl erasure export wrote."))
                 .addOption(option(TO_COMMIT_TS, Long.class, "COMMIT_TS", "Restore up to and including this commit."))
-                .addOption(option(
-                        TO_TIME,
-                        String.class,
-                        "TIME",
-                        "Restore up to the last commit at or before this time, such as 2026-11-21T10:15:30Z."));
+                .addOption(
+                        option(
+                                TO_TIME,
+                                String.class,
+                                "TIME",
+                                "Restore up to the last commit at or before this time: 2026-11-21T10:15:30Z, '2026-11-21 11:15 Europe/Berlin', or Unix time."));
     }
 
     private static CommandSpec salvage(CommandSpec spec) {
@@ -195,12 +199,20 @@ final class OfflineFlags {
             if (TypedTime.lacksZone(time)) {
                 throw new DateTimeException("no zone");
             }
-            return TypedTime.parse(time, Instant.now()).toEpochMilli();
-        } catch (AmbiguousAmountException e) {
+            Instant now = Instant.now();
+            Optional<Instant> epoch = TypedTime.epoch(time);
+            // A date without separators, such as 2026112110, would be a time many years ahead.
+            if (epoch.isPresent() && epoch.get().isAfter(now.plus(Duration.ofDays(1)))) {
+                throw new ConfigException(
+                        TO_TIME + ": as Unix time, '" + time + "' is " + epoch.get() + ", which is in the future");
+            }
+            return epoch.orElseGet(() -> TypedTime.parse(time, now)).toEpochMilli();
+        } catch (AmbiguousAmountException | AmbiguousTimeException e) {
             throw new ConfigException(TO_TIME + ": " + e.getMessage());
         } catch (DateTimeException e) {
             throw new ConfigException(
-                    TO_TIME + ": '" + time + "' is not a time with a zone, such as 2026-11-21T10:15:30Z");
+                    TO_TIME + ": '" + time
+                            + "' is not a time with a zone, such as 2026-11-21T10:15:30Z or '2026-11-21 11:15 Europe/Berlin', or Unix time, such as 1795256130");
         }
     }
 }

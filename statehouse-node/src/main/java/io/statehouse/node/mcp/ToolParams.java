@@ -5,6 +5,7 @@ import io.statehouse.node.agent.method.Params;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.service.ReadPoint;
 import io.statehouse.proto.text.AmbiguousAmountException;
+import io.statehouse.proto.text.AmbiguousTimeException;
 import io.statehouse.proto.text.TypedTime;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
@@ -122,7 +123,7 @@ final class ToolParams {
         }
         try {
             return new ReadPoint.Moment.AtWall(TypedTime.parse(text, now).toEpochMilli());
-        } catch (AmbiguousAmountException e) {
+        } catch (AmbiguousAmountException | AmbiguousTimeException e) {
             throw Refusals.invalid(name, String.valueOf(e.getMessage()));
         } catch (DateTimeException | ArithmeticException e) {
             throw Refusals.invalid(
