@@ -163,6 +163,12 @@ groups:
         annotations:
           summary: "The newest base of {{ or $labels.cluster $labels.job }} is older than two base intervals"
           action: "Check the leader's log. Restores take longer and nothing expires until a base is uploaded."
+      - alert: StatehouseArchiveDrillFailed
+        expr: max by (job, cluster) (statehouse_archive_drill_failed) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "The last drill of {{ or $labels.cluster $labels.job }}'s archive failed"
+          action: "The drill's output names the cause. The leader repairs damage with a full base; then run the drill again."
       - alert: StatehouseArchiveNotDrilled
         expr: time() - max by (job, cluster) (statehouse_archive_drill_timestamp_seconds and statehouse_archive_enabled == 1) > 8 * 86400
         for: 6h

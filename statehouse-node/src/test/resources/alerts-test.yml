@@ -46,6 +46,8 @@ tests:
       - { series: 'statehouse_archive_lag_seconds{job="statehouse", cluster="b", instance="b1"}', values: 2x20 }
       - { series: 'statehouse_archive_failing{job="statehouse", cluster="a", instance="a1"}', values: 1x20 }
       - { series: 'statehouse_archive_failing{job="statehouse", cluster="b", instance="b1"}', values: 1 1 0x18 }
+      - { series: 'statehouse_archive_drill_failed{job="statehouse", cluster="a", instance="a1"}', values: 1 1 0x18 }
+      - { series: 'statehouse_archive_drill_failed{job="statehouse", cluster="b", instance="b1"}', values: 1x20 }
       - { series: 'statehouse_archive_enabled{job="statehouse", cluster="a", instance="a1"}', values: 1x20 }
       - { series: 'statehouse_archive_enabled{job="statehouse", cluster="b", instance="b1"}', values: 1x20 }
       - { series: 'statehouse_archive_enabled{job="statehouse", cluster="b", instance="b2"}', values: 0x20 }
@@ -55,6 +57,7 @@ tests:
         eval_time: 20m
         exp_samples:
           - { labels: '{alertname="StatehouseArchiveBehind", cluster="a"}', value: 1 }
+          - { labels: '{alertname="StatehouseArchiveDrillFailed", cluster="b"}', value: 1 }
           - { labels: '{alertname="StatehouseArchiveFailing", cluster="a"}', value: 1 }
           - { labels: '{alertname="StatehouseArchiveNotOnAllMembers", cluster="b"}', value: 1 }
   - name: a new gap alerts, but an old one does not after a change of leader

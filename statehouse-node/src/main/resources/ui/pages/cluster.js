@@ -84,7 +84,7 @@ function ArchiveFacts({ status }) {
         <dt>Restorable</dt><dd>${windows.length ? windows.map((/** @type {any} */ range) => html`<div>${point(range.firstCommitTs, range.firstMs)} to ${point(range.lastCommitTs, range.lastMs)}</div>`) : "unknown"}</dd>
         <dt>Gaps</dt><dd>${gaps ? html`<span class="chip minus">${plural(gaps, "gap")}</span>` : "none"}</dd>
         <dt>Last base</dt><dd>${lastBase ? `${age(lastBase.takenMs)}, sent ${bytes(Number(lastBase.sentBytes))} of ${bytes(Number(lastBase.bytes))}` : "none"}</dd>
-        <dt>Last drill</dt><dd>${Number(status.lastDrillMs) ? `passed ${age(status.lastDrillMs)}` : "none"}</dd></dl>`;
+        <dt>Last drill</dt><dd>${Number(status.failedDrillMs) ? html`<span class="dot bad" /> failed ${age(status.failedDrillMs)}` : Number(status.lastDrillMs) ? `passed ${age(status.lastDrillMs)}` : "none"}</dd></dl>`;
 }
 
 /** Shows the leader's view of the continuous backup. */

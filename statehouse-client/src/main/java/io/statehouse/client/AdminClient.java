@@ -13,6 +13,7 @@ import io.statehouse.proto.v1.RemoveMember;
 import io.statehouse.proto.v1.ReplaceMember;
 import io.statehouse.proto.v1.ResetLogTimeRequest;
 import io.statehouse.proto.v1.SyncArchiveRequest;
+import io.statehouse.proto.v1.TakeArchiveBaseRequest;
 import io.statehouse.proto.v1.TakeSnapshotRequest;
 import io.statehouse.proto.v1.TransferLeadershipRequest;
 import io.statehouse.proto.v1.TransferLeadershipResponse;
@@ -304,6 +305,29 @@ public final class AdminClient {
                     "the archive did not catch up in time: it is "
                             + status.lag().toSeconds() + " s behind"
                             + (status.failure().isEmpty() ? "" : "; " + status.failure()),
+                    null);
+        }
+        return status;
+    }
+
+    /**
+     * Uploads a base now, and then waits like {@link #syncArchive}.
+     *
+     * @param full whether to also upload the pieces that the archive already has, which replaces damaged ones
+     * @return the leader's view after the upload
+     * @throws StatehouseException.Refused if the leader has no archive
+     * @throws StatehouseException.Unavailable if the upload did not finish before the call timeout; it continues
+     */
+    public ArchiveStatus takeArchiveBase(boolean full) {
+        var request = TakeArchiveBaseRequest.newBuilder().setFull(full).build();
+        var response = caller.await(caller.longPoll(ClusterServiceGrpc.getTakeArchiveBaseMethod(), request));
+        ArchiveStatus status = ArchiveStatus.of(response.getStatus());
+        if (!response.getTaken()) {
+            throw new StatehouseException.Unavailable(
+                    "the base was not complete in time; "
+                            + (status.failure().isEmpty()
+                                    ? "its upload continues, and the archive's status shows when it is done"
+                                    : status.failure()),
                     null);
         }
         return status;

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param baseInterval the configured time between bases
  * @param lastDrill when a drill last passed, or null if none has
  * @param failure why the archive is failing now, or empty if it works
+ * @param failedDrill when a drill last failed, or null if none has since the last one that passed
+ * @param versioned whether the bucket keeps deleted objects as noncurrent versions
  */
 public record ArchiveStatus(
         String nodeId,
@@ -32,10 +34,55 @@ public record ArchiveStatus(
         @Nullable BaseSummary lastBase,
         Duration baseInterval,
         @Nullable Instant lastDrill,
-        String failure) {
+        String failure,
+        @Nullable Instant failedDrill,
+        boolean versioned) {
     /** Copies the list of windows. */
     public ArchiveStatus {
         windows = List.copyOf(windows);
+    }
+
+    /**
+     * Creates the status of an unversioned archive without a failed drill.
+     *
+     * @param nodeId the reporting node
+     * @param reportedAt that node's clock when it responded
+     * @param location the archive's URL or path
+     * @param encrypted whether the node encrypts what it uploads
+     * @param lag the age of the oldest log entry that a restore would not reach
+     * @param windows the ranges that can be restored
+     * @param gaps the number of ranges that cannot be restored
+     * @param lastBase the newest uploaded checkpoint, or null
+     * @param baseInterval the configured time between bases
+     * @param lastDrill when a drill last passed, or null
+     * @param failure why the archive is failing now, or empty
+     */
+    public ArchiveStatus(
+            String nodeId,
+            Instant reportedAt,
+            String location,
+            boolean encrypted,
+            Duration lag,
+            List<Window> windows,
+            int gaps,
+            @Nullable BaseSummary lastBase,
+            Duration baseInterval,
+            @Nullable Instant lastDrill,
+            String failure) {
+        this(
+                nodeId,
+                reportedAt,
+                location,
+                encrypted,
+                lag,
+                windows,
+                gaps,
+                lastBase,
+                baseInterval,
+                lastDrill,
+                failure,
+                null,
+                false);
     }
 
     /**
@@ -93,6 +140,8 @@ public record ArchiveStatus(
                         : null,
                 Duration.ofMillis(wire.getBaseIntervalMs()),
                 wire.getLastDrillMs() == 0 ? null : Instant.ofEpochMilli(wire.getLastDrillMs()),
-                wire.getFailure());
+                wire.getFailure(),
+                wire.getFailedDrillMs() == 0 ? null : Instant.ofEpochMilli(wire.getFailedDrillMs()),
+                wire.getVersioned());
     }
 }

@@ -56,13 +56,20 @@ final class ArchiveWork {
     private void describe(ArchiveSource.Contents cluster) {
         say("Cluster " + cluster.clusterId() + ": " + cluster.bases() + (cluster.bases() == 1 ? " base" : " bases")
                 + (cluster.keyIds().isEmpty() ? "" : ", encrypted with key " + String.join(" and ", cluster.keyIds()))
-                + (cluster.lastDrillMillis() == 0
-                        ? ", no drill"
-                        : ", last drill passed " + Instant.ofEpochMilli(cluster.lastDrillMillis())));
+                + ", " + lastDrill(cluster));
         for (ArchiveStatus.Window window : cluster.windows()) {
             say("  commit_ts " + window.first() + " to " + window.last() + ", "
                     + Instant.ofEpochMilli(window.firstMillis()) + " to " + Instant.ofEpochMilli(window.lastMillis()));
         }
+    }
+
+    private static String lastDrill(ArchiveSource.Contents cluster) {
+        if (cluster.failedDrillMillis() != 0) {
+            return "last drill failed " + Instant.ofEpochMilli(cluster.failedDrillMillis());
+        }
+        return cluster.lastDrillMillis() == 0
+                ? "no drill"
+                : "last drill passed " + Instant.ofEpochMilli(cluster.lastDrillMillis());
     }
 
     private void restore(ArchiveSource source, ArchiveCommand.Restore command) {

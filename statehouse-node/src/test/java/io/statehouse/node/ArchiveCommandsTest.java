@@ -125,6 +125,24 @@ class ArchiveCommandsTest {
         assertThat(run("restore", archive, "--list").out()).contains("last drill passed");
     }
 
+    @Test
+    void timeMayHaveAZoneNameOrBeUnixTime() {
+        // The archive is younger than these times, so a time that is understood is refused as a point.
+        for (String time : List.of("2020-01-01 10:00 CET", "2020-01-01 10:00 Europe/Berlin", "1577869200")) {
+            assertThat(restore("n1", "--to-time", time).err()).as(time).contains("no such point");
+        }
+        assertThat(restore("n1", "--to-time", "2020-01-01 10:00").err()).contains("not a time with a zone");
+        assertThat(restore("n1", "--to-time", "2020-01-01 10:00 CST").err()).contains("several time zones");
+        assertThat(restore("n1", "--to-time", "9026112110").err()).contains("in the future");
+    }
+
+    @Test
+    void failedDrillIsListed() {
+        assertThat(run("drill", archive, "--scratch", data("scratch")).code()).isEqualTo(ExitCode.BACKUP_REFUSED);
+
+        assertThat(run("restore", archive, "--list").out()).contains("last drill failed 20");
+    }
+
     private Result restore(String node, String flag, String value) {
         return run(
                 "restore",

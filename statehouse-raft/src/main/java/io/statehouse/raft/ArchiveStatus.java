@@ -15,8 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param gaps the number of ranges that cannot be restored, between the windows or after the last one
  * @param lastBase null until a base is known
  * @param lastDrillMillis when a drill last passed
+ * @param failedDrillMillis when a drill last failed, unless one has passed since
+ * @param isVersioned whether the store keeps deleted objects as noncurrent versions
  * @param erasures how far the archive reflects erasures
- * @param failure why uploading, listing or expiry is failing now, or null
+ * @param failure why uploading, listing or expiry is failing now, or the damage that is being repaired; otherwise null
  * @param failures failed attempts since this member started
  * @param sentBytes bytes uploaded since this member started
  */
@@ -29,6 +31,8 @@ public record ArchiveStatus(
         int gaps,
         @Nullable BaseSummary lastBase,
         long lastDrillMillis,
+        long failedDrillMillis,
+        boolean isVersioned,
         ErasureMarks erasures,
         @Nullable String failure,
         long failures,

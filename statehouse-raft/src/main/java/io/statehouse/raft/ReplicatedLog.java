@@ -192,6 +192,11 @@ public interface ReplicatedLog extends AutoCloseable {
         return CompletableFuture.failedFuture(new LogException.NoFiles("this node has no archive"));
     }
 
+    /** Uploads a base, and then completes like {@link #syncArchive}. If {@code isFull}, the base reuses no pieces. */
+    default CompletableFuture<ArchiveStatus> takeArchiveBase(boolean isFull) {
+        return CompletableFuture.failedFuture(new LogException.NoFiles("this node has no archive"));
+    }
+
     /** Transfers leadership if this member is the leader, then shuts down. */
     @Override
     void close();

@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "archive",
         description = "Shows and flushes the continuous backup that the setting archive.url enables.",
-        subcommands = {ArchiveCommand.Status.class, ArchiveCommand.Sync.class})
+        subcommands = {ArchiveCommand.Status.class, ArchiveCommand.Sync.class, ArchiveCommand.Base.class})
 public final class ArchiveCommand {
     @Command(
             name = "status",
@@ -45,6 +45,31 @@ public final class ArchiveCommand {
                     .admin()
                     .syncArchive();
             printResult(ArchiveText.json(status), "Archived up to commit_ts " + status.archivedCommitTs());
+        }
+    }
+
+    @Command(
+            name = "base",
+            description = "Uploads a base now, and waits until it can be restored.",
+            footer = {"", "Examples:", "  statehousectl archive base", "  statehousectl archive base --full --wait 10m"
+            })
+    static final class Base extends CliCommand {
+        @Option(names = "--full", description = "Also upload the pieces that the archive has, to replace damaged ones.")
+        boolean full;
+
+        @Option(
+                names = "--wait",
+                paramLabel = "DURATION",
+                description = "How long to wait, at most the nodes' call.timeout.max.ms. Default: 1m.")
+        String wait = "1m";
+
+        @Override
+        public void run() {
+            ArchiveStatus status = session.client()
+                    .withTimeout(OptionValues.duration(wait, "--wait"))
+                    .admin()
+                    .takeArchiveBase(full);
+            printResult(ArchiveText.json(status), ArchiveText.uploadedBase(status));
         }
     }
 }

@@ -34,14 +34,30 @@ public final class ArchiveText {
                     + " to " + window.lastCommitTs());
         }
         ArchiveStatus.BaseSummary base = status.lastBase();
-        lines.add("Last base: "
-                + (base == null
-                        ? "none"
-                        : ago(status, base.takenAt()) + ", sent " + size(base.sentBytes()) + " of "
-                                + size(base.bytes())));
-        Instant drill = status.lastDrill();
-        lines.add("Last drill: " + (drill == null ? "none" : "passed " + ago(status, drill)));
+        lines.add("Last base: " + (base == null ? "none" : ago(status, base.takenAt()) + ", " + sent(base)));
+        lines.add("Last drill: " + lastDrill(status));
+        if (status.versioned()) {
+            lines.add("Versioned bucket: deleted data remains until a lifecycle rule removes noncurrent versions");
+        }
         return lines;
+    }
+
+    static String uploadedBase(ArchiveStatus status) {
+        ArchiveStatus.BaseSummary base = status.lastBase();
+        return "Uploaded a base" + (base == null ? "" : " at commit_ts " + base.commitTs() + ", " + sent(base));
+    }
+
+    private static String sent(ArchiveStatus.BaseSummary base) {
+        return "sent " + size(base.sentBytes()) + " of " + size(base.bytes());
+    }
+
+    private static String lastDrill(ArchiveStatus status) {
+        Instant failed = status.failedDrill();
+        if (failed != null) {
+            return "failed " + ago(status, failed);
+        }
+        Instant passed = status.lastDrill();
+        return passed == null ? "none" : "passed " + ago(status, passed);
     }
 
     /** Formats a duration for people, in one unit: {@code 1.2 s}, {@code 14 min}, {@code 9 h}, {@code 8 days}. */
@@ -85,7 +101,9 @@ public final class ArchiveText {
                 .number("gaps", status.gaps())
                 .json("last_base", base == null ? "null" : json(base))
                 .text("last_drill_at", Objects.toString(status.lastDrill(), ""))
-                .text("failure", status.failure());
+                .text("failure", status.failure())
+                .text("failed_drill_at", Objects.toString(status.failedDrill(), ""))
+                .truth("versioned", status.versioned());
     }
 
     private static JsonLine json(ArchiveStatus.BaseSummary base) {

@@ -84,7 +84,12 @@ final class ArchiveChecks {
                     "check the leader's log; if uploads are slow, raise archive.base.interval");
         }
         Instant drill = status.lastDrill();
-        if (drill == null) {
+        if (status.failedDrill() != null) {
+            found(
+                    Severity.WARNING,
+                    "the last drill failed, at " + status.failedDrill(),
+                    "its output names the cause; the leader repairs damage with a full base, so run the drill again");
+        } else if (drill == null) {
             found(Severity.NOTICE, "no drill has tested the archive yet", RUN_DRILL);
         } else if (drill.plus(DRILL_AGE_MAX).isBefore(status.reportedAt())) {
             found(Severity.WARNING, "no drill has passed since " + drill, RUN_DRILL);

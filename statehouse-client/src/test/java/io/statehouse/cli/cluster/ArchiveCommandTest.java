@@ -70,6 +70,7 @@ class ArchiveCommandTest {
                     .contains("\"enabled\":true", "\"archived_commit_ts\":1,", "\"gaps\":0", "\"last_base\":{");
             assertThat(shell.run("archive", "status").out())
                     .contains("Archived: commit_ts 1, ", "no gaps", "Restorable: ", "Last drill: none");
+            assertThat(shell.run("archive", "base", "--full").out()).contains("Uploaded a base at commit_ts 1, sent ");
 
             assertThat(shell.run("erase", "ada", "plan", "--reason", "test", "--yes")
                             .code())

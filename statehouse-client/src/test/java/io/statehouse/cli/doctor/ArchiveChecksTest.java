@@ -50,6 +50,30 @@ class ArchiveChecksTest {
     }
 
     @Test
+    void failedDrillIsAWarningAlthoughAnEarlierOnePassed() {
+        var base = new ArchiveStatus.BaseSummary(1, NOW, 9, 9);
+        var status = new ArchiveStatus(
+                "n1",
+                NOW,
+                "s3://acme/prod",
+                false,
+                Duration.ZERO,
+                List.of(),
+                0,
+                base,
+                Duration.ofHours(6),
+                NOW.minusSeconds(60),
+                "",
+                NOW,
+                false);
+
+        assertThat(ArchiveChecks.of(status, true)).singleElement().satisfies(finding -> {
+            assertThat(finding.severity()).isEqualTo(Severity.WARNING);
+            assertThat(finding.what()).contains("the last drill failed");
+        });
+    }
+
+    @Test
     void aFollowerReportsItsFailure() {
         assertThat(ArchiveChecks.of(status(0, 0, 0, null, null, "no credentials"), false))
                 .extracting(DoctorFinding::what)

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Serves operator requests about the continuous backup. */
@@ -60,13 +61,22 @@ public final class ArchiveService {
 
     /** Completes with true once all acknowledged commits are restorable, or with false shortly before the deadline. */
     public CompletableFuture<Boolean> sync(CallContext caller) {
+        return await(caller, log::syncArchive);
+    }
+
+    /** Like {@link #sync}, but also uploads a base. If {@code isFull}, that base reuses no pieces. */
+    public CompletableFuture<Boolean> takeBase(CallContext caller, boolean isFull) {
+        return await(caller, () -> log.takeArchiveBase(isFull));
+    }
+
+    private CompletableFuture<Boolean> await(CallContext caller, Supplier<CompletableFuture<ArchiveStatus>> work) {
         return status(caller).thenCompose(leader -> {
             if (leader.status() == null) {
                 throw Refusals.invalid("archive.url", "is not set on the leader " + leader.nodeId());
             }
             long leftMillis = caller.timeLeft().toMillis();
             long waitMillis = Math.max(leftMillis - RESPONSE_TIME.toMillis(), leftMillis / 2);
-            CompletableFuture<ArchiveStatus> upload = log.syncArchive();
+            CompletableFuture<ArchiveStatus> upload = work.get();
             return upload.thenApply(status -> true)
                     .completeOnTimeout(false, waitMillis, TimeUnit.MILLISECONDS)
                     .whenCompleteAsync((isSynced, failure) -> upload.cancel(false), caller.threads());

@@ -47,7 +47,7 @@ final class ArchiveFlags {
     static CommandSpec drill(CommandSpec spec) {
         spec.usageMessage()
                 .description(
-                        "Restores an archive in a scratch directory, verifies the result, and records in the archive that it passed.",
+                        "Restores an archive in a scratch directory, verifies the result, and records the outcome in the archive.",
                         "Run it outside the cluster. Exit code 68 names a missing or damaged object, or a wrong key.",
                         "It warns if the newest base is older than twice archive.base.interval.")
                 .abbreviateSynopsis(true);

@@ -44,6 +44,7 @@ final class ArchiveMetrics {
                 "drill.timestamp.seconds",
                 "Time of the last passed drill, in Unix seconds; 0 = none",
                 now -> now.lastDrillMillis() / MILLIS_PER_SECOND);
+        gauge("drill.failed", "1 if the last drill failed", now -> now.failedDrillMillis() == 0 ? 0 : 1);
         counter("failures", "Failed attempts to use the archive", ArchiveStatus::failures);
         counter("sent.bytes", "Bytes uploaded to the archive", ArchiveStatus::sentBytes);
     }

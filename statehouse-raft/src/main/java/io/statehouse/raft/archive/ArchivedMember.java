@@ -14,6 +14,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
  *
  * @param clock log time
  * @param random cryptographically strong and thread-safe
+ * @param appendEntry proposes a log entry that is harmless at any time, without waiting for it
  */
 public record ArchivedMember(
         String id,
@@ -21,7 +22,8 @@ public record ArchivedMember(
         Replica replica,
         SnapshotDirectory directory,
         InstantSource clock,
-        RandomGenerator random) {
+        RandomGenerator random,
+        Runnable appendEntry) {
     /** Ratis reports a leader as ready just before its first entry is applied, and a base needs a position. */
     boolean isLeading() {
         return division.getInfo().isLeaderReady() && replica.entries().reached() >= 0;

@@ -61,10 +61,18 @@ final class BaseUpload {
         this.catalog = catalog;
     }
 
-    /** Uploads a base. {@code shipLog} requests an immediate upload of the log. */
-    void run(Runnable shipLog) throws IOException {
+    /**
+     * Uploads a base.
+     *
+     * @param shipLog requests an immediate upload of the log
+     * @param isFull whether to replace the pieces that the archive already has
+     */
+    void run(Runnable shipLog, boolean isFull) throws IOException {
         // Listed first, so that no checkpoint is taken while the store is down.
-        Map<String, Long> stored = storedPieces();
+        Map<String, Long> stored = archive.pieceSizes();
+        if (isFull) {
+            stored.clear();
+        }
         dropDamaged(stored);
         catalog.beginBase(member.applied().position().index());
         try {
@@ -132,7 +140,7 @@ final class BaseUpload {
     /** Writes the manifest, and withdraws it if another member's expiry has deleted a reused piece meanwhile. */
     private void publish(BaseName name, Manifest manifest) throws IOException {
         archive.write(name.toString(), manifest.encode(), member.random());
-        Map<String, Long> stored = storedPieces();
+        Map<String, Long> stored = archive.pieceSizes();
         for (Manifest.Piece piece : manifest.pieces()) {
             if (!isStored(piece, stored)) {
                 archive.delete(name.toString());
@@ -148,16 +156,6 @@ final class BaseUpload {
                 name.mark().commit(),
                 manifest.bytes(),
                 manifest.sentBytes());
-    }
-
-    /** Returns the size of each piece in the archive, by name. */
-    private Map<String, Long> storedPieces() throws IOException {
-        Map<String, Long> stored = new HashMap<>();
-        archive.forEach(Manifest.Piece.PREFIX, "", object -> {
-            stored.put(object.name(), object.bytes());
-            return true;
-        });
-        return stored;
     }
 
     private boolean isStored(Manifest.Piece piece, Map<String, Long> stored) {

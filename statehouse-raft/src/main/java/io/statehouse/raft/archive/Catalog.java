@@ -4,6 +4,7 @@ import io.statehouse.raft.ArchiveStatus;
 import io.statehouse.statemachine.CommitTs;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +30,15 @@ final class Catalog {
     private @Nullable LogName lastObject;
     private long lastDrillMillis;
     private CommitTs expiredThrough = CommitTs.ZERO;
+    private Notices notices = Notices.NONE;
 
-    /** Counts this member's changes to the bases, so that a listing that began earlier does not undo one. */
+    /** The last repairs that this member has completed, so that they are not repeated if their notices cannot be deleted. */
+    private List<Long> repaired = List.of();
+
+    /** The bases that this member has found to be incomplete, with the problem of each. */
+    private Map<BaseName, String> incomplete = Map.of();
+
+    /** Counts this member's changes to the bases and markers, so that a listing that began earlier does not undo one. */
     private long baseChanges;
 
     /** An index at or before that of the base that is being uploaded. */
@@ -56,13 +64,15 @@ final class Catalog {
         List<BaseName> listed = archive.bases();
         long drill = archive.lastDrillMillis();
         long expired = archive.lastMarker(ClusterArchive.EXPIRED);
+        Notices noticed = Notices.read(archive);
         ArchiveStatus.BaseSummary summary = listed.isEmpty() ? null : summaryOf(listed.getLast());
         synchronized (this) {
             lastDrillMillis = drill;
-            recordExpired(new CommitTs(expired));
             if (changes != baseChanges) {
                 return;
             }
+            expiredThrough = new CommitTs(expired);
+            notices = noticed;
             boolean isEmptied = listed.isEmpty() && !bases.isEmpty();
             bases = new TreeSet<>(listed);
             lastBase = summary;
@@ -125,6 +135,24 @@ final class Catalog {
         }
     }
 
+    /** Lists the log after the newest base, and surveys the whole log if an object has disappeared. */
+    void confirmLog() throws IOException {
+        BaseName base;
+        long expected;
+        synchronized (this) {
+            base = newestBase();
+            expected = restorableIndex();
+        }
+        if (base == null) {
+            return;
+        }
+        var listed = new Coverage();
+        archive.listLog(base.index(), object -> listed.add(object.name()));
+        if (listed.reach(base.index()) < expected) {
+            survey();
+        }
+    }
+
     synchronized void add(LogName object) {
         coverage.add(object);
         if (lastObject == null || object.last() > lastObject.last()) {
@@ -157,12 +185,50 @@ final class Catalog {
     }
 
     synchronized void recordExpired(CommitTs through) {
-        if (through.isAfter(expiredThrough)) {
-            expiredThrough = through;
-        }
+        baseChanges++;
+        expiredThrough = through;
     }
 
-    /** Returns the last index that a restore reaches, or -1. */
+    synchronized void recordVersioned(boolean isVersioned) {
+        baseChanges++;
+        notices = new Notices(notices.failedDrillMillis(), notices.repairs(), notices.incomplete(), isVersioned);
+    }
+
+    /** Returns the drills whose damage has yet to be repaired. */
+    synchronized List<Long> repairs() {
+        return repaired.containsAll(notices.repairs()) ? List.of() : notices.repairs();
+    }
+
+    synchronized void recordRepaired(List<Long> repairs) {
+        repaired = repairs;
+    }
+
+    /** Replaces the incomplete bases, and returns the previous ones. */
+    synchronized Map<BaseName, String> recordIncomplete(Map<BaseName, String> found) {
+        Map<BaseName, String> previous = incomplete;
+        incomplete = Map.copyOf(found);
+        return previous;
+    }
+
+    synchronized boolean isIncomplete(BaseName base) {
+        return incomplete.containsKey(base);
+    }
+
+    /** Returns why the archive needs a new base before it can be trusted, or null. */
+    synchronized @Nullable String damage() {
+        if (!repairs().isEmpty()) {
+            return "a drill has found damage; a full base is being uploaded";
+        }
+        String problem = bases.isEmpty() ? null : incomplete.get(bases.last());
+        return problem == null ? null : problem + "; a new base is being uploaded";
+    }
+
+    /** Returns whether a restore reaches an index. */
+    synchronized boolean reaches(long index) {
+        return restorableIndex() >= index && damage() == null;
+    }
+
+    /** Returns the last index that the newest base and the log after it cover, or -1. */
     synchronized long restorableIndex() {
         return bases.isEmpty() ? -1 : coverage.reach(bases.last().index());
     }
@@ -200,7 +266,9 @@ final class Catalog {
     /** Returns the restorable ranges, or only the newest one until the whole log has been listed. */
     synchronized List<ArchiveStatus.Window> windows() {
         List<BaseName> known = isSurveyed || bases.isEmpty() ? List.copyOf(bases) : List.of(bases.last());
-        return coverage.spans(known).stream().map(Coverage.Span::window).toList();
+        List<BaseName> usable =
+                known.stream().filter(base -> !isIncomplete(base)).toList();
+        return coverage.spans(usable).stream().map(Coverage.Span::window).toList();
     }
 
     /** Returns the number of separate ranges of entries that are held in memory. */
@@ -210,6 +278,15 @@ final class Catalog {
 
     synchronized @Nullable LogName lastObject() {
         return lastObject;
+    }
+
+    /** Returns the bases, oldest first. */
+    synchronized List<BaseName> bases() {
+        return List.copyOf(bases);
+    }
+
+    synchronized Notices notices() {
+        return notices;
     }
 
     synchronized @Nullable BaseName newestBase() {

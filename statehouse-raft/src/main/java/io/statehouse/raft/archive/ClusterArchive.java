@@ -4,12 +4,15 @@ import io.statehouse.proto.file.FileProblem;
 import io.statehouse.statemachine.StoreFailedException;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the objects of one cluster, which are all below its id. Names in this class are relative to that. Thread-safe. */
 public final class ClusterArchive {
@@ -25,6 +28,7 @@ public final class ClusterArchive {
     private final ObjectStore store;
     private final ArchiveKeys keys;
     private final String clusterId;
+    private final Schedule.Step beforeChange;
 
     /** Receives the objects of a listing, and returns whether to continue. */
     interface Visitor {
@@ -39,9 +43,19 @@ public final class ClusterArchive {
     public record ListedLog(LogName name, long bytes) {}
 
     public ClusterArchive(ObjectStore store, ArchiveKeys keys, String clusterId) {
+        this(store, keys, clusterId, () -> {});
+    }
+
+    private ClusterArchive(ObjectStore store, ArchiveKeys keys, String clusterId, Schedule.Step beforeChange) {
         this.store = store;
         this.keys = keys;
         this.clusterId = clusterId;
+        this.beforeChange = beforeChange;
+    }
+
+    /** Returns a view that runs a check before each write and delete. */
+    ClusterArchive guardedBy(Schedule.Step check) {
+        return new ClusterArchive(store, keys, clusterId, check);
     }
 
     /** Returns the ids of the clusters in a store, with one request for each top-level name. */
@@ -54,9 +68,24 @@ public final class ClusterArchive {
                 ids.add(name.substring(0, slash));
             }
             // '0' is the character after '/', so this skips the whole directory.
-            next = store.list("", slash < 0 ? name : name.substring(0, slash) + "0", 1);
+            next = list(store, "", slash < 0 ? name : name.substring(0, slash) + "0", 1);
         }
         return ids;
+    }
+
+    /** Checks the order of a page, on which the end of every listing depends. */
+    private static List<ObjectStore.Listed> list(ObjectStore store, String prefix, String after, int max)
+            throws IOException {
+        List<ObjectStore.Listed> page = store.list(prefix, after, max);
+        String previous = after;
+        for (ObjectStore.Listed object : page) {
+            if (object.name().compareTo(previous) <= 0) {
+                throw new IOException(store.location() + " does not list objects in order: it returned " + object.name()
+                        + " after " + previous + "; use a server that implements ListObjectsV2");
+            }
+            previous = object.name();
+        }
+        return page;
     }
 
     public static boolean isClusterId(String text) {
@@ -109,12 +138,21 @@ public final class ClusterArchive {
         return read(base.toString(), Manifest::decode);
     }
 
+    /** Returns the stored size of each piece, by name. */
+    Map<String, Long> pieceSizes() throws IOException {
+        Map<String, Long> stored = new HashMap<>();
+        forEach(Manifest.Piece.PREFIX, "", object -> {
+            stored.put(object.name(), object.bytes());
+            return true;
+        });
+        return stored;
+    }
+
     public byte[] piece(Manifest.Piece piece) throws IOException {
         try {
             return readPiece(piece);
         } catch (BadObjectException e) {
-            throw new BadObjectException(
-                    e, "if the cluster is running, delete a damaged piece, and its next base will be complete");
+            throw new BadObjectException(e, "if the cluster is running, statehousectl archive base --full repairs it");
         }
     }
 
@@ -137,11 +175,17 @@ public final class ClusterArchive {
     }
 
     <T> T read(String name, Decoder<T> decoder) throws IOException {
-        byte[] object = store.get(fullName(name));
-        if (object == null) {
-            throw new BadObjectException(fullName(name), "is missing");
+        byte[] contents = find(name);
+        if (contents == null) {
+            throw new BadObjectException(BadObjectException.Kind.MISSING, fullName(name), "is missing");
         }
-        return decode(name, ObjectFormat.open(fullName(name), object, keys), decoder);
+        return decode(name, contents, decoder);
+    }
+
+    /** Returns an object's verified contents, or null if it does not exist. */
+    byte @Nullable [] find(String name) throws IOException {
+        byte[] object = store.get(fullName(name));
+        return object == null ? null : ObjectFormat.open(fullName(name), object, keys);
     }
 
     private <T> T decode(String name, byte[] contents, Decoder<T> decoder) throws BadObjectException {
@@ -154,7 +198,15 @@ public final class ClusterArchive {
 
     /** Uploads an object with the first key. */
     void write(String name, byte[] contents, RandomGenerator random) throws IOException {
-        store.put(fullName(name), ObjectFormat.seal(fullName(name), contents, keys.writer(), random));
+        byte[] object = ObjectFormat.seal(fullName(name), contents, keys.writer(), random);
+        beforeChange.run();
+        store.put(fullName(name), object);
+    }
+
+    /** Uploads an unencrypted object unless it exists. */
+    void create(String name, byte[] contents) throws IOException {
+        beforeChange.run();
+        store.create(fullName(name), ObjectFormat.seal(fullName(name), contents));
     }
 
     /** Records that a drill has passed. */
@@ -169,28 +221,33 @@ public final class ClusterArchive {
 
     /** Writes an object whose only information is the number in its name. */
     void writeMarker(String prefix, long number) throws IOException {
-        String name = fullName(prefix + Mark.sortable(number));
-        store.put(name, ObjectFormat.seal(name, new byte[0]));
+        writeMarker(prefix + Mark.sortable(number));
+    }
+
+    void writeMarker(String name) throws IOException {
+        beforeChange.run();
+        store.put(fullName(name), ObjectFormat.seal(fullName(name), new byte[0]));
     }
 
     long lastMarker(String prefix) throws IOException {
-        List<Long> numbers = markers(prefix);
-        return numbers.isEmpty() ? 0 : numbers.getLast();
+        NavigableMap<Long, Long> markers = markers(prefix);
+        return markers.isEmpty() ? 0 : markers.lastKey();
     }
 
     void deleteOldMarkers(String prefix, int kept) throws IOException {
-        List<Long> numbers = markers(prefix);
+        List<Long> numbers = List.copyOf(markers(prefix).keySet());
         for (long number : numbers.subList(0, Math.max(0, numbers.size() - kept))) {
             delete(prefix + Mark.sortable(number));
         }
     }
 
-    private List<Long> markers(String prefix) throws IOException {
-        List<Long> numbers = new ArrayList<>();
+    /** Returns the number of each marker, and when it was written by the store's clock. */
+    NavigableMap<Long, Long> markers(String prefix) throws IOException {
+        NavigableMap<Long, Long> numbers = new TreeMap<>();
         forEach(prefix, "", object -> {
             String number = object.name().substring(prefix.length());
             if (NUMBER.matcher(number).matches()) {
-                numbers.add(Long.parseLong(number));
+                numbers.put(Long.parseLong(number), object.modifiedMillis());
             }
             return true;
         });
@@ -198,14 +255,32 @@ public final class ClusterArchive {
     }
 
     void delete(String name) throws IOException {
+        beforeChange.run();
         store.delete(fullName(name));
+    }
+
+    boolean isVersioned() throws IOException {
+        beforeChange.run();
+        return store.isVersioned(fullName(Notices.PREFIX + "probe"));
+    }
+
+    /** Returns the earliest deletion of an object that the store still keeps, as {@link ObjectStore.Retained#oldestMillis} does. */
+    long oldestRetainedMillis(String prefix) throws IOException {
+        long oldest = Long.MAX_VALUE;
+        String after = "";
+        do {
+            ObjectStore.Retained page = store.retained(fullName(prefix), after);
+            oldest = Math.min(oldest, page.oldestMillis());
+            after = page.next();
+        } while (!after.isEmpty());
+        return oldest;
     }
 
     /** Visits the objects with a prefix whose names are greater than {@code after}, in order. */
     void forEach(String prefix, String after, Visitor visitor) throws IOException {
         String cursor = after.isEmpty() ? "" : fullName(after);
         while (true) {
-            List<ObjectStore.Listed> page = store.list(fullName(prefix), cursor, PAGE);
+            List<ObjectStore.Listed> page = list(store, fullName(prefix), cursor, PAGE);
             for (ObjectStore.Listed object : page) {
                 String name = object.name().substring(clusterId.length() + 1);
                 if (!visitor.visit(new ObjectStore.Listed(name, object.bytes(), object.modifiedMillis()))) {

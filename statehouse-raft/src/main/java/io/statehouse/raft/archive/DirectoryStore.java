@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -42,6 +43,11 @@ public final class DirectoryStore implements ObjectStore {
     private final Path root;
     private volatile long sweptMillis;
 
+    /** Gives a complete temporary file the name of its object. */
+    private interface Placement {
+        void apply(Path temporary, Path target) throws IOException;
+    }
+
     public DirectoryStore(Path root) {
         this.root = root.toAbsolutePath().normalize();
     }
@@ -53,6 +59,27 @@ public final class DirectoryStore implements ObjectStore {
 
     @Override
     public void put(String name, byte[] contents) throws IOException {
+        write(name, contents, (temporary, target) -> Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE));
+    }
+
+    @Override
+    public void create(String name, byte[] contents) throws IOException {
+        write(name, contents, DirectoryStore::linkIfAbsent);
+    }
+
+    /** Unlike a rename, a hard link never replaces its target, also on NFS. */
+    private static void linkIfAbsent(Path temporary, Path target) throws IOException {
+        try {
+            Files.createLink(target, temporary);
+        } catch (FileSystemException | UnsupportedOperationException e) {
+            // Either the object exists, or the file system has no hard links.
+            if (Files.notExists(target)) {
+                Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+            }
+        }
+    }
+
+    private void write(String name, byte[] contents, Placement placement) throws IOException {
         Path target = pathOf(name);
         Path directory = root.resolve(TEMPORARY);
         DiskGuard.createDirectories(directory);
@@ -65,7 +92,7 @@ public final class DirectoryStore implements ObjectStore {
                 }
                 channel.force(true);
             }
-            rename(temporary, target);
+            place(temporary, target, placement);
         } finally {
             Files.deleteIfExists(temporary);
         }
@@ -85,12 +112,12 @@ public final class DirectoryStore implements ObjectStore {
         }
     }
 
-    private static void rename(Path temporary, Path target) throws IOException {
+    private static void place(Path temporary, Path target, Placement placement) throws IOException {
         Path parent = Objects.requireNonNull(target.getParent());
         for (int attempt = 1; ; attempt++) {
             try {
                 DiskGuard.createDirectories(parent);
-                Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+                placement.apply(temporary, target);
                 break;
             } catch (NoSuchFileException e) {
                 // A concurrent delete has removed the directory while it was empty.

@@ -96,6 +96,19 @@ public final class ErasureObjects {
         return recorded;
     }
 
+    /** Deletes the damaged objects under the current key, so that they are uploaded again. */
+    void deleteDamaged() throws IOException {
+        for (Name name : list(PREFIX + archive.keys().writer().id() + "/", "")) {
+            try {
+                var unused = archive.read(name.toString(), contents -> decode(name, contents));
+            } catch (BadObjectException e) {
+                if (e.kind() == BadObjectException.Kind.DAMAGED) {
+                    archive.delete(name.toString());
+                }
+            }
+        }
+    }
+
     /** Returns the receipts for the next object. It never ends between erasures that finished at the same commit. */
     static List<ErasureReceipt> next(Erasures erasures, Recorded recorded) {
         for (int size = RECEIPTS_PER_OBJECT; ; size *= 2) {

@@ -3,10 +3,13 @@ package io.statehouse.raft.archive;
 import io.statehouse.statemachine.CommitTs;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -17,6 +20,7 @@ import java.util.function.BooleanSupplier;
 final class Expiry {
     private static final int BASES_MIN = 2;
     private static final int DRILLS_KEPT = 30;
+    private static final int WRITERS_KEPT = 16;
 
     /** A piece without a manifest may belong to a base that another member is still uploading. */
     private static final Duration PIECE_GRACE = Duration.ofDays(1);
@@ -38,7 +42,7 @@ final class Expiry {
         if (bases.isEmpty()) {
             return;
         }
-        BaseName oldest = oldestKept(bases, keep);
+        BaseName oldest = oldestKept(bases);
         for (BaseName base : bases.headMap(oldest).keySet()) {
             delete(base.toString());
             catalog.remove(base);
@@ -54,8 +58,20 @@ final class Expiry {
         }
         deletePieces(
                 used, Math.max(kept.firstEntry().getValue(), kept.lastEntry().getValue() - PIECE_GRACE.toMillis()));
-        recordExpired(new CommitTs(cleanThrough));
+        // Every remaining object was written from disks that were clean through this commit: the members had purged the
+        // erasures' log entries before the oldest base was taken, and unused pieces from before that base are gone.
+        new ExpiryMarks(archive, catalog).record(new CommitTs(cleanThrough));
         archive.deleteOldMarkers(ClusterArchive.DRILLS, DRILLS_KEPT);
+        archive.deleteOldMarkers(Notices.FAILED_DRILLS, 1);
+        archive.deleteOldMarkers(WriterRecord.PREFIX, WRITERS_KEPT);
+    }
+
+    /** An incomplete base does not replace an older one, but is kept as long as any other, because its pieces may be put back. */
+    private BaseName oldestKept(NavigableMap<BaseName, Long> bases) {
+        NavigableMap<BaseName, Long> complete = new TreeMap<>(bases);
+        complete.keySet().removeIf(catalog::isIncomplete);
+        BaseName oldest = oldestKept(bases, keep);
+        return complete.isEmpty() ? oldest : Collections.min(List.of(oldest, oldestKept(complete, keep)));
     }
 
     /**
@@ -104,18 +120,6 @@ final class Expiry {
             }
             return true;
         });
-    }
-
-    /**
-     * Every remaining object was written from disks that were clean through this commit: the members had purged the erasures' log
-     * entries before the oldest base was taken, and unused pieces from before that base are gone.
-     */
-    private void recordExpired(CommitTs through) throws IOException {
-        if (through.isAfter(catalog.expiredThrough())) {
-            archive.writeMarker(ClusterArchive.EXPIRED, through.value());
-            catalog.recordExpired(through);
-            archive.deleteOldMarkers(ClusterArchive.EXPIRED, 1);
-        }
     }
 
     private void delete(String name) throws IOException {

@@ -20,6 +20,11 @@ record HistoryCheck(ArchivedMember member, ClusterArchive archive, Catalog catal
         return (base != null && differs(base)) || (last != null && differs(last));
     }
 
+    /** Returns whether a log object belongs to another history. */
+    boolean isForeign(LogName name) throws IOException {
+        return name.last() > member.applied().position().index() || differs(name);
+    }
+
     private boolean differs(BaseName base) throws IOException {
         try {
             return differs(base.mark(), archive.manifest(base).hashes());

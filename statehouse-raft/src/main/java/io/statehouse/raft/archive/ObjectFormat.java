@@ -69,12 +69,14 @@ final class ObjectFormat {
         }
         if (object[MAGIC.length] != FORMAT) {
             throw new BadObjectException(
-                    name, "has format " + object[MAGIC.length] + "; this release reads format " + FORMAT);
+                    BadObjectException.Kind.UNREADABLE,
+                    name,
+                    "has format " + object[MAGIC.length] + "; this release reads format " + FORMAT);
         }
         String keyId = HexFormat.of().formatHex(object, MAGIC.length + 1, HEADER_BYTES);
         ArchiveKeys.Key key = keys.find(keyId);
         if (key == null) {
-            throw new BadObjectException(name, unknownKey(keyId, keys));
+            throw new BadObjectException(BadObjectException.Kind.UNREADABLE, name, unknownKey(keyId, keys));
         }
         if (object.length < overhead(key)) {
             throw damaged(name);

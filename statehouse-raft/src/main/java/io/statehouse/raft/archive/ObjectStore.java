@@ -20,11 +20,33 @@ public interface ObjectStore extends AutoCloseable {
      */
     record Listed(String name, long bytes, long modifiedMillis) {}
 
+    /**
+     * A part of the search for deleted objects that a versioned store still keeps.
+     *
+     * @param oldestMillis when the first of them was deleted, by the store's clock; {@link Long#MAX_VALUE} if this part has none, and 0
+     *     if the store does not tell
+     * @param next the name after which the search continues, or empty at its end
+     */
+    record Retained(long oldestMillis, String next) {
+        public static final Retained NONE = new Retained(Long.MAX_VALUE, "");
+        public static final Retained UNKNOWN = new Retained(0, "");
+    }
+
     /** Returns the URL or path for messages, without credentials. */
     String location();
 
     /** Creates or replaces an object atomically, and returns once it is durable. */
     void put(String name, byte[] contents) throws IOException;
+
+    /**
+     * Creates an object unless it exists. Without conditional writes, a concurrent call may replace it, so callers read the object back
+     * to learn the outcome.
+     */
+    default void create(String name, byte[] contents) throws IOException {
+        if (get(name) == null) {
+            put(name, contents);
+        }
+    }
 
     /** Returns an object's contents, or null if it does not exist. */
     byte @Nullable [] get(String name) throws IOException;
@@ -40,6 +62,16 @@ public interface ObjectStore extends AutoCloseable {
 
     /** Deletes an object, if it exists. */
     void delete(String name) throws IOException;
+
+    /** Returns whether a delete may only hide an object. To find out, the store may write and delete the object {@code probe}. */
+    default boolean isVersioned(String probe) throws IOException {
+        return false;
+    }
+
+    /** Searches one page of names for deleted objects that are still stored. The parameters are those of {@link #list}. */
+    default Retained retained(String prefix, String after) throws IOException {
+        return Retained.NONE;
+    }
 
     /** Releases connections without waiting for calls in flight. */
     @Override

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TimedStore implements ObjectStore {
     /** Bounds the threads and the objects that blocked calls hold. */
-    private static final int CALLS_MAX = 6;
+    private static final int CALLS_MAX = 8;
 
     private static final long IDLE_SECONDS = 60;
 
@@ -63,6 +63,14 @@ final class TimedStore implements ObjectStore {
     }
 
     @Override
+    public void create(String name, byte[] contents) throws IOException {
+        long unused = call("uploading " + name, () -> {
+            store.create(name, contents);
+            return sentBytes.addAndGet(contents.length);
+        });
+    }
+
+    @Override
     public byte @Nullable [] get(String name) throws IOException {
         return call("downloading " + name, () -> Optional.ofNullable(store.get(name)))
                 .orElse(null);
@@ -79,6 +87,16 @@ final class TimedStore implements ObjectStore {
             store.delete(name);
             return true;
         });
+    }
+
+    @Override
+    public boolean isVersioned(String probe) throws IOException {
+        return call("testing for versioning with " + probe, () -> store.isVersioned(probe));
+    }
+
+    @Override
+    public Retained retained(String prefix, String after) throws IOException {
+        return call("listing the versions in " + prefix, () -> store.retained(prefix, after));
     }
 
     private <T> T call(String action, Callable<T> work) throws IOException {

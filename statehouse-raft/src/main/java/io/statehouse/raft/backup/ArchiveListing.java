@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -148,8 +149,12 @@ final class ArchiveListing {
         return marks().mapToLong(Mark::erasures).reduce(new ErasureObjects(archive).count(), Math::max);
     }
 
-    List<ArchiveStatus.Window> windows() throws IOException {
-        return spans().stream().map(Coverage.Span::window).toList();
+    /** Returns the ranges that can be restored without the given bases. */
+    List<ArchiveStatus.Window> windows(Set<BaseName> incomplete) throws IOException {
+        listAfter(-1);
+        List<BaseName> usable =
+                bases.stream().filter(base -> !incomplete.contains(base)).toList();
+        return coverage.spans(usable).stream().map(Coverage.Span::window).toList();
     }
 
     private List<Coverage.Span> spans() throws IOException {

@@ -7,6 +7,7 @@ import io.statehouse.raft.StartRefusedException;
 import io.statehouse.raft.archive.ArchiveKeys;
 import io.statehouse.raft.archive.BaseName;
 import io.statehouse.raft.archive.ClusterArchive;
+import io.statehouse.raft.archive.Notices;
 import io.statehouse.raft.archive.ObjectStore;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -26,13 +27,15 @@ public record ArchiveSource(ObjectStore store, ArchiveKeys keys, String cluster)
      * @param windows the ranges that can be restored, oldest first
      * @param keyIds the keys with which its bases are encrypted
      * @param lastDrillMillis 0 if no drill has passed
+     * @param failedDrillMillis when a drill last failed, or 0 if none has since the last one that passed
      */
     public record Contents(
             String clusterId,
             List<ArchiveStatus.Window> windows,
             int bases,
             List<String> keyIds,
-            long lastDrillMillis) {}
+            long lastDrillMillis,
+            long failedDrillMillis) {}
 
     /**
      * Describes the matching clusters from the names of their objects, which needs no key.
@@ -50,7 +53,15 @@ public record ArchiveSource(ObjectStore store, ArchiveKeys keys, String cluster)
                         .map(BaseName::keyId)
                         .distinct()
                         .toList();
-                all.add(new Contents(id, listing.windows(), listing.bases().size(), keyIds, archive.lastDrillMillis()));
+                Notices notices = Notices.read(archive);
+                long passed = archive.lastDrillMillis();
+                all.add(new Contents(
+                        id,
+                        listing.windows(notices.incomplete()),
+                        listing.bases().size(),
+                        keyIds,
+                        passed,
+                        notices.failedDrillAfter(passed)));
             }
             return all;
         } catch (IOException e) {

@@ -1,11 +1,16 @@
 package io.statehouse.raft.backup;
 
 import io.statehouse.proto.file.FileProblem;
+import io.statehouse.raft.ExitCode;
+import io.statehouse.raft.StartRefusedException;
+import io.statehouse.raft.archive.BadObjectException;
 import io.statehouse.raft.archive.BaseName;
 import io.statehouse.raft.archive.ClusterArchive;
 import io.statehouse.raft.archive.ErasureObjects;
+import io.statehouse.raft.archive.Notices;
 import io.statehouse.raft.disk.DiskGuard;
 import io.statehouse.raft.disk.SnapshotDirectory;
+import io.statehouse.statemachine.StoreFailedException;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.state.Applied;
 import io.statehouse.statemachine.storage.RocksStore;
@@ -21,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * Proves that an archive can be restored, in a scratch directory that needs room for one copy of the state.
  *
  * <p>It applies the log to the base before the newest and compares the result with the newest one. It then applies the rest of the log
- * and the erasures to the newest base, and verifies the state against its journal. Unlike a restore, it never skips a bad base.
+ * and the erasures to the newest base, and verifies the state against its journal. Unlike a restore, it never falls back
+ * to an older base.
  */
 public final class Drill {
     private static final String DIRECTORY = "statehouse-drill";
@@ -49,7 +55,7 @@ public final class Drill {
     }
 
     /**
-     * Runs a drill, and records in the archive that it passed. It uses one subdirectory of {@code scratch}, and deletes the state in it
+     * Runs a drill, and records the outcome in the archive. It uses one subdirectory of {@code scratch}, and deletes the state in it
      * afterward, or at the next drill if this one is killed.
      *
      * @param lines receives progress
@@ -59,7 +65,7 @@ public final class Drill {
         var target = new RestoreTarget(scratch.resolve(DIRECTORY));
         return RestoreTarget.refusing("run the drill in " + scratch, () -> {
             var drill = new Drill(source.open(""), target, new RestoreProgress(lines));
-            Applied holds = target.locked(drill::runInScratch);
+            Applied holds = target.locked(() -> drill.runRecordingFailure(clock));
             var newestBase =
                     Instant.ofEpochMilli(drill.listing.bases().getLast().mark().wallMillis());
             try {
@@ -69,6 +75,29 @@ public final class Drill {
                 return new Passed(holds, newestBase, FileProblem.of(e));
             }
         });
+    }
+
+    private Applied runRecordingFailure(InstantSource clock) throws IOException {
+        try {
+            return runInScratch();
+        } catch (IOException | StartRefusedException | StoreFailedException e) {
+            try {
+                Notices.recordFailedDrill(archive, clock.millis(), isDamage(e));
+            } catch (IOException unrecorded) {
+                progress.report("Warning: the cluster will not report this failure, because it could not be recorded"
+                        + " in the archive: " + FileProblem.of(unrecorded));
+            }
+            throw e;
+        }
+    }
+
+    /** Returns whether the archive is at fault, and not this machine's keys, disk or connection. */
+    private static boolean isDamage(Exception failure) {
+        return switch (failure) {
+            case BadObjectException bad -> bad.kind() != BadObjectException.Kind.UNREADABLE;
+            case StartRefusedException refused -> refused.exitCode() == ExitCode.BACKUP_REFUSED;
+            default -> failure instanceof LogReplay.DivergedException;
+        };
     }
 
     private Applied runInScratch() throws IOException {
@@ -97,6 +126,10 @@ public final class Drill {
         ArchiveListing.Route route = listing.route(earlier.mark(), point);
         if (route == null) {
             progress.report("Warning: the log between the last two bases has a gap, so only the newest is tested");
+            return;
+        }
+        if (Notices.read(archive).incomplete().contains(earlier)) {
+            progress.report("Warning: the base before the newest has lost objects, so only the newest is tested");
             return;
         }
         Path staging = BaseDownload.run(archive, earlier, target, progress);

@@ -58,6 +58,10 @@ public final class SnapshotDirectory {
         this.halt = halt;
     }
 
+    public Path root() {
+        return root;
+    }
+
     /** Creates the first database if there is none, and removes leftovers from a crash. */
     public void prepare() {
         try {

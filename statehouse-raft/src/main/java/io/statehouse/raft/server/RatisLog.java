@@ -38,6 +38,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -350,6 +351,16 @@ public final class RatisLog implements ReplicatedLog {
 
     @Override
     public CompletableFuture<ArchiveStatus> syncArchive() {
+        return onLeadingArchiver(Archiver::sync);
+    }
+
+    @Override
+    public CompletableFuture<ArchiveStatus> takeArchiveBase(boolean isFull) {
+        return onLeadingArchiver((archiver, barrier) -> archiver.takeBase(barrier, isFull));
+    }
+
+    private CompletableFuture<ArchiveStatus> onLeadingArchiver(
+            BiFunction<Archiver, CompletableFuture<Void>, CompletableFuture<ArchiveStatus>> work) {
         return orFailed(() -> {
             RunningMember member = running();
             if (member.archiver == null) {
@@ -358,7 +369,7 @@ public final class RatisLog implements ReplicatedLog {
             if (!member.isLeading()) {
                 throw member.refusal();
             }
-            return member.archiver.sync(member.reads.awaitReadable());
+            return work.apply(member.archiver, member.reads.awaitReadable());
         });
     }
 

@@ -41,6 +41,7 @@ import io.statehouse.raft.snapshot.SnapshotSender;
 import io.statehouse.statemachine.StoreFailedException;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.command.Command;
+import io.statehouse.statemachine.command.ExpireDue;
 import io.statehouse.statemachine.command.Reply;
 import java.io.IOException;
 import java.time.Duration;
@@ -137,7 +138,14 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
         this.division = server.getDivision(RaftGroupId.valueOf(clusterId));
         this.view =
                 new ClusterViewReader(clusterId, options.self(), division, link.addresses(), replica, registry, sender);
-        var archived = new ArchivedMember(id, division, replica, directory, time::now, environment.random());
+        var archived = new ArchivedMember(
+                id,
+                division,
+                replica,
+                directory,
+                time::now,
+                environment.random(),
+                () -> proposeInternal(new ExpireDue()));
         this.archiver = archive == null ? null : new Archiver(archive, clusterId, archived);
         LongSupplier unarchived = archiver == null ? () -> Long.MAX_VALUE : archiver::neededIndex;
         this.flusher = new StateFlusher(
@@ -291,6 +299,9 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
         proposals.stop();
         time.logTime().restart();
         barrier.onNotLeader();
+        if (archiver != null) {
+            archiver.wake();
+        }
     }
 
     /** Installs a checkpoint from the leader, and completes with its log position. */
@@ -327,6 +338,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
     void close() {
         if (archiver != null) {
             archiver.drain();
+            archiver.resign();
         }
         transfer.beforeLeaving();
         closeThreads();

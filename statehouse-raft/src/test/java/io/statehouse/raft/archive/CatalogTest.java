@@ -1,12 +1,15 @@
 package io.statehouse.raft.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.statehouse.raft.ArchiveStatus;
 import io.statehouse.statemachine.CommitTs;
 import java.io.IOException;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class CatalogTest {
@@ -103,6 +106,40 @@ class CatalogTest {
 
         assertThat(catalog.runs()).isEqualTo(2);
         assertThat(catalog.neededIndex(0)).isEqualTo(996);
+    }
+
+    @Test
+    void listingThatDoesNotAdvanceIsAnError() {
+        addBase(0);
+        var stuck = new ObjectStore() {
+            @Override
+            public String location() {
+                return "stuck";
+            }
+
+            @Override
+            public List<Listed> list(String prefix, String after, int max) {
+                return store.list(prefix, "", max);
+            }
+
+            @Override
+            public void put(String name, byte[] contents) {
+                store.put(name, contents);
+            }
+
+            @Override
+            public byte @Nullable [] get(String name) {
+                return store.get(name);
+            }
+
+            @Override
+            public void delete(String name) {
+                store.delete(name);
+            }
+        };
+
+        assertThatThrownBy(() -> ClusterArchive.clustersIn(stuck))
+                .hasMessageContaining("stuck does not list objects in order");
     }
 
     private void addBase(long index) {

@@ -43,6 +43,17 @@ class DirectoryStoreTest {
     }
 
     @Test
+    void createNeverReplacesAnObject() throws IOException {
+        var store = new DirectoryStore(root);
+
+        store.create("a/b", new byte[] {1});
+        store.create("a/b", new byte[] {2});
+
+        assertThat(store.get("a/b")).containsExactly(1);
+        assertThat(root.resolve(".tmp")).isEmptyDirectory();
+    }
+
+    @Test
     void deletedObjectsAndAbandonedUploadsLeaveNothingBehind() throws IOException {
         Path temporary = Files.createDirectory(root.resolve(".tmp"));
         Files.setLastModifiedTime(Files.createFile(temporary.resolve("crashed")), FileTime.fromMillis(0));

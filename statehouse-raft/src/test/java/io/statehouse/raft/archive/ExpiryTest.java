@@ -81,6 +81,58 @@ class ExpiryTest {
         assertThat(store.names("")).isEqualTo(before);
     }
 
+    @Test
+    void versionedStoreReportsExpiryOnlyWhenTheNoncurrentVersionsAreGone() throws IOException {
+        store.isVersioned = true;
+        addDailyBases(10);
+        // An earlier release wrote this without regard to versions.
+        archive.writeMarker(ClusterArchive.EXPIRED, 2);
+        catalog.refreshBases();
+
+        expire();
+
+        assertThat(archive.bases()).hasSize(8);
+        assertThat(catalog.expiredThrough()).isEqualTo(CommitTs.ZERO);
+        assertThat(followerView().expiredThrough()).isEqualTo(CommitTs.ZERO);
+        assertThat(followerView().notices().isVersioned()).isTrue();
+
+        addDailyBases(1);
+        expire();
+        String piece = archive.fullName(piece(2).name());
+        store.noncurrent
+                .entrySet()
+                .removeIf(old -> old.getValue() <= 10 * DAY && !old.getKey().equals(piece));
+        expire();
+        assertThat(catalog.expiredThrough()).as("with one version left").isEqualTo(CommitTs.ZERO);
+
+        store.noncurrent.remove(piece);
+        expire();
+        assertThat(followerView().expiredThrough()).isEqualTo(new CommitTs(3));
+
+        store.noncurrent.clear();
+        expire();
+        assertThat(followerView().expiredThrough()).isEqualTo(new CommitTs(4));
+        assertThat(store.names("deleted/")).isEmpty();
+    }
+
+    @Test
+    void incompleteBasesDoNotReplaceAnOlderOne() throws IOException {
+        addDailyBases(10);
+        catalog.refreshBases();
+        store.delete(archive.fullName(piece(3).name()));
+        new ExistenceCheck(archive, catalog).run();
+
+        expire();
+
+        assertThat(archive.bases()).extracting(BaseName::index).startsWith(20L, 30L);
+    }
+
+    private Catalog followerView() throws IOException {
+        var follower = new Catalog(archive);
+        follower.refreshBases();
+        return follower;
+    }
+
     private void expire() throws IOException {
         new Expiry(archive, catalog, ArchiveOptions.KEEP, () -> true).run();
     }

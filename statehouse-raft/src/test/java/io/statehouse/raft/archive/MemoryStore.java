@@ -13,6 +13,13 @@ final class MemoryStore implements ObjectStore {
 
     long nowMillis;
     int listings;
+    boolean isVersioned;
+
+    /** When each object was deleted that the store still keeps as a noncurrent version. */
+    final Map<String, Long> noncurrent = new ConcurrentHashMap<>();
+
+    /** Runs once, before the next conditional write. */
+    Runnable beforeCreate = () -> {};
 
     private final NavigableMap<String, Listed> objects = new ConcurrentSkipListMap<>();
     private final Map<String, byte[]> contents = new ConcurrentHashMap<>();
@@ -40,6 +47,16 @@ final class MemoryStore implements ObjectStore {
     }
 
     @Override
+    public void create(String name, byte[] bytes) {
+        Runnable hook = beforeCreate;
+        beforeCreate = () -> {};
+        hook.run();
+        if (!objects.containsKey(name)) {
+            put(name, bytes);
+        }
+    }
+
+    @Override
     public byte @Nullable [] get(String name) {
         return contents.get(name);
     }
@@ -56,6 +73,24 @@ final class MemoryStore implements ObjectStore {
     @Override
     public void delete(String name) {
         objects.remove(name);
-        contents.remove(name);
+        if (contents.remove(name) != null && isVersioned) {
+            noncurrent.put(name, nowMillis);
+        }
+    }
+
+    @Override
+    public boolean isVersioned(String probe) {
+        return isVersioned;
+    }
+
+    /** Returns one name per page. */
+    @Override
+    public Retained retained(String prefix, String after) {
+        return noncurrent.entrySet().stream()
+                .filter(object ->
+                        object.getKey().startsWith(prefix) && object.getKey().compareTo(after) > 0)
+                .min(Map.Entry.comparingByKey())
+                .map(object -> new Retained(object.getValue(), object.getKey()))
+                .orElse(Retained.NONE);
     }
 }

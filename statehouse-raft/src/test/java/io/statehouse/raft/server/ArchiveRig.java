@@ -63,6 +63,7 @@ final class ArchiveRig implements ObjectStore {
     long baseCommits = ArchiveOptions.BASE_COMMITS;
     Duration keep = ArchiveOptions.KEEP;
     Duration cleanupWait = ArchiveOptions.CLEANUP_WAIT;
+    Duration takeoverWait = Duration.ofSeconds(1);
     volatile Hook hook = (operation, name) -> {};
     volatile Consumer<String> onList = after -> {};
 
@@ -92,7 +93,8 @@ final class ArchiveRig implements ObjectStore {
                 root.resolve(name),
                 size,
                 change,
-                id -> new ArchiveOptions(this, keys, interval, baseInterval, baseCommits, keep, cleanupWait));
+                id -> new ArchiveOptions(
+                        this, keys, interval, baseInterval, baseCommits, keep, cleanupWait, takeoverWait));
     }
 
     LocalCluster start(int size) {
@@ -251,6 +253,12 @@ final class ArchiveRig implements ObjectStore {
     public void put(String name, byte[] contents) throws IOException {
         hook.before("put", name);
         files.put(name, contents);
+    }
+
+    @Override
+    public void create(String name, byte[] contents) throws IOException {
+        hook.before("put", name);
+        files.create(name, contents);
     }
 
     @Override

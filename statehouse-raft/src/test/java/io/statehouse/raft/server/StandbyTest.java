@@ -22,6 +22,7 @@ import io.statehouse.statemachine.apply.StateMachine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -140,13 +141,14 @@ class StandbyTest {
             try (var standby = new Following()) {
                 standby.awaitCaughtUp(cluster);
             }
-            for (int i = 0; i < 3; i++) {
+            CommitTs missed = put(cluster, "missed");
+            awaitBase(cluster, base -> base.at().equals(missed));
+            List<String> needed = rig.names("/log/");
+            for (int i = 0; i < 2; i++) {
                 CommitTs at = put(cluster, "key" + i);
                 awaitBase(cluster, base -> base.at().equals(at));
             }
-            await().atMost(TIMEOUT)
-                    .ignoreExceptions()
-                    .until(() -> rig.names("/log/").size() == 1);
+            await().atMost(TIMEOUT).ignoreExceptions().until(() -> Collections.disjoint(rig.names("/log/"), needed));
 
             try (var standby = new Following()) {
                 standby.awaitCaughtUp(cluster);

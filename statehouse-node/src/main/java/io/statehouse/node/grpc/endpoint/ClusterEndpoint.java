@@ -25,6 +25,8 @@ import io.statehouse.proto.v1.ResetLogTimeRequest;
 import io.statehouse.proto.v1.ResetLogTimeResponse;
 import io.statehouse.proto.v1.SyncArchiveRequest;
 import io.statehouse.proto.v1.SyncArchiveResponse;
+import io.statehouse.proto.v1.TakeArchiveBaseRequest;
+import io.statehouse.proto.v1.TakeArchiveBaseResponse;
 import io.statehouse.proto.v1.TakeSnapshotRequest;
 import io.statehouse.proto.v1.TakeSnapshotResponse;
 import io.statehouse.proto.v1.TransferLeadershipRequest;
@@ -122,6 +124,20 @@ record ClusterEndpoint(Calls calls, LeaderCalls leader, ClusterService cluster, 
                 () -> archive.sync(caller)
                         .thenApply(isSynced -> SyncArchiveResponse.newBuilder()
                                 .setSynced(isSynced)
+                                .setStatus(ArchiveMapper.status(archive.local(caller)))
+                                .build()));
+    }
+
+    @Override
+    public void takeArchiveBase(TakeArchiveBaseRequest request, StreamObserver<TakeArchiveBaseResponse> observer) {
+        CallContext caller = Calls.caller();
+        leader.respond(
+                observer,
+                ClusterServiceGrpc.getTakeArchiveBaseMethod(),
+                request,
+                () -> archive.takeBase(caller, request.getFull())
+                        .thenApply(isTaken -> TakeArchiveBaseResponse.newBuilder()
+                                .setTaken(isTaken)
                                 .setStatus(ArchiveMapper.status(archive.local(caller)))
                                 .build()));
     }

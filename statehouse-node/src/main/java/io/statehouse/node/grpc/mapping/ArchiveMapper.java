@@ -38,6 +38,8 @@ public final class ArchiveMapper {
                 .setGaps(status.gaps())
                 .setBaseIntervalMs(report.baseInterval().toMillis())
                 .setLastDrillMs(status.lastDrillMillis())
+                .setFailedDrillMs(status.failedDrillMillis())
+                .setVersioned(status.isVersioned())
                 .setFailure(Objects.requireNonNullElse(status.failure(), ""))
                 .build();
     }
