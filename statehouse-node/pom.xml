@@ -162,6 +162,19 @@
       <scope>runtime</scope>
       <optional>true</optional>
     </dependency>
+    <!-- Credentials from an IAM Identity Center (SSO) profile. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>sso</artifactId>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>ssooidc</artifactId>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
 
     <dependency>
       <groupId>io.statehouse</groupId>

@@ -120,6 +120,17 @@ class S3StoreCase {
     }
 
     @Test
+    void createKeepsAnExistingObjectAndTheProbeLeavesNothing() throws IOException {
+        try (ObjectStore store = open(server, "create")) {
+            store.create("a", BYTES);
+            store.create("a", new byte[0]);
+
+            assertThat(store.isVersioned("probe")).isFalse();
+            assertThat(server.list("create")).isEqualTo(Map.of("a", (long) BYTES.length));
+        }
+    }
+
+    @Test
     void anOversizedObjectIsNotRead() throws IOException {
         try (ObjectStore store = open(server, "oversized")) {
             store.put("huge", new byte[ObjectStore.OBJECT_BYTES_MAX + 1]);

@@ -3,8 +3,10 @@ package io.statehouse.node.archive;
 import io.statehouse.node.config.ArchiveLocation.Bucket;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
+import java.net.URI;
 import java.net.UnknownHostException;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
@@ -13,21 +15,18 @@ import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 
 /** Translates the AWS SDK's exceptions into messages that name the cause and the remedy. */
 final class S3Errors {
-    /** How the default provider chain starts its message, which continues with each provider's failure. */
-    private static final String CHAIN_FAILURE = "Unable to load credentials from any of the providers";
+    private static final Pattern SSO = Pattern.compile("(?i)\\bsso(oidc)?\\b");
 
-    private static final String WEB_IDENTITY = "AWS_WEB_IDENTITY_TOKEN_FILE";
+    private static final URI AWS = URI.create("https://s3.amazonaws.com");
 
     private S3Errors() {}
 
     static IOException noCredentials(Bucket bucket, RuntimeException failure) {
-        String message = String.valueOf(failure.getMessage());
-        // With a role, the providers' failures say why it could not be assumed. Without one they add nothing.
-        boolean isUnconfigured = message.startsWith(CHAIN_FAILURE) && System.getenv(WEB_IDENTITY) == null;
-        return new IOException(
-                bucket.url() + ": no credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or provide an AWS"
-                        + " profile or role" + (isUnconfigured ? "" : " (" + message + ")"),
-                failure);
+        String reason = CredentialChain.reasonOf(failure);
+        String remedy = SSO.matcher(reason).find()
+                ? "run aws sso login as the user of this process"
+                : "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or provide an AWS profile or role";
+        return new IOException(bucket.url() + ": no credentials (" + reason + "); " + remedy, failure);
     }
 
     static IOException of(Bucket bucket, String action, RuntimeException failure) {
@@ -79,7 +78,18 @@ final class S3Errors {
     }
 
     private static String server(Bucket bucket) {
-        return Objects.toString(bucket.endpoint(), "AWS S3");
+        return Objects.toString(bucket.endpoint(), "AWS S3") + proxy(bucket);
+    }
+
+    private static String proxy(Bucket bucket) {
+        URI target = Objects.requireNonNullElse(bucket.endpoint(), AWS);
+        try {
+            ProxyRules.Server proxy = ProxyRules.ofProcess().select(target);
+            return proxy == null ? "" : " through the proxy " + proxy;
+        } catch (IOException e) {
+            // The request has failed for the same reason.
+            return "";
+        }
     }
 
     private static @Nullable Throwable causeOf(Throwable failure, Class<? extends Throwable> type) {

@@ -8,13 +8,15 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
@@ -22,7 +24,6 @@ import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.AbortableInputStream;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
 import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
@@ -30,11 +31,11 @@ import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
 import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
+import software.amazon.awssdk.services.s3.model.DeleteObjectResponse;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
-import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
-import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
-import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.utils.Md5Utils;
 import software.amazon.awssdk.utils.SdkAutoCloseable;
 
@@ -44,27 +45,35 @@ import software.amazon.awssdk.utils.SdkAutoCloseable;
  * <p>The client is built by the first call, because finding the region may use the network.
  */
 public final class S3Store implements ObjectStore {
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration READ_TIMEOUT = Duration.ofSeconds(15);
+    private static final Logger LOG = LoggerFactory.getLogger(S3Store.class);
 
     /** Covers all attempts. Sockets have no write timeout, so only this ends an upload that the server does not read. */
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(100);
 
     private static final int ATTEMPTS_MAX = 3;
 
+    /** The statuses for a conditional write that has lost, and for a server that has no conditional writes. */
+    private static final Set<Integer> CONFLICT = Set.of(409, 412);
+
+    private static final Set<Integer> UNSUPPORTED = Set.of(400, 501);
+    private static final Set<Integer> UNAVAILABLE = Set.of(400, 401, 403, 404, 405, 501);
+
     private final Bucket bucket;
     private final AwsCredentialsProvider credentials;
+    private final S3Listing listing;
     private volatile @Nullable S3Client client;
     private volatile boolean isClosed;
 
     private S3Store(Bucket bucket, AwsCredentialsProvider credentials) {
         this.bucket = bucket;
         this.credentials = credentials;
+        this.listing = new S3Listing(bucket, request -> call("s3:ListBucket", s3 -> s3.listObjectsV2(request)));
     }
 
     /** Returns a store that takes credentials from the standard AWS variables, files and roles. */
     static ObjectStore open(Bucket bucket) {
-        return open(bucket, DefaultCredentialsProvider.builder().build());
+        HttpClients.install();
+        return open(bucket, new CredentialChain());
     }
 
     public static ObjectStore open(Bucket bucket, AwsCredentialsProvider credentials) {
@@ -78,14 +87,39 @@ public final class S3Store implements ObjectStore {
 
     @Override
     public void put(String name, byte[] contents) throws IOException {
+        var unused = upload(name, contents, null);
+    }
+
+    @Override
+    public void create(String name, byte[] contents) throws IOException {
+        // Some servers ignore the condition.
+        if (get(name) != null) {
+            return;
+        }
+        try {
+            var unused = upload(name, contents, "*");
+        } catch (IOException e) {
+            if (UNSUPPORTED.contains(statusOf(e))) {
+                ObjectStore.super.create(name, contents);
+            } else if (!CONFLICT.contains(statusOf(e))) {
+                throw e;
+            }
+        }
+    }
+
+    private PutObjectResponse upload(String name, byte[] contents, @Nullable String ifNoneMatch) throws IOException {
         String md5 = Md5Utils.md5AsBase64(contents);
         // Unlike fromBytes, this does not copy the array.
         var body = RequestBody.fromContentProvider(
                 () -> new ByteArrayInputStream(contents), contents.length, "application/octet-stream");
-        call(
+        return call(
                 "s3:PutObject",
                 s3 -> s3.putObject(
-                        request -> request.bucket(bucket.name()).key(key(name)).contentMD5(md5), body));
+                        request -> request.bucket(bucket.name())
+                                .key(key(name))
+                                .contentMD5(md5)
+                                .ifNoneMatch(ifNoneMatch),
+                        body));
     }
 
     @Override
@@ -124,56 +158,84 @@ public final class S3Store implements ObjectStore {
         throw new IllegalStateException(name + " is larger than " + OBJECT_BYTES_MAX + " bytes");
     }
 
-    /** SeaweedFS skips a whole directory if {@code after} is its name without a slash, so callers must not pass one. */
     @Override
     public List<Listed> list(String prefix, String after, int max) throws IOException {
-        ListObjectsV2Request.Builder request =
-                ListObjectsV2Request.builder().bucket(bucket.name()).prefix(key(prefix));
-        if (after.compareTo(prefix) > 0) {
-            if (!after.startsWith(prefix)) {
-                // The cursor is past every name with the prefix. SeaweedFS would list names without the prefix.
-                return List.of();
-            }
-            request.startAfter(key(after));
-        }
-        List<Listed> found = new ArrayList<>();
-        // A server may return a short page even though more objects follow.
-        while (found.size() < max) {
-            request.maxKeys(max - found.size());
-            ListObjectsV2Response page = call("s3:ListBucket", s3 -> s3.listObjectsV2(request.build()));
-            for (S3Object object : page.contents()) {
-                // Consoles create an empty object for each folder.
-                if (!object.key().endsWith("/")) {
-                    found.add(new Listed(
-                            object.key().substring(bucket.prefix().length()),
-                            object.size(),
-                            object.lastModified().toEpochMilli()));
-                }
-            }
-            if (!Boolean.TRUE.equals(page.isTruncated())) {
-                break;
-            }
-            if (page.nextContinuationToken() == null) {
-                throw new IOException(location() + ": the server does not support ListObjectsV2");
-            }
-            request.continuationToken(page.nextContinuationToken());
-        }
-        return found;
+        return listing.list(prefix, after, max);
     }
 
     @Override
     public void delete(String name) throws IOException {
+        boolean unused = deleteOrHide(name);
+    }
+
+    /** Returns whether the server only added a delete marker. */
+    private boolean deleteOrHide(String name) throws IOException {
         try {
-            call(
+            DeleteObjectResponse response = call(
                     "s3:DeleteObject",
                     s3 -> s3.deleteObject(
                             request -> request.bucket(bucket.name()).key(key(name))));
+            return Boolean.TRUE.equals(response.deleteMarker()) || isVersion(response.versionId());
         } catch (IOException e) {
             // Unlike S3, some servers report a missing key.
-            if (!(e.getCause() instanceof NoSuchKeyException)) {
+            if (e.getCause() instanceof NoSuchKeyException) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    private static boolean isVersion(@Nullable String id) {
+        return id != null && !id.isEmpty() && !id.equals("null");
+    }
+
+    /** The probe needs no further permission. The bucket's setting covers servers whose responses do not mention versions. */
+    @Override
+    public boolean isVersioned(String probe) throws IOException {
+        boolean hasVersion = isVersion(upload(probe, new byte[0], null).versionId());
+        if (deleteOrHide(probe) || hasVersion) {
+            return true;
+        }
+        try {
+            BucketVersioningStatus status = call(
+                            "s3:GetBucketVersioning",
+                            s3 -> s3.getBucketVersioning(request -> request.bucket(bucket.name())))
+                    .status();
+            return status == BucketVersioningStatus.ENABLED || status == BucketVersioningStatus.SUSPENDED;
+        } catch (IOException e) {
+            if (isUnavailable(e)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public Retained retained(String prefix, String after) throws IOException {
+        try {
+            var page = call(
+                    "s3:ListBucketVersions",
+                    s3 -> s3.listObjectVersions(request -> request.bucket(bucket.name())
+                            .prefix(key(prefix))
+                            .keyMarker(after.isEmpty() ? null : key(after))));
+            return listing.retained(page, after);
+        } catch (IOException e) {
+            if (!isUnavailable(e)) {
                 throw e;
             }
+            LOG.warn("erased data is not reported as expired, because versions cannot be listed: {}", e.getMessage());
+            return Retained.UNKNOWN;
         }
+    }
+
+    /** Returns whether the server denies or lacks an optional operation. */
+    private static boolean isUnavailable(IOException failure) {
+        return UNAVAILABLE.contains(statusOf(failure));
+    }
+
+    /** Returns the HTTP status of a failed call, or 0 if there was no response. */
+    private static int statusOf(IOException failure) {
+        return failure.getCause() instanceof AwsServiceException response ? response.statusCode() : 0;
     }
 
     @Override
@@ -223,9 +285,7 @@ public final class S3Store implements ObjectStore {
         S3ClientBuilder builder = S3Client.builder()
                 .region(region())
                 .credentialsProvider(credentials)
-                .httpClientBuilder(UrlConnectionHttpClient.builder()
-                        .connectionTimeout(CONNECT_TIMEOUT)
-                        .socketTimeout(READ_TIMEOUT))
+                .httpClientBuilder(new HttpClients().createHttpClientBuilder())
                 .overrideConfiguration(calls -> calls.apiCallTimeout(CALL_TIMEOUT)
                         .retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()
                                 .maxAttempts(ATTEMPTS_MAX)
