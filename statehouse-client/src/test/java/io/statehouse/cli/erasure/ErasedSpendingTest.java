@@ -26,7 +26,7 @@ class ErasedSpendingTest extends ErasureFixture {
     private Map<?, ?> money(String budget, String figure) {
         var periods = (List<?>) Objects.requireNonNull(
                 agents.query("budget.get", Map.of("budget", budget)).toJava());
-        return (Map<?, ?>) Objects.requireNonNull(((Map<?, ?>) periods.getFirst()).get(figure));
+        return (Map<?, ?>) Objects.requireNonNull(((Map<?, ?>) periods.get(0)).get(figure));
     }
 
     @Test

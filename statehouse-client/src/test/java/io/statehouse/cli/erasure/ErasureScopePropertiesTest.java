@@ -98,7 +98,7 @@ class ErasureScopePropertiesTest extends ErasureFixture {
                 new Scope(
                         "version " + any,
                         matches(history.namespace, Objects.requireNonNull(any.value()))
-                                .getFirst()
+                                .get(0)
                                 .target(),
                         false,
                         any::equals);

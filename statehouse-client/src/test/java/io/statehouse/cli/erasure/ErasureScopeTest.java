@@ -131,7 +131,7 @@ class ErasureScopeTest extends ErasureFixture {
         assertThat(first.code()).isEqualTo(CommandExit.ERROR);
         assertThat(first.err()).contains("must be erased in each");
         assertThat(there).extracting(TextMatch::place).containsExactly("label");
-        elsewhere.erase("r", there.getFirst().target());
+        elsewhere.erase("r", there.get(0).target());
         assertThat(find(SECRET)).isEmpty();
     }
 
@@ -159,7 +159,7 @@ class ErasureScopeTest extends ErasureFixture {
         assertThat(run.code()).isEqualTo(CommandExit.ERROR);
         assertThat(run.err()).contains("erased nothing", "Nothing in namespace " + namespace + " matches");
         assertThat(ok(("erase " + scope).split(" ", -1))).contains("Nothing in namespace");
-        assertThat(ok("erasure", "show", "" + db.erasures().list().getFirst().number()))
+        assertThat(ok("erasure", "show", "" + db.erasures().list().get(0).number()))
                 .contains("Nothing matched");
     }
 

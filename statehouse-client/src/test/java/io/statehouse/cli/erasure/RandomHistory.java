@@ -63,7 +63,7 @@ final class RandomHistory {
             AGENTS.forEach(agent -> KEYS.forEach(key -> keys.add(new StateKey(where, agent, key))));
         }
         Collections.shuffle(keys, random);
-        commit.read(keys.getLast(), 0);
+        commit.read(keys.get(keys.size() - 1), 0);
         List<StateKey> written = keys.subList(0, 1 + random.nextInt(3));
         List<@Nullable String> values = new ArrayList<>();
         for (StateKey key : written) {
