@@ -1,6 +1,7 @@
 /** The function tools that a recorded agent uses in place of its own. */
 
 import { AsyncLocalStorage } from "node:async_hooks";
+import { setImmediate } from "node:timers/promises";
 import { type FunctionTool, invokeFunctionTool, type RunContext } from "@openai/agents";
 import {
   hasDynamicFunctionToolApprovalPolicy,
@@ -49,9 +50,10 @@ export function recordedTool(tool: AnyFunctionTool, recorder: Recorder): AnyFunc
     return outer;
   }
   const own = outer.needsApproval;
-  const mustWait: AnyFunctionTool["needsApproval"] = async (context, input, callId = "") =>
+  const check: AnyFunctionTool["needsApproval"] = async (context, input, callId = "") =>
     (await begin(requestOf(tool, callId, JSON.stringify(input))).pendingApproval()) !== undefined ||
     own(context, input, callId);
+  const mustWait: AnyFunctionTool["needsApproval"] = (...call) => asSibling(check(...call));
   // A subagent's pause must end the whole run, which `invoke` does. And if `needsApproval` is a function, the SDK interrupts
   // a malformed call without asking it, so that no approver would ever see that call.
   const canInterrupt = (run = outermostRun()): boolean => run !== undefined && !run.malformed?.includes(tool.name);
@@ -76,6 +78,20 @@ export function isAgentTool(tool: object): boolean {
 /** Runs a task whose tool calls are siblings. */
 export function withSiblings<T>(task: () => T): T {
   return siblings.run(new Set(), task);
+}
+
+function asSibling<T>(running: Promise<T>): Promise<T> {
+  const others = siblings.getStore()?.add(running);
+  return running.finally(() => others?.delete(running));
+}
+
+/** Waits for the guarded calls in progress, including those that the SDK invokes as soon as their approval check ends. */
+async function drainSiblings(): Promise<void> {
+  const others = siblings.getStore() ?? new Set();
+  do {
+    await Promise.allSettled(others);
+    await setImmediate();
+  } while (others.size > 0);
 }
 
 function intercepted(tool: AnyFunctionTool, begin: Begin, isGuarded: boolean): AnyFunctionTool {
@@ -126,19 +142,16 @@ class ToolRun {
   ) {}
 
   async run(): Promise<unknown> {
-    const [others, running] = [siblings.getStore(), this.outcome()];
-    if (this.call.guard !== undefined) {
-      others?.add(running);
-    }
     try {
-      return await running.finally(() => others?.delete(running));
+      return await (this.call.guard === undefined ? this.outcome() : asSibling(this.outcome()));
     } catch (error) {
       if (error instanceof Interrupted) {
         return "";
       }
       if (error instanceof StatehouseError) {
-        // The SDK aborts the other calls of the response, which would leave their outcomes unknown.
-        await Promise.allSettled(others ?? []);
+        // The SDK aborts the other calls of the response, which would leave their outcomes unknown and their decided
+        // approvals unused.
+        await drainSiblings();
       }
       throw error;
     }

@@ -159,6 +159,26 @@ async def test_a_message_after_an_unknown_outcome_sees_the_paused_calls(desk, is
     assert await desk.history() == ["user", *STEP, *sorted(STEP * (len(others) + 1)), "user", "assistant"]
 
 
+async def test_an_approved_call_runs_although_a_parallel_call_pauses_first(desk):
+    async def is_slow_for_b(context, arguments, call_id):
+        await asyncio.sleep(0.5 if arguments["order"] == "B" else 0)
+        return False
+
+    @function_tool(needs_approval=is_slow_for_b)
+    def refund(order: str):
+        desk.paid.append(order)
+        if order == "A":
+            raise TimeoutError
+
+    desk.build(Guard(approval=lambda arguments: arguments["order"] == "B"), [refund])
+    with pytest.raises(RunPaused):
+        await desk.say("refund A,B")
+    desk.approve("B")
+    with pytest.raises(RunPaused):
+        await desk.resume()
+    assert (desk.paid, desk.house.ready()) == (["A", "B"], [])
+
+
 @pytest.mark.parametrize("is_streamed", [False, True])
 @pytest.mark.parametrize("then", ["resume", "resume after a crash", "message"])
 async def test_an_error_in_a_parallel_call_keeps_that_call(desk, monkeypatch, is_streamed, then):

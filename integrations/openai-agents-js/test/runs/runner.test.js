@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { Agent, handoff, MemorySession, Runner, run, tool } from "@openai/agents";
 import { currentRun, ErrorResult } from "statehouse-client/runs";
 import { testClient } from "statehouse-client/testing";
@@ -80,6 +81,16 @@ test("a run that fails and is resumed again stores each item once", async () => 
   assert.deepEqual(await desk.history(), ["user", ...STEP, ...STEP, "assistant"]);
   assert.deepEqual([desk.paid, desk.requests.length, await desk.statuses()], [["A", "C"], 3, ["completed"]]);
   assert.deepEqual([desk.run.labels, desk.run.context, await desk.state()], [{ user: "ada" }, { tenant: 7 }, undefined]);
+});
+
+test("an approved call runs although a parallel call pauses first", async () => {
+  const desk = await Desk.open({ approval: ({ order }) => order === "B" });
+  const pay = ({ order }) => (desk.paid.push(order) && order === "A" ? Promise.reject(new Error("timed out")) : "paid");
+  const needsApproval = (_context, { order }) => sleep(order === "B" ? 500 : 0, false);
+  desk.agent.tools = [toolOf("refund", pay, { needsApproval })];
+  assert.equal((await desk.say("refund A,B")).kind, "outcome_unknown");
+  await desk.approve("B");
+  assert.deepEqual([(await desk.resume()).kind, desk.paid, await desk.house.ready()], ["outcome_unknown", ["A", "B"], []]);
 });
 
 for (const lost of ["first", "second"]) {

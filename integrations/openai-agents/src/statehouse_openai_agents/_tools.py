@@ -28,6 +28,9 @@ _POLICIES = "_statehouse_policies"
 _FATAL = (Stopped, RunPaused, RunLost, GuardError, QuotaExceeded, Diverged)
 """The errors that end the run instead of reaching the model."""
 
+_SDK_LOOP_ITERATIONS = 50
+"""More event loop iterations than the SDK takes between a call's approval check and its invocation."""
+
 _siblings: ContextVar[set["asyncio.Future[None]"] | None] = ContextVar("statehouse_sibling_calls", default=None)
 
 
@@ -57,13 +60,14 @@ def recorded_tool(tool: FunctionTool, recorder: Recorder, *, can_interrupt: bool
         return await _Invocation(tool, context, text, begin).run()
 
     async def must_wait(context: RunContextWrapper[Any], arguments: dict[str, Any], call_id: str) -> bool:
-        try:
-            # A subagent's pause must end the whole run, which `invoke` does.
-            if not enclosing_session() and await begin(call_id, arguments).awaits_approval():
-                return True
-        except StatehouseError as error:
-            raise Stopped(error) from error
-        return await needs_approval(tool, context, arguments, call_id)
+        with _counted(_siblings.get()):
+            try:
+                # A subagent's pause must end the whole run, which `invoke` does.
+                if not enclosing_session() and await begin(call_id, arguments).awaits_approval():
+                    return True
+            except StatehouseError as error:
+                raise Stopped(error) from error
+            return await needs_approval(tool, context, arguments, call_id)
 
     outer = copy.copy(tool)
     outer.on_invoke_tool = invoke
@@ -156,9 +160,9 @@ class _Invocation:
         except _Interrupted as interruption:
             return interruption.output
         except (StatehouseError, Stopped) as error:
-            # The SDK cancels the other calls of the response, which would leave their outcomes unknown.
-            if siblings:
-                await asyncio.wait(siblings)
+            # The SDK cancels the other calls of the response, which would leave their outcomes unknown
+            # and their decided approvals unused.
+            await _drain(siblings)
             if isinstance(error, Stopped):
                 raise
             raise Stopped(error) from error
@@ -191,6 +195,16 @@ class _Invocation:
 
     def _describe(self, output: Any) -> ToolResult:
         return ToolResult(content_of(self._tool, output), "error" if self._is_error else "ok")
+
+
+async def _drain(calls: set["asyncio.Future[None]"] | None) -> None:
+    """Waits for the calls, including those that the SDK invokes as soon as their approval check ends."""
+    while True:
+        for _ in range(_SDK_LOOP_ITERATIONS):
+            await asyncio.sleep(0)
+        if not calls:
+            return
+        await asyncio.wait(calls)
 
 
 @contextmanager
