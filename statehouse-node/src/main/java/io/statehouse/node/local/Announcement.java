@@ -18,23 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record Announcement(
         long pid, String address, String httpUrl, String token, Users.Handshake handshake, boolean isArchived) {
-    /** Bash and zsh tell a sourced script its path. Other shells keep the file open, which Linux shows. */
-    private static final String SHELL_SCRIPT = """
-            _statehouse_own=%s
-            _statehouse_env="${BASH_SOURCE:-$0}"
-            [ -n "${BASH_VERSION:-}${ZSH_VERSION:-}" ] ||
-              _statehouse_env="$(readlink /proc/$$/fd/* 2>/dev/null | sed -n '\\|/local/env$|p')"
-            if [ -n "$_statehouse_env" ] && [ -e "${_statehouse_env%%env}lock" ] && [ -e "$_statehouse_own" ] &&
-              ! [ "${_statehouse_env%%env}." -ef "$_statehouse_own" ]; then
-            echo "statehouse: $_statehouse_env was copied from $_statehouse_own; open the copy with local() first" >&2
-            unset _statehouse_own _statehouse_env
-            false
-            else
-            unset _statehouse_own _statehouse_env
-            export STATEHOUSE_ADDRESS='%s' STATEHOUSE_HTTP_URL='%s' STATEHOUSE_TOKEN='%s'
-            fi
-            """;
-
     /** The token is in the fragment, which browsers do not send. */
     public String dashboardUrl() {
         return httpUrl + "/ui/" + (token.isEmpty() ? "" : "#token=" + token);
@@ -64,7 +47,22 @@ public record Announcement(
      */
     String toShell(Path directory) {
         String quoted = "'" + directory.toString().replace("'", "'\\''") + "'";
-        return String.format(Locale.ROOT, SHELL_SCRIPT, quoted, address, httpUrl, token);
+        // Bash and zsh tell a sourced script its path. Other shells keep the file open, which Linux shows.
+        return String.format(Locale.ROOT, """
+                _statehouse_own=%s
+                _statehouse_env="${BASH_SOURCE:-$0}"
+                [ -n "${BASH_VERSION:-}${ZSH_VERSION:-}" ] ||
+                  _statehouse_env="$(readlink /proc/$$/fd/* 2>/dev/null | sed -n '\\|/local/env$|p')"
+                if [ -n "$_statehouse_env" ] && [ -e "${_statehouse_env%%env}lock" ] && [ -e "$_statehouse_own" ] &&
+                  ! [ "${_statehouse_env%%env}." -ef "$_statehouse_own" ]; then
+                echo "statehouse: $_statehouse_env was copied from $_statehouse_own; open the copy with local() first" >&2
+                unset _statehouse_own _statehouse_env
+                false
+                else
+                unset _statehouse_own _statehouse_env
+                export STATEHOUSE_ADDRESS='%s' STATEHOUSE_HTTP_URL='%s' STATEHOUSE_TOKEN='%s'
+                fi
+                """, quoted, address, httpUrl, token);
     }
 
     /** Returns null if the text is empty or damaged. */

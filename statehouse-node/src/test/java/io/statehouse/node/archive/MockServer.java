@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 final class MockServer implements AutoCloseable {
     final List<Request> requests = new CopyOnWriteArrayList<>();
 
-    private final ServerSocket socket = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
+    private final ServerSocket socket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final Function<Request, Response> script;
 
     record Request(String method, String target, Map<String, String> headers) {
