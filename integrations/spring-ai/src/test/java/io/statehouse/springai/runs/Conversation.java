@@ -161,7 +161,7 @@ final class Conversation implements AutoCloseable {
             return builder.build();
         }
 
-        End send(String message, Consumer<ChatClient.AdvisorSpec> parameters) {
+        private End send(String message, Consumer<ChatClient.AdvisorSpec> parameters) {
             try {
                 return new End("done", answer(chat.prompt(message).advisors(parameters)));
             } catch (RunPausedException pause) {
