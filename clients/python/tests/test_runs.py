@@ -10,7 +10,7 @@ from refunds import freeze, isolated
 
 from statehouse import AsyncClient, Client, Put, QuotaExceeded, Unavailable
 from statehouse.runs import NOT_DONE, Guard, GuardError, Recorder, Recording, Usage, _journal, current_call
-from statehouse.runs.binding import ModelReply, ModelRequest, ToolResult, call_part, text_part
+from statehouse.runs.binding import ModelReply, ModelRequest, RunScope, ToolResult, call_part, text_part
 
 SECRET = "sk-" + "x" * 24
 
@@ -189,6 +189,25 @@ def test_only_the_first_plan_is_carried_out_if_an_overtaken_worker_gets_one_too(
     late = call.afinish(ModelReply(plans[0], plans[0], usage=Usage(100, 10)))
     assert model(recorder(db), request, plans[1], during=lambda: asyncio.run(late)) == plans[0]
     assert db.sessions.state("s").cost_usd == Decimal("0.02")
+
+
+@pytest.mark.parametrize("is_first", [True, False])
+def test_a_masked_plan_of_an_overtaken_worker_meets_the_call_of_its_successor(db, is_first):
+    arguments, request, paid = {"order": SECRET}, [said("user", "pay")], []
+    plans = [{"role": "assistant", "parts": [call_part(call_id, "refund", arguments)]} for call_id in "ab"]
+    frozen, second, third = (isolated(recorder(db, guards={"refund": Guard()}, lease=0.3)) for _ in range(3))
+    call = frozen.model_call("s", ModelRequest("m", request, "Be kind. " * 400))
+    asyncio.run(call.abegin())
+    freeze(frozen)
+    late = call.afinish(ModelReply(plans[0], plans[0], usage=Usage(100, 10)))
+    with pytest.raises(ConnectionError), RunScope("s", second, mode="resume"):
+        model(second, request, plans[1], during=lambda: is_first and asyncio.run(late))
+        tool(second, lambda: paid.append("b") or "sent", arguments, "b")
+        raise ConnectionError
+    if not is_first:
+        asyncio.run(late)
+    with RunScope("s", third, mode="resume"):
+        assert (tool(third, lambda: paid.append("a"), arguments, "a"), paid) == ("sent", ["b"])
 
 
 def test_a_canceled_tool_has_an_unknown_outcome_and_keeps_its_idempotency_key(db):

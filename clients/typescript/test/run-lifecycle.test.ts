@@ -21,7 +21,7 @@ import {
   type ToolRequest,
 } from "../src/runs.js";
 import { all, client } from "./common.js";
-import { modelStep, newWorker } from "./scenario.js";
+import { CASES, modelStep, newWorker } from "./scenario.js";
 
 const DAY_MS = 86_400_000;
 const HELLO = { model: ["hi"], reply: "hello" };
@@ -120,6 +120,42 @@ test("runs: a worker that was overtaken can start no model call and no guarded c
     [["paused", 2]],
   );
 });
+
+for (const order of ["before", "after"]) {
+  test(`runs: a masked plan that an overtaken worker gets ${order} its successor's repeats no call`, async () => {
+    const db = await client({
+      fetch: (url, init) =>
+        String(init?.body).includes("runs.heartbeat") ? Promise.reject(new TypeError("frozen")) : fetch(url, init),
+    });
+    const options = { guards: { refund: {} }, leaseMs: 300, price: () => 0 };
+    const recorder = async (): Promise<Recorder> => new Recorder((await newWorker(db)).db, "support", options);
+    const [stale, second, third] = [new Recorder(db, "support", options), await recorder(), await recorder()];
+    const [request, args] = [{ model: "m", messages: [CASES.messages.pay] }, { order: `sk-${"x".repeat(24)}` }];
+    const reply = (id: string) => {
+      const message = { role: "assistant", parts: [{ type: "tool_call", id, name: "refund", arguments: args }] };
+      return { message, native: message, model: "m", usage: { input: 1, output: 1 } };
+    };
+    const paid: string[] = [];
+    const pay = (house: Recorder, id: string) => refund(house, "s", () => `${paid.push(id)}`, { id, arguments: args });
+    const first = new RunScope();
+    const late = first.enter(() => stale.modelCall("s", request));
+    await late.begin();
+
+    const scope = resuming(() => new RunScope());
+    await second.acquire(scope, "s");
+    const own = scope.enter(() => second.modelCall("s", request));
+    await own.begin();
+    await (order === "before" ? late.finish(reply("a")) : undefined);
+    await own.finish(reply("b"));
+    await scope.enter(() => pay(second, "b"));
+    await scope.end({ error: new Error("the checkpoint was refused") });
+    await (order === "after" ? late.finish(reply("a")) : undefined);
+    await first.end();
+
+    await resuming(() => inRun(() => pay(third, "a")));
+    assert.deepEqual(paid, ["b"]);
+  });
+}
 
 test("runs: a run's labels select budgets, and come back with its context when it is resumed", async () => {
   const db = await client();

@@ -84,7 +84,7 @@ export class GuardedCall {
   private async begin(request: Params, waitMs: number): Promise<Decision> {
     const { journal, run, call, key } = this.events;
     const send = (): Promise<Decision> => {
-      const displaced = journal.log.displaced(run.id);
+      const displaced = journal.log.displaced(run.id, run.replay.rivals);
       const params = {
         ...this.identity(),
         ...request,

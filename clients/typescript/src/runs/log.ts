@@ -118,9 +118,10 @@ export class Log {
     return this.replaced.has(response);
   }
 
-  /** Returns the keys of the tool calls whose plan, or an enclosing call's plan, a run has replaced. */
-  displaced(run: string): string[] {
-    const plans = [...this.replaced].flatMap(([key, by]) => (by === run && this.events.get(key)) || []);
+  /** Returns the keys of the tool calls whose plan, or an enclosing call's plan, a run has replaced or is among `left`. */
+  displaced(run: string, left: readonly string[]): string[] {
+    const replaced = [...this.replaced].flatMap(([key, by]) => (by === run ? key : []));
+    const plans = [...replaced, ...left].flatMap((key) => this.events.get(key) ?? []);
     const steps = new Set(plans.flatMap((plan) => callDigests(plan).map((call) => this.callKey(call, plan.payload.key))));
     // A call is recorded after the call that encloses it.
     for (const [step, [first]] of steps.size > 0 ? this.calls : []) {
@@ -169,6 +170,11 @@ export class Log {
   /** Returns whether a run has recorded an event since. */
   isFollowedByRun({ payload }: RunEvent): boolean {
     return this.lastOfRun > this.position(payload.key);
+  }
+
+  /** Returns whether a response's request was recorded before another's. */
+  isAskedBefore(response: string, other: string): boolean {
+    return this.position(stepOf(response)) < this.position(stepOf(other));
   }
 
   private position(key: string | undefined): number {

@@ -197,10 +197,11 @@ export class ModelCall {
         return { response: event, isOwn: true };
       }
       // A worker that has lost the run answered first. Both count toward the cost, but only one plan may be carried out.
-      const duplicate = newEvent("llm_response", `${key}/${newId()}`, this.lane, { ...fields, duplicate: true }, metadata);
-      await journal.append({ events: [duplicate] });
       const isOwn = stored.payload.masked || callDigests(stored).length === 0;
-      return { response: isOwn ? event : stored, isOwn };
+      const relation = isOwn ? { replaces: [...this.replaces, key] } : { duplicate: true };
+      const second = newEvent("llm_response", `${key}/${newId()}`, this.lane, { ...fields, ...relation }, metadata);
+      await journal.append({ events: [second] });
+      return { response: isOwn ? second : stored, isOwn };
     });
   }
 

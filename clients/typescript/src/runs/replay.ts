@@ -23,6 +23,8 @@ export class Replay {
   private readonly replayed = new Set<string>();
   /** The responses that this attempt was given, or has run a tool of. */
   private readonly reached = new Set<string>();
+  /** The responses that followed another answer to the request of a restored plan. */
+  private readonly passedOver = new Set<string>();
   /** The responses that the model gave to this attempt. */
   private readonly fresh = new Set<string>();
   /** By branch and call digest, the response that planned the call. */
@@ -89,6 +91,11 @@ export class Replay {
     this.broken.add(branchName(lane));
   }
 
+  /** The responses that the attempt has left for a plan that the framework restored. */
+  get rivals(): string[] {
+    return [...this.passedOver].filter((key) => !this.reached.has(key));
+  }
+
   isReplayed(response: string | undefined): boolean {
     return this.replayed.has(response ?? "");
   }
@@ -112,6 +119,7 @@ export class Replay {
       const isPast = (one: RunEvent): boolean =>
         isInBranch(one, lane) || (isFinal(one) && laneName(one.payload) === laneName(lane));
       this.keep(responses.filter((one, at) => at >= position || !isPast(one)));
+      this.passOverRivals(log, run, lane, plan);
     }
     return plan;
   }
@@ -128,7 +136,18 @@ export class Replay {
     // A message that is sent again may follow the stored turn. The model then plans the same calls again.
     const startsOver = this.isResent && endsInUserMessage(asked);
     const last = earlier.findLastIndex((one) => isReached(one) || (!startsOver && positionOf(log, one, asked) >= 0));
-    return earlier.slice(last + 1).map(({ payload }) => payload.key);
+    return [...new Set([...ofBranch(this.rivals), ...earlier.slice(last + 1)].map(({ payload }) => payload.key))];
+  }
+
+  /** An overtaken worker can still checkpoint its plan, after its successor has asked again and run the tools. */
+  private passOverRivals(log: Log, run: string, lane: Lane, plan: string): void {
+    const later = this.eventsOf(log, log.responsesOf(run)).filter(
+      (one) => isInBranch(one, lane) && one.payload.key !== plan && !log.isAskedBefore(one.payload.key, plan),
+    );
+    const first = later.findIndex((one) => log.answers(one, log.digests(stepOf(plan))));
+    for (const { payload } of first < 0 ? [] : later.slice(first)) {
+      this.passedOver.add(payload.key);
+    }
   }
 
   /** A new plan would repeat the effects of one that has started. */

@@ -2,7 +2,7 @@
 
 import threading
 from collections.abc import Collection, Sequence
-from itertools import takewhile
+from itertools import dropwhile, takewhile
 
 from ._digest import digest
 from ._log import Event, Lane, Log, Track, step_of
@@ -28,6 +28,8 @@ class Path:
         self._earlier: list[Event] = []
         self._unusable: set[str] = set()
         self._reached: set[str] = set()
+        self._rivals: set[str] = set()
+        """The responses that followed another answer to the request of a restored plan."""
         self._open: dict[Track, list[Event]] = {}
         """The plans that each track has been given since its last final response."""
         self._plans: dict[str, dict[str | None, str]] = {}
@@ -108,7 +110,7 @@ class Path:
     def is_given(self, plan: str | None) -> bool:
         return plan in self._reached
 
-    def reach(self, plan: Event) -> None:
+    def reach(self, log: Log, plan: Event) -> None:
         """Notes that a tool of a response runs. If the framework restored that response, earlier ones are in the past."""
         with self._lock:
             if plan.key in self._reached:
@@ -121,6 +123,7 @@ class Path:
                     for one in before
                     if one.track == plan.track or (one.lane == plan.lane and not one.call_digests)
                 }
+            self._rivals |= self._rivals_of(log, plan)
 
     def left(
         self, log: Log, track: Track, names: Sequence[str], messages: Sequence[Json], is_resent: bool
@@ -137,17 +140,35 @@ class Path:
                 if one.key in self._reached or (not is_resent and is_among(log, one, names, call_ids)):
                     break
                 left.append(one.key)
-        return left[::-1]
+        rivals = (one.key for one in self._earlier if one.track == track and self._is_rival(one.key))
+        return [*(key for key in rivals if key not in log.replaced and key not in left), *left[::-1]]
 
     def displaced(self, log: Log) -> list[str]:
-        """Returns the run's tool calls whose plan, or the plan of an enclosing call, has been replaced."""
+        """Returns the run's tool calls whose plan, or an enclosing call's plan, was replaced or left for a restored one."""
         steps: list[str] = []
-        for event in log.events.values() if log.replaced and self.horizon else ():
+        for event in log.events.values() if (log.replaced or self._rivals) and self.horizon else ():
             if event.type == "tool_called" and event.run == self._run_id:
                 plan = log.plan_of(step_of(event.key), event.payload["call_id"])
-                if (plan and plan.key in log.replaced) or event.lane[1] in steps:
+                if (plan and (plan.key in log.replaced or self._is_rival(plan.key))) or event.lane[1] in steps:
                     steps.append(step_of(event.key))
         return steps
+
+    def _is_rival(self, response: str) -> bool:
+        return response in self._rivals and response not in self._reached
+
+    def _rivals_of(self, log: Log, plan: Event) -> set[str]:
+        """An overtaken worker can still checkpoint its plan, after its successor has asked again and run the tools."""
+        request = log.events.get(step_of(plan.key))
+        if request is None:
+            return set()
+        requests = (
+            (log.events.get(step_of(one.key)), one.key)
+            for one in self._earlier
+            if one.track == plan.track and one.key != plan.key and one.key not in log.replaced
+        )
+        later = [(asked, key) for asked, key in requests if asked and asked.position >= request.position]
+        names = log.digests(request.key) if later else []
+        return {key for _, key in dropwhile(lambda one: not log.has_messages(one[0].key, names), later)}
 
     def _give(self, response: Event, track: Track) -> None:
         self._reached.add(response.key)

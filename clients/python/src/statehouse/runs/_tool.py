@@ -169,7 +169,7 @@ class ToolCall:
         if response and response.lane == self._lane:
             if not path.is_given(response.key) or response.key not in path.replayed:
                 self._track = response.track
-            path.reach(response)
+            path.reach(self._journal.log, response)
 
     def _recorded(self) -> ToolResult | None:
         """Returns the recorded outcome to reuse. A different one would change the next request, and so the run's path."""
