@@ -270,8 +270,10 @@ class MergeListsTest {
 
             var request = new MergeService.Request(
                     NAMESPACE, branch.timeline, decide(agent, branch, expected), id(), CommitOrigin.NONE);
-            assertThat(execute(MergeOperations.transaction(past, request, found, Limits.DEFAULT)))
+            // At the time of the comparison: an item that expires in between would rightly cause a conflict.
+            assertThat(execute(MergeOperations.transaction(past, request, found, Limits.DEFAULT), millis))
                     .isInstanceOf(Reply.Committed.class);
+            commit();
             branch.rebase(millis);
             check(parent);
         }
@@ -412,8 +414,12 @@ class MergeListsTest {
         }
 
         private Reply execute(Command command) {
+            return execute(command, now() + MILLIS_PER_COMMAND);
+        }
+
+        private Reply execute(Command command, long millis) {
             commands++;
-            var batch = new LoggedBatch(new Stamp(now(), new byte[] {1}), 1, commands, List.of(command));
+            var batch = new LoggedBatch(new Stamp(millis, new byte[] {1}), 1, commands, List.of(command));
             return machine.execute(new LogPosition(1, commands), batch).getFirst();
         }
     }
