@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "archive",
         description = "Shows and flushes the continuous backup that the setting archive.url enables.",
-        subcommands = {ArchiveCommand.Status.class, ArchiveCommand.Sync.class, ArchiveCommand.UploadBase.class})
+        subcommands = {ArchiveCommand.Status.class, ArchiveCommand.Sync.class, ArchiveCommand.Upload.class})
 public final class ArchiveCommand {
     @Command(
             name = "status",
@@ -53,7 +53,7 @@ public final class ArchiveCommand {
             description = "Uploads a base now, and waits until it can be restored.",
             footer = {"", "Examples:", "  statehousectl archive base", "  statehousectl archive base --full --wait 10m"
             })
-    static final class UploadBase extends CliCommand {
+    static final class Upload extends CliCommand {
         @Option(names = "--full", description = "Also upload the pieces that the archive has, to replace damaged ones.")
         boolean full;
 
