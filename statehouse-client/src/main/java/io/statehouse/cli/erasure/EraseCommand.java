@@ -37,6 +37,10 @@ import picocli.CommandLine.Parameters;
 public final class EraseCommand extends CliCommand {
     private static final int READERS_SHOWN_MAX = 10;
 
+    private static final String AGENT_NAME_REMAINS =
+            "The agent's name stays in sessions, runs, tool calls, approvals and leases that mention it, and in a budget that is"
+                    + " still set for it. statehousectl find locates them.";
+
     @Parameters(index = "0", arity = "0..1", paramLabel = "AGENT", description = "The agent.")
     @Nullable
     String agent;
@@ -228,6 +232,9 @@ public final class EraseCommand extends CliCommand {
                 session.output().line(summary);
             }
             ReceiptText.caveats(erasure).forEach(session.output()::remark);
+            if (isAll && withNames) {
+                session.output().remark(AGENT_NAME_REMAINS);
+            }
         }
         if (isNow) {
             erasure = ErasureCommand.awaitClean(session, erasure);

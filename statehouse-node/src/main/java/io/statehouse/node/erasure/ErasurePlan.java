@@ -67,7 +67,9 @@ final class ErasurePlan {
     private final StateView view;
     private final String namespace;
     private final ListTargets lists;
+    private final ReservationVersions reservations;
     private final SessionSpending spending;
+    private final AgentSpending agentSpending;
     private final boolean withNames;
     private boolean isPartial;
     private final Set<ErasureTarget> targets = new LinkedHashSet<>();
@@ -78,7 +80,9 @@ final class ErasurePlan {
         this.view = past.present();
         this.namespace = namespace;
         this.lists = new ListTargets(past, namespace);
-        this.spending = new SessionSpending(past, namespace);
+        this.reservations = new ReservationVersions(view);
+        this.spending = new SessionSpending(past, namespace, reservations);
+        this.agentSpending = new AgentSpending(past, namespace, reservations);
         this.withNames = withNames;
     }
 
@@ -97,8 +101,10 @@ final class ErasurePlan {
                 plan.spending.add(session.id());
             }
         }
-        plan.targets.addAll(plan.spending.versions());
-        if (isSplit && plan.spending.versions().size() >= SessionSpending.VERSIONS_MAX) {
+        plan.agentSpending.add(withNames ? spenders(requested) : List.of());
+        plan.targets.addAll(plan.reservations.targets());
+        plan.targets.addAll(plan.agentSpending.keys());
+        if (isSplit && (plan.reservations.isFull() || plan.agentSpending.isFull())) {
             plan.isPartial = true;
             return plan;
         }
@@ -137,6 +143,24 @@ final class ErasurePlan {
         return indexes.isEmpty() ? List.of() : new IndexEntries(past, namespace, indexes, withNames).of(conversation);
     }
 
+    /**
+     * Returns the agents whose names must leave the budgets. Together with a session or an index, an agent holds a conversation's keys,
+     * and a spender of the same name is unrelated.
+     */
+    private static List<String> spenders(List<RequestedTarget> requested) {
+        List<String> agents = new ArrayList<>();
+        for (RequestedTarget target : requested) {
+            if (target instanceof RequestedTarget.Session || target instanceof RequestedTarget.Index) {
+                return List.of();
+            }
+            if (target instanceof RequestedTarget.Keys keys && keys.target().kind() == ErasureTarget.Kind.AGENT) {
+                agents.add(keys.target().agent());
+            }
+        }
+        agents.forEach(ErasurePlan::requireUnshared);
+        return agents.stream().filter(agent -> !agent.isEmpty()).distinct().toList();
+    }
+
     private static void requireUnshared(String agentId) {
         if (SharedAgents.IDS.contains(agentId)) {
             throw new ServiceException(
@@ -156,9 +180,10 @@ final class ErasurePlan {
         return new ErasureScope(namespace, List.copyOf(targets), withNames);
     }
 
-    /** Returns the commits that must overwrite current tool records and reservations first. After them, the plan must be made again. */
+    /** Returns the commits that must overwrite current tool records, reservations and usage sums first. After them, the plan must be made again. */
     List<CommitTransaction> blankings() {
-        return Stream.concat(blankings.values().stream(), spending.blankings().stream())
+        return Stream.of(List.copyOf(blankings.values()), reservations.blankings(), agentSpending.moves())
+                .flatMap(List::stream)
                 .toList();
     }
 

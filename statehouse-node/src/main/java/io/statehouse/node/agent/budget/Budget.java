@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Budget(String subject, BudgetPeriod period) {
     private static final String NAMESPACE = "namespace";
-    private static final String AGENT = "agent:";
+    static final String AGENT = "agent:";
     static final String SESSION = "session:";
     private static final String LABEL = "label:";
 

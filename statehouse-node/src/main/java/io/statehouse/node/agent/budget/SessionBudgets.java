@@ -74,14 +74,21 @@ public final class SessionBudgets {
 
     /** Returns the names of the keys that would hold the limits of a session's budgets. */
     public static List<String> limitKeys(String session) {
+        return limitKeysOf(Budget.SESSION + session);
+    }
+
+    static List<String> limitKeysOf(String subject) {
         return Arrays.stream(BudgetPeriod.values())
-                .map(period -> new Budget(Budget.SESSION + session, period).key())
+                .map(period -> new Budget(subject, period).key())
                 .toList();
     }
 
     /** Returns the keys of a session's account that a written key of the spending agent implies; none if it is not one of them. */
     public static List<String> accountKeys(String session, String written) {
-        String subject = Budget.SESSION + session;
+        return accountKeysOf(Budget.SESSION + session, written);
+    }
+
+    static List<String> accountKeysOf(String subject, String written) {
         Matcher held = HELD.matcher(written);
         if (held.matches() && held.group(1).equals(subject)) {
             return List.of(written);
@@ -93,7 +100,7 @@ public final class SessionBudgets {
     }
 
     /** An operator can write any value under these keys. */
-    private static @Nullable JsonNode member(JsonBytes value, String name) {
+    static @Nullable JsonNode member(JsonBytes value, String name) {
         return !value.isInParts() && JsonGuard.stored(value) instanceof JsonObject object
                 ? object.members().get(name)
                 : null;

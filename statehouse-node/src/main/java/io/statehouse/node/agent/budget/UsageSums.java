@@ -56,6 +56,18 @@ final class UsageSums {
         return call.agent(ReservedKeys.SPENDING).key(PREFIX + reservation.text("day") + "/" + names(reservation));
     }
 
+    /** Returns the name of an agent's sum with an empty agent, or null if the name is not that of one of the agent's sums. */
+    static @Nullable String withoutAgent(String name, String agent) {
+        int start = name.startsWith(PREFIX) ? name.indexOf('/', PREFIX.length()) + 1 : 0;
+        if (start == 0) {
+            return null;
+        }
+        String first = "[" + JsonWriter.text(new JsonString(agent)) + ",";
+        return name.startsWith(first, start)
+                ? name.substring(0, start) + "[\"\"," + name.substring(start + first.length())
+                : null;
+    }
+
     /** Names may contain any character, so they are encoded as a JSON array. */
     private static String names(DocumentBuilder reservation) {
         return JsonWriter.text(

@@ -1,0 +1,99 @@
+package io.statehouse.node.erasure;
+
+import io.statehouse.node.service.PastViews;
+import io.statehouse.statemachine.JsonBytes;
+import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.Sha256;
+import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.command.CommitCondition;
+import io.statehouse.statemachine.command.CommitOrigin;
+import io.statehouse.statemachine.command.CommitTransaction;
+import io.statehouse.statemachine.command.ErasureTarget;
+import io.statehouse.statemachine.command.KeyOperation;
+import io.statehouse.statemachine.state.StoredEntry;
+import io.statehouse.statemachine.view.StateView;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+
+/**
+ * Collects the versions of reservations that hold a name to erase.
+ *
+ * <p>A reservation is overwritten without the name instead of being erased, so that it can still be settled and other budgets keep their
+ * amounts.
+ */
+final class ReservationVersions {
+    /** More versions are left to a further erasure. */
+    static final int VERSIONS_MAX = 2_000;
+
+    static final int BLANKED_PER_COMMIT = 100;
+
+    /** A reservation is written when it is made, ended, blanked and expired. */
+    private static final int VERSIONS_PER_RESERVATION_MAX = 16;
+
+    private final StateView view;
+    private final Set<ErasureTarget> targets = new LinkedHashSet<>();
+    private final List<KeyOperation> blanks = new ArrayList<>();
+    private final List<CommitCondition> unchanged = new ArrayList<>();
+
+    ReservationVersions(StateView view) {
+        this.view = view;
+    }
+
+    /**
+     * Adds the versions of a reservation that hold the name.
+     *
+     * @param blanking returns a value without the name, given the value and its commit time
+     */
+    void add(Key key, Predicate<JsonBytes> hasName, BiFunction<JsonBytes, Long, JsonBytes> blanking) {
+        if (isFull()) {
+            return;
+        }
+        StoredEntry current = view.find(key);
+        for (StoredEntry version : view.versions(key, Long.MAX_VALUE, VERSIONS_PER_RESERVATION_MAX, Long.MAX_VALUE)) {
+            JsonBytes value = version.value();
+            if (value == null || !hasName.test(value)) {
+                continue;
+            }
+            boolean isNew = targets.add(ErasureTarget.version(key, version.version(), version.commitTs()));
+            if (isNew && current != null && !current.isTombstone() && current.version() == version.version()) {
+                JsonBytes blank = blanking.apply(value, version.wallMillis());
+                blanks.add(new KeyOperation.Put(key, blank, PastViews.lifetime(current)));
+                unchanged.add(new CommitCondition.VersionEquals(key, current.version()));
+            }
+        }
+    }
+
+    /** Returns whether further versions may have been left out. */
+    boolean isFull() {
+        return targets.size() >= VERSIONS_MAX;
+    }
+
+    /** Returns the versions, up to about {@link #VERSIONS_MAX}. */
+    Set<ErasureTarget> targets() {
+        return targets;
+    }
+
+    /** Returns the commits that turn the current ones among those versions into past ones. */
+    List<CommitTransaction> blankings() {
+        List<CommitTransaction> commits = new ArrayList<>();
+        for (int from = 0; from < blanks.size(); from += BLANKED_PER_COMMIT) {
+            int to = Math.min(blanks.size(), from + BLANKED_PER_COMMIT);
+            List<CommitCondition> conditions = unchanged.subList(from, to);
+            // Another plan gets another id only if it blanks other versions.
+            TxnId id = idOf(conditions.toString());
+            commits.add(new CommitTransaction(id, blanks.subList(from, to), conditions, List.of(), CommitOrigin.NONE));
+        }
+        return commits;
+    }
+
+    /** Derives a transaction id from a text, which must hold no erased name, because ids are never erased. */
+    static TxnId idOf(String text) {
+        return new TxnId("erase-" + HexFormat.of().formatHex(Sha256.of(text.getBytes(StandardCharsets.UTF_8))));
+    }
+}
