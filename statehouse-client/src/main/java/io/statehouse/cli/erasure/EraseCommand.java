@@ -241,7 +241,7 @@ public final class EraseCommand extends CliCommand {
         }
         if (session.isJson()) {
             session.output().line(ReceiptText.json(erasure));
-        } else {
+        } else if (!ReceiptText.isEmpty(erasure)) {
             session.output().line(ReceiptText.disks(erasure));
         }
     }

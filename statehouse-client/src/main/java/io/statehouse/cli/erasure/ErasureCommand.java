@@ -22,7 +22,10 @@ public final class ErasureCommand {
     static Erasure awaitClean(CommandContext session, Erasure begun) {
         Erasure erasure = session.client().erasures().awaitClean(begun.number(), BETWEEN_REMARKS);
         while (!erasure.clean()) {
-            session.output().remark(ReceiptText.disks(erasure) + "; waiting (Ctrl-C does not stop the cleanup)");
+            String state = ReceiptText.isEmpty(erasure)
+                    ? "Nothing was erased, but --now also cleans up after earlier erasures"
+                    : ReceiptText.disks(erasure);
+            session.output().remark(state + "; waiting (Ctrl-C does not stop the cleanup)");
             erasure = session.client().erasures().awaitClean(begun.number(), BETWEEN_REMARKS);
         }
         return erasure;

@@ -21,12 +21,18 @@ final class ReceiptText {
         lines.add("Erased: " + Plural.of(erasure.versions(), "version") + (erasure.names() ? " and their names" : "")
                 + " in " + Plural.of(erasure.commits(), "commit")
                 + (erasure.finished() ? ", unreadable since commit " + erasure.finishedTs() : " so far"));
-        if (erasure.finished() && erasure.commits() == 0) {
+        if (isEmpty(erasure)) {
             lines.add("Nothing matched, or an earlier erasure had left nothing to erase.");
+            return lines;
         }
         lines.add(disks(erasure));
         lines.addAll(caveats(erasure));
         return lines;
+    }
+
+    /** Returns whether an erasure has finished without erasing anything, so that it has no bytes on a disk or in the archive. */
+    static boolean isEmpty(Erasure erasure) {
+        return erasure.finished() && erasure.commits() == 0;
     }
 
     static String disks(Erasure erasure) {
@@ -48,6 +54,9 @@ final class ReceiptText {
     }
 
     static List<String> caveats(Erasure erasure) {
+        if (isEmpty(erasure)) {
+            return List.of();
+        }
         List<String> lines = new ArrayList<>();
         switch (erasure.archive()) {
             case NONE -> {}
@@ -71,6 +80,9 @@ final class ReceiptText {
     }
 
     static String state(Erasure erasure) {
+        if (isEmpty(erasure)) {
+            return "nothing erased";
+        }
         if (erasure.clean()) {
             return "clean";
         }

@@ -160,7 +160,9 @@ class ErasureScopeTest extends ErasureFixture {
         assertThat(run.err()).contains("erased nothing", "Nothing in namespace " + namespace + " matches");
         assertThat(ok(("erase " + scope).split(" ", -1))).contains("Nothing in namespace");
         assertThat(ok("erasure", "show", "" + db.erasures().list().get(0).number()))
-                .contains("Nothing matched");
+                .contains("Nothing matched")
+                .doesNotContain("Disks");
+        assertThat(ok("erasure", "list")).contains("nothing erased");
     }
 
     @Test
@@ -168,6 +170,8 @@ class ErasureScopeTest extends ErasureFixture {
         db.put("ada", "note", Json.of(SECRET));
         erase("ada", "note");
 
-        assertThat(ok("erase", "ada", "note", "--reason", "r", "--yes")).contains("nothing was left to erase");
+        assertThat(ok("erase", "ada", "note", "--reason", "r", "--yes"))
+                .contains("nothing was left to erase")
+                .doesNotContain("Disks");
     }
 }
