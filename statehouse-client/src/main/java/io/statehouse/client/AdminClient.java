@@ -301,11 +301,9 @@ public final class AdminClient {
         var response = caller.await(caller.longPoll(method, SyncArchiveRequest.getDefaultInstance()));
         ArchiveStatus status = ArchiveStatus.of(response.getStatus());
         if (!response.getSynced()) {
-            throw new StatehouseException.Unavailable(
-                    "the archive did not catch up in time: it is "
-                            + status.lag().toSeconds() + " s behind"
-                            + (status.failure().isEmpty() ? "" : "; " + status.failure()),
-                    null);
+            throw StatehouseException.Unavailable.afterResponse("the archive did not catch up in time: it is "
+                    + status.lag().toSeconds() + " s behind"
+                    + (status.failure().isEmpty() ? "" : "; " + status.failure()));
         }
         return status;
     }
@@ -323,12 +321,10 @@ public final class AdminClient {
         var response = caller.await(caller.longPoll(ClusterServiceGrpc.getTakeArchiveBaseMethod(), request));
         ArchiveStatus status = ArchiveStatus.of(response.getStatus());
         if (!response.getTaken()) {
-            throw new StatehouseException.Unavailable(
-                    "the base was not complete in time; "
-                            + (status.failure().isEmpty()
-                                    ? "its upload continues, and the archive's status shows when it is done"
-                                    : status.failure()),
-                    null);
+            throw StatehouseException.Unavailable.afterResponse("the base was not complete in time; "
+                    + (status.failure().isEmpty()
+                            ? "its upload continues, and the archive's status shows when it is done"
+                            : status.failure()));
         }
         return status;
     }

@@ -15,8 +15,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param kind the consequence for this attempt and its transaction
  * @param code the reason for the refusal, if the attempt was refused
+ * @param isFromNode whether a node sent the error, as opposed to the transport or a proxy
  */
-record AttemptFailure(Kind kind, RefusalCode code, String message, Map<String, String> details, Status.Code status) {
+record AttemptFailure(
+        Kind kind,
+        RefusalCode code,
+        String message,
+        Map<String, String> details,
+        Status.Code status,
+        boolean isFromNode) {
     /** Kinds of failure, ordered from a final outcome to an unknown one. */
     enum Kind {
         /** The replicated state has recorded an outcome for this transaction id, which applies to all attempts. */
@@ -50,14 +57,14 @@ record AttemptFailure(Kind kind, RefusalCode code, String message, Map<String, S
         ConnectFailure failure = ConnectFailure.of(status, sent);
         String message = failure == null ? describe(status) : failure.text();
         if (failure != null && failure.isMisconfigured()) {
-            return new AttemptFailure(Kind.MISCONNECTED, RefusalCode.OTHER, message, Map.of(), status.getCode());
+            return new AttemptFailure(Kind.MISCONNECTED, RefusalCode.OTHER, message, Map.of(), status.getCode(), false);
         }
         RefusalCode refusal = refusalOf(status.getCode());
         if (refusal != null) {
-            return new AttemptFailure(Kind.REFUSED, refusal, message, Map.of(), status.getCode());
+            return new AttemptFailure(Kind.REFUSED, refusal, message, Map.of(), status.getCode(), false);
         }
         return new AttemptFailure(
-                sent ? Kind.IN_DOUBT : Kind.NOT_SENT, RefusalCode.OTHER, message, Map.of(), status.getCode());
+                sent ? Kind.IN_DOUBT : Kind.NOT_SENT, RefusalCode.OTHER, message, Map.of(), status.getCode(), false);
     }
 
     /** Classifies an error that arrived as a message on a stream that stays open. */
@@ -87,13 +94,14 @@ record AttemptFailure(Kind kind, RefusalCode code, String message, Map<String, S
                 RefusalCode.OTHER,
                 "no response within " + time.toMillis() + " ms",
                 Map.of(),
-                Status.Code.DEADLINE_EXCEEDED);
+                Status.Code.DEADLINE_EXCEEDED,
+                false);
     }
 
     private static AttemptFailure ofServer(Status status, StatehouseError error) {
         ErrorCode code = error.getCode();
         String message = error.getMessage().isEmpty() ? describe(status) : error.getMessage();
-        return new AttemptFailure(kindOf(code), codeOf(code), message, error.getDetailsMap(), status.getCode());
+        return new AttemptFailure(kindOf(code), codeOf(code), message, error.getDetailsMap(), status.getCode(), true);
     }
 
     private static Kind kindOf(ErrorCode code) {

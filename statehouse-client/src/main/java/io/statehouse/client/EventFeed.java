@@ -166,7 +166,9 @@ final class EventFeed<Q, R> {
         if (wait.isNegative()) {
             String why = name() + ": " + (isUnconnected() ? "no node accepted a connection" : noMoreEvents())
                     + ", last attempt at " + endpoint.describe(verdict);
-            end(CallObserver.Outcome.UNAVAILABLE, () -> sink.fail(new StatehouseException.Unavailable(why, null)));
+            end(
+                    CallObserver.Outcome.UNAVAILABLE,
+                    () -> sink.fail(new StatehouseException.Unavailable(why, false, verdict.isFromNode())));
         } else if (wait.isZero()) {
             open();
         } else {

@@ -91,14 +91,15 @@ final class NodeStream<Q, R> implements AutoCloseable {
 
     private StatehouseException failure(Signal<R> signal) {
         if (signal.status().isOk()) {
-            return new StatehouseException.Unavailable(
-                    name + ": " + endpoint + " closed the stream before the response was complete", null);
+            return StatehouseException.Unavailable.afterResponse(
+                    name + ": " + endpoint + " closed the stream before the response was complete");
         }
         AttemptFailure verdict = AttemptFailure.of(signal.status(), signal.trailers(), true);
         return switch (verdict.kind()) {
             case DECIDED, REFUSED -> verdict.refusal();
             case NOT_LEADER, NOT_READY, OVERLOADED, NOT_SENT, MISCONNECTED, IN_DOUBT ->
-                new StatehouseException.Unavailable(name + ": " + endpoint + ": " + verdict.message(), null);
+                new StatehouseException.Unavailable(
+                        name + ": " + endpoint + ": " + verdict.message(), false, verdict.isFromNode());
         };
     }
 

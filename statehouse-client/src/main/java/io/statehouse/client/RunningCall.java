@@ -42,6 +42,7 @@ final class RunningCall<Q, R> {
     private boolean inDoubt;
     private boolean hintFailed;
     private boolean hasReachedANode;
+    private boolean hasNodeResponded;
     private boolean timedOutConnecting;
     private @Nullable AttemptFailure last;
     private @Nullable NodeAddress lastEndpoint;
@@ -199,6 +200,7 @@ final class RunningCall<Q, R> {
             lastEndpoint = endpoint;
         }
         hasReachedANode |= verdict.hasReachedANode();
+        hasNodeResponded |= verdict.isFromNode();
         timedOutConnecting |= !verdict.hasReachedANode() && verdict.status() == Status.Code.DEADLINE_EXCEEDED;
         switch (verdict.kind()) {
             case DECIDED -> end(verdict.refusal());
@@ -310,7 +312,10 @@ final class RunningCall<Q, R> {
 
     private void giveUp(String why) {
         boolean isMisconfigured = last != null && last.kind() == AttemptFailure.Kind.MISCONNECTED;
-        end(inDoubt ? outcomeUnknown(why, null) : new StatehouseException.Unavailable(describe(why), isMisconfigured));
+        end(
+                inDoubt
+                        ? outcomeUnknown(why, null)
+                        : new StatehouseException.Unavailable(describe(why), isMisconfigured, hasNodeResponded));
     }
 
     private StatehouseException outcomeUnknown(String why, @Nullable Throwable refusal) {

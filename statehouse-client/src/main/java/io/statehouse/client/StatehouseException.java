@@ -95,14 +95,31 @@ public abstract sealed class StatehouseException extends RuntimeException {
         /** Whether the cause is a TLS configuration mismatch. */
         private final boolean misconnected;
 
+        /** Whether a node responded to the call. */
+        private final boolean responded;
+
         Unavailable(String message, @Nullable Throwable cause) {
             super(message, cause);
             this.misconnected = false;
+            this.responded = false;
         }
 
-        Unavailable(String message, boolean misconnected) {
+        Unavailable(String message, boolean misconnected, boolean responded) {
             super(message, null);
             this.misconnected = misconnected;
+            this.responded = responded;
+        }
+
+        static Unavailable afterResponse(String message) {
+            return new Unavailable(message, false, true);
+        }
+
+        /**
+         * {@return whether a node responded but could not complete the call} Examples are a cluster without a leader and
+         * an archive that is behind.
+         */
+        public boolean hasNodeResponded() {
+            return responded;
         }
 
         /**

@@ -97,6 +97,20 @@ class ClientFailoverTest {
     }
 
     @Test
+    void unavailableTellsWhetherANodeResponded() {
+        try (var cluster = new FakeCluster(1);
+                var client = cluster.connect()) {
+            client.put("ada", "task", VALUE);
+            cluster.node(0).deed = FakeNode.Deed.NOT_READY;
+
+            assertThatThrownBy(() -> client.withTimeout(Duration.ofSeconds(2)).get("ada", "task"))
+                    .isInstanceOfSatisfying(
+                            StatehouseException.Unavailable.class,
+                            failure -> assertThat(failure.hasNodeResponded()).isTrue());
+        }
+    }
+
+    @Test
     void aCommitWhoseLeaderDiesBeforeAnsweringIsAppliedOnceAndAnsweredByAnother() {
         try (var cluster = new FakeCluster(3);
                 var client = cluster.connect()) {

@@ -32,6 +32,7 @@ class ConnectFailureTest {
                 .contains("closed the connection during the TLS handshake")
                 .hasLineCount(1);
         assertThat(failure.isMisconnected()).isFalse();
+        assertThat(failure.hasNodeResponded()).isFalse();
     }
 
     @Test

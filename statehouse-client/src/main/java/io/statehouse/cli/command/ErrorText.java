@@ -72,7 +72,7 @@ public final class ErrorText {
             return refused.code() + ": " + refused.getMessage() + (next.isEmpty() ? "" : "; " + next);
         }
         var unavailable = (Unavailable) failure;
-        if (unavailable.isMisconnected()) {
+        if (unavailable.isMisconnected() || unavailable.hasNodeResponded()) {
             return "UNAVAILABLE: " + unavailable.getMessage();
         }
         return "UNAVAILABLE: " + unavailable.getMessage() + "; is a node running at "

@@ -61,7 +61,10 @@ class ArchiveCommandTest {
             assertThat(shell.run("doctor").out()).contains("WARNING n1 archive: the archive is failing", "mount");
             CommandShell.Run late = shell.run("archive", "sync", "--wait", "1200ms");
             assertThat(late.code()).isEqualTo(CommandExit.ERROR);
-            assertThat(late.err()).contains("did not catch up in time", "mount");
+            assertThat(late.err()).contains("did not catch up in time", "mount").doesNotContain("is a node running");
+            assertThat(shell.run("archive", "base", "--wait", "1200ms").err())
+                    .contains("was not complete in time", "mount")
+                    .doesNotContain("is a node running");
 
             Files.delete(mount);
 
