@@ -61,6 +61,7 @@ final class ArchiveWork {
             say("  commit_ts " + window.first() + " to " + window.last() + ", "
                     + Instant.ofEpochMilli(window.firstMillis()) + " to " + Instant.ofEpochMilli(window.lastMillis()));
         }
+        cluster.gaps().forEach(gap -> report("Warning: the archive has " + gap));
     }
 
     private static String lastDrill(ArchiveSource.Contents cluster) {

@@ -59,6 +59,32 @@ class ArchiveCommandsTest {
     }
 
     @Test
+    void listingWarnsOfEachLostLogObjectThatLeavesAGap() throws IOException {
+        assertThat(run("restore", archive, "--list").err()).isEmpty();
+        List<Path> log;
+        try (Stream<Path> paths = Files.walk(Path.of(archive))) {
+            log = paths.filter(path -> Files.isRegularFile(path)
+                            && directory.relativize(path).toString().contains("/log/"))
+                    .sorted()
+                    .toList();
+        }
+        assertThat(log).hasSizeGreaterThan(3);
+
+        // The names do not show the loss of the newest object.
+        for (Path object : List.of(log.get(1), log.get(log.size() - 2))) {
+            Path aside = Files.move(object, directory.resolve("aside"));
+            Result listed = run("restore", archive, "--list");
+            assertThat(listed.code()).isEqualTo(ExitCode.OK);
+            assertThat(listed.out()).contains("  commit_ts 0 to ");
+            assertThat(listed.err())
+                    .as(listed.out())
+                    .contains("Warning: ", "gap after commit_ts ", "log entries ")
+                    .hasLineCount(1);
+            Files.move(aside, object);
+        }
+    }
+
+    @Test
     void refusalOfAUsedDirectoryNamesOnlyItsFirstFiles() throws IOException {
         for (char name = 'a'; name <= 'z'; name++) {
             Files.createDirectories(directory.resolve("n1/" + name));

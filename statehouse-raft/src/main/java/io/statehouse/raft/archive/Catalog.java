@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What a member knows about its cluster's archive, from listings and from its own uploads.
@@ -14,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The monitor is never held during a request, so the status and the log's purge never wait for the store.
  */
 final class Catalog {
+    private static final Logger LOG = LoggerFactory.getLogger(Catalog.class);
+
     /** No entry is needed. */
     static final long NOTHING = Long.MAX_VALUE;
 
@@ -122,16 +126,29 @@ final class Catalog {
 
     /** Lists the whole log, which also finds objects that have disappeared. */
     void survey() throws IOException {
-        long known;
+        Coverage known;
         synchronized (this) {
-            known = coverage.lastIndex();
+            known = coverage.copy();
         }
         var listed = new Coverage();
         archive.listLog(-1, object -> listed.add(object.name()));
+        List<LogName> lost;
         synchronized (this) {
-            listed.addAfter(known, coverage);
+            // Expiry deletes a base before its log, so the entries up to the oldest base are not missed.
+            lost = bases.isEmpty()
+                    ? List.of()
+                    : known.missingFrom(listed, bases.first().index());
+            listed.addAfter(known.lastIndex(), coverage);
             coverage = listed;
             isSurveyed = true;
+        }
+        for (LogName entries : lost) {
+            LOG.warn(
+                    "log entries have disappeared from the archive; statehousectl archive status shows whether a gap remains"
+                            + " first={} last={} object={}*",
+                    entries.first(),
+                    entries.last(),
+                    archive.fullName(entries));
         }
     }
 

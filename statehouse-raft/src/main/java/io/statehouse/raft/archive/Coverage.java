@@ -60,6 +60,27 @@ public final class Coverage {
                 : other;
     }
 
+    Coverage copy() {
+        var copy = new Coverage();
+        copy.runs.putAll(runs);
+        return copy;
+    }
+
+    /** Returns the ranges of entries after an index that this coverage has and another lacks. */
+    List<LogName> missingFrom(Coverage other, long index) {
+        List<LogName> missing = new ArrayList<>();
+        for (Run run : runs.values()) {
+            long first = other.reach(Math.max(index, run.first() - 1)) + 1;
+            while (first <= run.last()) {
+                long resumes = other.resumesAfter(first);
+                long last = resumes < 0 ? run.last() : Math.min(run.last(), resumes - 1);
+                missing.add(new LogName(first, last, null));
+                first = other.reach(last) + 1;
+            }
+        }
+        return missing;
+    }
+
     /** Drops the runs that end before an index. */
     void dropBefore(long index) {
         runs.headMap(index).values().removeIf(run -> run.last() < index);

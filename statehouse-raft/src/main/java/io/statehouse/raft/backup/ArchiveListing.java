@@ -151,10 +151,22 @@ final class ArchiveListing {
 
     /** Returns the ranges that can be restored without the given bases. */
     List<ArchiveStatus.Window> windows(Set<BaseName> incomplete) throws IOException {
+        return spansWithout(incomplete).stream().map(Coverage.Span::window).toList();
+    }
+
+    /** Describes the missing log entries that end those ranges. */
+    List<String> gaps(Set<BaseName> incomplete) throws IOException {
+        return spansWithout(incomplete).stream()
+                .filter(span -> span.lastIndex() < lastIndex())
+                .map(span -> "a gap after commit_ts " + span.end().commit() + ": it is missing "
+                        + missingAfter(span.lastIndex()))
+                .toList();
+    }
+
+    private List<Coverage.Span> spansWithout(Set<BaseName> incomplete) throws IOException {
         listAfter(-1);
-        List<BaseName> usable =
-                bases.stream().filter(base -> !incomplete.contains(base)).toList();
-        return coverage.spans(usable).stream().map(Coverage.Span::window).toList();
+        return coverage.spans(
+                bases.stream().filter(base -> !incomplete.contains(base)).toList());
     }
 
     private List<Coverage.Span> spans() throws IOException {

@@ -25,6 +25,7 @@ public record ArchiveSource(ObjectStore store, ArchiveKeys keys, String cluster)
      * What an archive holds for one cluster.
      *
      * @param windows the ranges that can be restored, oldest first
+     * @param gaps a description of each gap in the log, oldest first
      * @param keyIds the keys with which its bases are encrypted
      * @param lastDrillMillis 0 if no drill has passed
      * @param failedDrillMillis when a drill last failed, or 0 if none has since the last one that passed
@@ -32,6 +33,7 @@ public record ArchiveSource(ObjectStore store, ArchiveKeys keys, String cluster)
     public record Contents(
             String clusterId,
             List<ArchiveStatus.Window> windows,
+            List<String> gaps,
             int bases,
             List<String> keyIds,
             long lastDrillMillis,
@@ -58,6 +60,7 @@ public record ArchiveSource(ObjectStore store, ArchiveKeys keys, String cluster)
                 all.add(new Contents(
                         id,
                         listing.windows(notices.incomplete()),
+                        listing.gaps(notices.incomplete()),
                         listing.bases().size(),
                         keyIds,
                         passed,

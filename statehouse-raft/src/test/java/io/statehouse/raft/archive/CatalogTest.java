@@ -3,6 +3,9 @@ package io.statehouse.raft.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.statehouse.raft.ArchiveStatus;
 import io.statehouse.statemachine.CommitTs;
 import java.io.IOException;
@@ -11,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class CatalogTest {
     private final MemoryStore store = new MemoryStore();
@@ -90,6 +94,46 @@ class CatalogTest {
         catalog.survey();
 
         assertThat(catalog.nextIndex(0)).isEqualTo(1);
+    }
+
+    @Test
+    void lostLogObjectIsLoggedOnceButAnExpiredOneIsNot() throws IOException {
+        addBase(0);
+        String expired = addLog(1, 5);
+        addBase(5);
+        String older = addLog(6, 9);
+        addBase(9);
+        addLog(10, 11);
+        String recent = addLog(12, 14);
+        addLog(15, 16);
+        catalog.refreshBases();
+        catalog.survey();
+        var log = new ListAppender<ILoggingEvent>();
+        log.start();
+        var logger = (Logger) LoggerFactory.getLogger(Catalog.class);
+        logger.addAppender(log);
+        try {
+            archive.delete(archive.bases().getFirst().toString());
+            store.delete(expired);
+            catalog.refreshBases();
+            catalog.survey();
+            assertThat(log.list).isEmpty();
+
+            store.delete(recent);
+            catalog.confirmLog();
+            catalog.confirmLog();
+            store.delete(older);
+            catalog.survey();
+            catalog.survey();
+        } finally {
+            logger.detachAppender(log);
+        }
+
+        assertThat(log.list)
+                .extracting(ILoggingEvent::toString)
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("WARN", "disappeared", "first=12 last=14"),
+                        line -> assertThat(line).contains("WARN", "disappeared", "first=6 last=9"));
     }
 
     @Test
