@@ -115,9 +115,8 @@ public final class Compactor {
         TableFiles before = files(table);
         Set<String> old = before.namesIn(range);
         // kForceOptimized does not rewrite its own output again. It would also skip the output of a compaction that
-        // began while an
-        // earlier snapshot was still open, and may leave tombstones, whose keys hold names in every table but the
-        // journal.
+        // began while an earlier snapshot was still open, and may leave tombstones, whose keys hold names in every
+        // table but the journal.
         BottommostLevelCompaction bottommost = table == Table.JOURNAL && !before.isAnyBeingCompacted()
                 ? BottommostLevelCompaction.kForceOptimized
                 : BottommostLevelCompaction.kForce;
