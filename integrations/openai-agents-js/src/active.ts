@@ -16,6 +16,11 @@ export interface ActiveRun {
   answer?: NativeResponse | undefined;
   /** The tools that the latest response calls with arguments that are not a JSON object. */
   malformed?: readonly string[];
+  /**
+   * The ids of the calls that stay interrupted, even if their approval is decided meanwhile. If the SDK runs an interrupted
+   * call that was not approved on its state, it cannot load the next state.
+   */
+  waiting?: readonly string[] | undefined;
 }
 
 export const activeRun = new AsyncLocalStorage<ActiveRun>();

@@ -178,7 +178,7 @@ export class StatehouseRunner extends Recorder {
 
     const execute = async (): Promise<Result> => {
       start = await begin();
-      active.answer = start.answer;
+      [active.answer, active.waiting] = [start.answer, start.waiting];
       const all = { ...start.options, ...options, session: start.session } as NonStreamRunOptions<unknown, AnyAgent>;
       const { agent: first, input: from } = start;
       return this.within(sessionId, () => this.#runner(runConfig).run(first, from, all));

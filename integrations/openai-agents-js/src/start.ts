@@ -30,6 +30,8 @@ export interface Start {
   readonly options?: { readonly context?: unknown; readonly maxTurns?: number | null };
   /** The last response, if the run has already ended. */
   readonly answer?: NativeResponse;
+  /** The ids of the state's calls that still wait for an approval. */
+  readonly waiting?: readonly string[];
 }
 
 /** The parts of an invocation. */
@@ -84,7 +86,7 @@ export class Starter {
 
   /** Continues from a state that the application has kept. */
   async withState(state: AnyState): Promise<Start> {
-    const { agent, session, sessionId, scope, recorder } = this.place;
+    const { sessionId, scope, recorder } = this.place;
     await this.acquire();
     await this.stored();
     const [items, responses, planned] = [await this.items(), await this.responses(), plannedIn(state)];
@@ -96,7 +98,7 @@ export class Starter {
       const superseded = (await recorder.runs(sessionId, { status: "superseded" })).at(-1);
       throw superseded ? new RunSuperseded(superseded) : new TypeError(`session ${sessionId} has moved past this state`);
     }
-    return isNew ? { agent, input: state, session } : this.fromState(state, items, responses);
+    return isNew ? this.withDecisions(state) : this.fromState(state, items, responses);
   }
 
   /** Continues the session's unfinished run. */
@@ -119,9 +121,7 @@ export class Starter {
       throw new TypeError(`the context of session ${sessionId} was not stored, because it is not JSON; pass context again`);
     }
     if (stored?.state !== undefined) {
-      const start = await this.fromState(await this.load(stored.state), items, responses);
-      await (start.input instanceof RunState ? this.releaseDecided(start.input) : undefined);
-      return start;
+      return this.fromState(await this.load(stored.state), items, responses);
     }
     if (input === undefined ? items.length > 0 && !isAnswered(items) : holds(items, input)) {
       return this.fromSession(items, responses);
@@ -144,7 +144,9 @@ export class Starter {
     const lastCall = callsIn(responses.flatMap(({ native }) => native.output)).at(-1);
     const hasCall = lastCall === undefined || callsIn(turn).some(({ callId }) => callId === lastCall.callId);
     const hasInput = input === undefined || isSame(head.slice(-input.length), input);
-    const hasOutput = callsIn(output).length === 0 && isSame(this.masked(turn.slice(-output.length), last), output);
+    // The mask may have changed since the response was recorded, so a turn with calls is identified by those.
+    const isSameText = (last.masked && lastCall !== undefined) || isSame(this.masked(turn.slice(-output.length), last), output);
+    const hasOutput = callsIn(output).length === 0 && isSameText;
     const isStored = isAnswered(items) && hasCall && hasInput && hasOutput;
     if (!(isStored || this.acquired?.previous === "completed")) {
       return undefined;
@@ -163,7 +165,7 @@ export class Starter {
     // The SDK will write these results again.
     const waiting = state.getInterruptions().flatMap(({ rawItem }) => (rawItem.type === "function_call" ? rawItem.callId : []));
     await this.pop(trailingResults(items, waiting));
-    return { agent: this.place.agent, input: state, session: this.place.session };
+    return this.withDecisions(state);
   }
 
   private async fromSession(items: Items, responses: readonly Recorded[]): Promise<Start> {
@@ -193,17 +195,26 @@ export class Starter {
   }
 
   /** Lets the calls whose approval is no longer pending reach their guard, which runs or rejects them. */
-  private async releaseDecided(state: AnyState): Promise<void> {
+  private async withDecisions(state: AnyState): Promise<Start> {
+    const { recorder, agent, session } = this.place;
+    const waiting: string[] = [];
     for (const item of state.getInterruptions()) {
       const call = item.rawItem;
-      if (call.type !== "function_call" || !this.place.recorder.guards.get(call.name)?.approval) {
+      if (call.type !== "function_call" || !recorder.guards.get(call.name)?.approval) {
         continue;
       }
       const tool = (await item.agent.getAllTools(state._context)).find(({ name }) => name === call.name);
-      if (tool?.type === "function" && !(await tool.needsApproval(state._context, argumentsOf(call.arguments), call.callId))) {
+      const decision = state._context.isToolApproved({ toolName: call.name, callId: call.callId });
+      if (tool?.type !== "function" || decision !== undefined) {
+        continue;
+      }
+      if (await tool.needsApproval(state._context, argumentsOf(call.arguments), call.callId)) {
+        waiting.push(call.callId);
+      } else {
         state.approve(item);
       }
     }
+    return { agent, input: state, session, waiting };
   }
 
   private async acquire(items?: Items): Promise<void> {
@@ -240,7 +251,7 @@ export class Starter {
     return [...found.values()];
   }
 
-  /** Returns the run's input if it was a text. One that the mask changes is in the slot instead. */
+  /** Returns the run's input if it was a text. One that the mask changes is in the slot, until the session has it. */
   private async recordedInput(): Promise<Items | undefined> {
     const { recorder } = this.place;
     const [part, ...others] = (this.acquired?.previous && (await recorder.inputOf(this.acquired.run)).at(-1)?.parts) || [];

@@ -51,6 +51,7 @@ export function recordedTool(tool: AnyFunctionTool, recorder: Recorder): AnyFunc
   }
   const own = outer.needsApproval;
   const check: AnyFunctionTool["needsApproval"] = async (context, input, callId = "") =>
+    outermostRun()?.waiting?.includes(callId) ||
     (await begin(requestOf(tool, callId, JSON.stringify(input))).pendingApproval()) !== undefined ||
     own(context, input, callId);
   const mustWait: AnyFunctionTool["needsApproval"] = (...call) => asSibling(check(...call));

@@ -1,7 +1,7 @@
 /** Compares the conversation that a framework has stored with a run's events. */
 
 import { digest } from "./digest.js";
-import { callDigests, stepOf } from "./events.js";
+import { callDigests, type RunEvent, stepOf } from "./events.js";
 import type { Log } from "./log.js";
 import type { Message } from "./messages.js";
 import { positionOf } from "./replay.js";
@@ -19,14 +19,25 @@ export interface Progress {
 /** Returns a run's place among masked messages. */
 export function progressOf(log: Log, run: string, messages: readonly Message[]): Progress {
   const stored = { messages, names: messages.map(digest) };
-  const outermost = [...log.events.values()].filter(({ payload }) => payload.run === run && payload.parent === undefined);
-  const responses = outermost.filter(({ type, payload }) => type === "llm_response" && !payload.duplicate);
-  const sent = outermost.filter(({ type }) => type === "user_message").map(({ payload }) => payload);
-  const input = sent.filter(({ key }) => stepOf(key) === stepOf(sent[0]?.key ?? ""));
+  const responses = outermost(log, run, "llm_response").filter(({ payload }) => !payload.duplicate);
   const last = responses.at(-1);
   return {
     position: Math.max(-1, ...responses.map((response) => positionOf(log, response, stored))),
     isAnswered: last !== undefined && callDigests(last).length === 0,
-    input: input.some(({ masked }) => masked) ? [] : input.flatMap(({ message }) => message ?? []),
+    input: isInputMasked(log, run) ? [] : inputEvents(log, run).flatMap(({ payload }) => payload.message ?? []),
   };
+}
+
+/** Returns whether the mask has changed a user message with which a run began. */
+export function isInputMasked(log: Log, run: string): boolean {
+  return inputEvents(log, run).some(({ payload }) => payload.masked);
+}
+
+function inputEvents(log: Log, run: string): RunEvent[] {
+  const sent = outermost(log, run, "user_message");
+  return sent.filter(({ payload }) => stepOf(payload.key) === stepOf(sent[0]?.payload.key ?? ""));
+}
+
+function outermost(log: Log, run: string, type: string): RunEvent[] {
+  return [...log.events.values()].filter((one) => one.type === type && one.payload.run === run && !one.payload.parent);
 }

@@ -17,7 +17,7 @@ import type { Message, ModelRequest } from "./messages.js";
 import { ModelCall } from "./model-call.js";
 import type { RunInput } from "./ownership.js";
 import { listPrice, type Price } from "./prices.js";
-import { type Progress, progressOf } from "./progress.js";
+import { isInputMasked, type Progress, progressOf } from "./progress.js";
 import { entryOf, runEvents } from "./recording.js";
 import { currentRerun } from "./rerun.js";
 import { checkLabels, type RunInfo, runInfo } from "./run-info.js";
@@ -264,8 +264,13 @@ export class Recorder {
     return { run: run.ownership.info, previous: run.ownership.previous };
   }
 
-  /** For bindings: returns the masked user messages with which a run began. */
+  /** For bindings: returns the user messages with which a run began, or none if its events show that one was masked. */
   async inputOf({ sessionId, id }: RunInfo): Promise<Message[]> {
+    const journal = this.settings.journals.get(sessionId);
+    await journal.locked(() => journal.catchUp());
+    if (isInputMasked(journal.log, id)) {
+      return [];
+    }
     return (await callsOf(this.db).query<{ input?: Message[] }>("runs.get", { session_id: sessionId, id })).input ?? [];
   }
 

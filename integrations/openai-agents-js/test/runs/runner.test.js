@@ -1,6 +1,7 @@
 // Runs, guards and sessions in the cases that are particular to the OpenAI Agents SDK.
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
+import { once } from "node:events";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Agent, handoff, MemorySession, Runner, run, tool } from "@openai/agents";
@@ -33,6 +34,12 @@ class Desk {
     desk.house = new StatehouseRunner(desk.db, "support", { guards: { refund: guard }, price: () => 0, ...options });
     desk.agent = new Agent({ name: "support", model: desk.model, tools: [desk.refund] });
     return desk;
+  }
+
+  /** Replaces the worker with one that sends its requests through `send`. */
+  async redeploy(guard, options, send = fetch) {
+    const db = await testClient({ namespace: this.db.erasures.namespace, timeoutMs: 60_000, fetch: send });
+    this.house = new StatehouseRunner(db, "support", { guards: { refund: guard }, price: () => 0, ...options });
   }
 
   answer(messages) {
@@ -104,6 +111,51 @@ for (const lost of ["first", "second"]) {
     await desk.approve("B");
     assert.deepEqual([await desk.resume(), desk.paid], ["refunded A; refunded B", ["A", "B"]]);
     assert.deepEqual(await desk.history(), ["user", STEP[0], ...STEP, STEP[1], "assistant"]);
+  });
+}
+
+test("an approval that is decided while its run resumes leaves a state that can be loaded", async () => {
+  const desk = await Desk.open({ approval: true });
+  await desk.say("refund A,B");
+  let checks = 0;
+  const send = async (url, init) => {
+    const response = await fetch(url, init);
+    await (String(init?.body).includes("guard.begin") && ++checks === 2 ? desk.approve("A") : undefined);
+    return response;
+  };
+  await desk.redeploy({ approval: true }, {}, send);
+  assert.equal((await desk.resume()).kind, "approval");
+  await desk.approve();
+  assert.deepEqual([await desk.resume(), desk.paid.sort()], ["refunded A; refunded B", ["A", "B"]]);
+});
+
+const hiding = (text) => (value) => JSON.parse(JSON.stringify(value).replaceAll(text, "[hidden]"));
+
+for (const [how, before, after] of [
+  ["the mask hides its input", hiding("secret"), hiding("secret")],
+  ["a new mask hides its answer", hiding("secret"), hiding("refunded")],
+  ["its answer was hidden by an earlier mask", hiding("refunded"), hiding("secret")],
+]) {
+  test(`a turn that was stored before a crash is not repeated if ${how}`, async (context) => {
+    const guard = { approval: ({ order }) => order === "A" };
+    const desk = await Desk.open(guard, { mask: before });
+    await desk.say("refund secret then refund A");
+    await desk.approve();
+    const [frozen, thawed] = [new AbortController(), new AbortController()];
+    context.after(() => thawed.abort());
+    const send = async (url, init) => {
+      if (String(init?.body).includes("runs.release")) {
+        frozen.abort();
+      }
+      await (frozen.signal.aborted && !thawed.signal.aborted ? once(thawed.signal, "abort") : undefined);
+      return fetch(url, init);
+    };
+    await desk.redeploy(guard, { mask: before, leaseMs: 2000 }, send);
+    void desk.resume();
+    await once(frozen.signal, "abort");
+    await desk.redeploy(guard, { mask: after });
+    assert.deepEqual([await desk.resume(), desk.paid], ["refunded secret; refunded A", ["secret", "A"]]);
+    assert.deepEqual(await desk.history(), ["user", ...STEP, ...STEP, "assistant"]);
   });
 }
 
