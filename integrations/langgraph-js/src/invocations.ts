@@ -17,11 +17,13 @@ import {
   type Ending,
   isInsideRun,
   type Recorder,
+  RunLost,
   type RunOptions,
   RunScope,
   RunSuperseded,
 } from "statehouse-client/runs";
 import { requestOf } from "./conversion.js";
+import { FENCE, Fence, TAKE_OVER } from "./fence.js";
 import { type Graph, recordersOf } from "./graphs.js";
 import { storedTurn } from "./stored-turn.js";
 
@@ -94,6 +96,8 @@ class Invocation {
   private readonly isContinuation: boolean;
   private readonly source: Chunks;
   private readonly listener = new InterruptListener();
+  /** Set if the invocation is known to be a recorded run before it starts. */
+  private fence: Fence | undefined;
   /** The results that were read before the consumer asked for them. */
   private readonly ahead: Promise<IteratorResult<unknown>>[] = [];
 
@@ -159,7 +163,8 @@ class Invocation {
     try {
       const start = isOutermost ? await this.acquire() : { input: this.input };
       if ("input" in start) {
-        yield* original.call(this.graph, start.input, config);
+        const fenced = this.fence && { configurable: { ...config.configurable, [FENCE]: this.fence } };
+        yield* original.call(this.graph, start.input, fenced ? { ...config, ...fenced } : config);
       } else if (Reflect.get(config, "streamMode") === "values" && !Reflect.get(config, "subgraphs")) {
         yield start.values;
       }
@@ -189,6 +194,11 @@ class Invocation {
         : recorders.find(({ onMessage }) => onMessage === "refuse");
     const messages = recorder && !isContinuation ? messagesIn(input) : undefined;
     const acquired = await recorder?.acquire(this.scope, session, messages && requestOf({}, messages, [], {}));
+    this.fence = recorder || recorders.length > 0 ? fenceOf(session) : undefined;
+    if (this.fence !== undefined && acquired?.previous === "abandoned") {
+      const saver: { [TAKE_OVER]?: (fence: Fence) => Promise<void> } = Object(graph.checkpointer);
+      await saver[TAKE_OVER]?.(this.fence);
+    }
     const hasBrokenOff = acquired?.previous === "abandoned" || acquired?.previous === "failed";
     if (!recorder || !acquired?.previous || !graph.checkpointer || !(isContinuation ? hasBrokenOff && !input : isNamed)) {
       return { input };
@@ -205,6 +215,11 @@ class Invocation {
     }
     return turn.kind === "earlier" ? turn : { input: turn.kind === "latest" ? null : input };
   }
+}
+
+function fenceOf(thread: string): Fence {
+  const text = `another worker has taken over the run of thread '${thread}'`;
+  return new Fence(thread, () => new RunLost(text, "FENCED", { reason: "run_lost" }));
 }
 
 /** An application may pass its own object under this name, such as its client. */

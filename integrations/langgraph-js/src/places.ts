@@ -6,6 +6,8 @@ import { decodePart, encodePart, LONE_SURROGATE } from "./text.js";
 
 /** The key that is written when a thread is deleted. */
 export const DELETED = "deleted";
+/** The key that is written when a worker takes over an abandoned run. */
+export const TAKEN = "taken";
 export const HEADS = "h/";
 export const CHECKPOINTS = "c/";
 

@@ -19,12 +19,13 @@ import { Codec } from "./codec.js";
 import { type ConnectionOptions, connect, runsNamespace } from "./connect.js";
 import { deleteKeys } from "./deletion.js";
 import { deltaHistory } from "./deltas.js";
+import { Fence, TAKE_OVER } from "./fence.js";
 import type { Head } from "./heads.js";
 import { settled, track } from "./in-flight.js";
 import { candidates } from "./listing.js";
 import { Loader } from "./loader.js";
 import { asOf } from "./paging.js";
-import { agentOf, Place } from "./places.js";
+import { agentOf, Place, TAKEN } from "./places.js";
 import { type CheckpointRecord, Reader } from "./reader.js";
 import { Runs } from "./runs.js";
 import { Snapshot } from "./snapshot.js";
@@ -100,6 +101,10 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
     const { head, epoch } = opened;
     const seen = { head: head.version, since: head.readTs, epoch };
     this.runs.recordRead(config, place, head.readTs);
+    const fence = Fence.of(config);
+    if (fence !== undefined) {
+      fence.since ??= head.readTs;
+    }
     if (!head.exists) {
       this.runs.record(config, place.at(""), seen);
     }
@@ -208,6 +213,11 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
   /** Indexes all stored threads for listings across threads. Needed only if version 0.1 wrote after the first such listing. */
   reindex(): Promise<void> {
     return this.index.backfill();
+  }
+
+  /** @internal Rejects all later writes of the recorded runs that have read the thread, including those in flight. */
+  async [TAKE_OVER](fence: Fence): Promise<void> {
+    fence.since = (await this.db.put(agentOf(fence.threadId), TAKEN, true)).commitTs;
   }
 
   private get codec(): Codec {

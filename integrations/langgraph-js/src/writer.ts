@@ -25,8 +25,9 @@ import { bytesOf, type Codec } from "./codec.js";
 import { type Change, Commits } from "./commits.js";
 import { type Draft, draftOf } from "./draft.js";
 import { ThreadDeleted, ThreadTakenOver } from "./errors.js";
+import { Fence } from "./fence.js";
 import { type Head, type Reference, referencesOf } from "./heads.js";
-import { DELETED, Place, threadOf } from "./places.js";
+import { DELETED, Place, TAKEN, threadOf } from "./places.js";
 import type { CheckpointRecord, Write, Written } from "./reader.js";
 import type { Runs } from "./runs.js";
 import { indexing, type ThreadIndex, termsOf } from "./thread-index.js";
@@ -73,7 +74,7 @@ export class Writer {
     const codec = this.codec();
     const place = parent.at(checkpoint.id);
     const seen = this.runs.seenBy(config, parent);
-    const require = this.notDeleted(config, parent);
+    const require = this.conditions(config, parent);
     const record: CheckpointRecord = {
       parent: parent.id,
       checkpoint: await codec.dump({ ...checkpoint, channel_values: {} }),
@@ -110,7 +111,7 @@ export class Writer {
       throw new Error('the config has no "checkpoint_id"; pass the config that put() returned');
     }
     const codec = this.codec();
-    const require = this.notDeleted(config, place);
+    const require = this.conditions(config, place);
     const special = new Map<number, KeyedWrite>();
     const regular: KeyedWrite[] = [];
     for (const [position, [channel, value]] of writes.entries()) {
@@ -133,6 +134,7 @@ export class Writer {
     try {
       await store(regular).catch((error: unknown) => store([bundle(regular, error)]));
     } catch (error) {
+      this.throwIfLost(config, error);
       throw error instanceof Conflict ? this.runs.fail(config, new ThreadDeleted(threadOf(place.agent), error)) : error;
     }
   }
@@ -184,6 +186,7 @@ export class Writer {
         if (!(error instanceof Conflict)) {
           throw error;
         }
+        this.throwIfLost(config, error);
         head = await readHead();
         if (error.details.key === DELETED || head.value === undefined) {
           throw this.runs.fail(config, new ThreadDeleted(threadOf(place.agent), error));
@@ -200,10 +203,19 @@ export class Writer {
     return `${this.runs.writer(config, place)} ${place.agent}`;
   }
 
-  /** Returns the condition that the thread has not been deleted since the caller read it. */
-  private notDeleted(config: RunnableConfig, place: Place): Condition[] {
-    const since = this.runs.since(config, place);
-    return since === undefined ? [] : [unchanged(place.agent, DELETED, since)];
+  /** Returns the conditions that the thread has not been deleted, nor its run taken over, since the caller read it. */
+  private conditions(config: RunnableConfig, place: Place): Condition[] {
+    const from = (key: string, since: number | undefined): Condition[] =>
+      since === undefined ? [] : [unchanged(place.agent, key, since)];
+    const fence = this.settings.singleWriter ? Fence.of(config) : undefined;
+    return [...from(DELETED, this.runs.since(config, place)), ...from(TAKEN, fence?.since)];
+  }
+
+  private throwIfLost(config: RunnableConfig, error: unknown): void {
+    const fence = Fence.of(config);
+    if (fence !== undefined && error instanceof Conflict && error.details.key === TAKEN) {
+      throw this.runs.fail(config, fence.lost());
+    }
   }
 }
 

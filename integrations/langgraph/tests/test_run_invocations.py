@@ -2,6 +2,7 @@
 
 import asyncio
 import threading
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import aclosing
 
 import pytest
@@ -11,11 +12,11 @@ from langgraph.errors import EmptyInputError, GraphRecursionError
 from langgraph.graph import START, MessagesState, StateGraph
 from langgraph.types import Command, RetryPolicy, Send, interrupt
 from refund_agent import Agent, AsyncAgent, Graph, Scripted, answer, thread
-from refunds import PAUSED, approval_statuses
+from refunds import PAUSED, approval_statuses, freeze, isolated
 
 from langgraph_checkpoint_statehouse._discovery import recorder_of
 from langgraph_checkpoint_statehouse.middleware import StatehouseMiddleware, resume
-from statehouse.runs import Guard, Recording, RunPaused, current_run
+from statehouse.runs import Guard, Recording, RunLost, RunPaused, current_run
 
 
 def statuses(agent):
@@ -196,6 +197,41 @@ def test_resume_continues_a_step_whose_writes_were_stored_without_a_checkpoint(s
         agent.say("s", f"pay {order} 5")
     agent.graph.checkpointer.put, shop.plan = put, plan
     assert (agent.resume("s"), shop.payments) == ("Done: sent 5", [f"{order} 5"])
+
+
+@pytest.mark.parametrize("kind", [Agent, AsyncAgent])
+@pytest.mark.parametrize("has_subagent", [True, False])
+def test_an_overtaken_worker_cannot_write_to_the_thread(shop, kind, has_subagent):
+    plain, entered, thawed = create_agent(Scripted(shop=shop), shop.tools()), threading.Event(), threading.Event()
+
+    def clerk(order: str) -> str:
+        """Asks a subagent."""
+        if not entered.is_set():
+            entered.set()
+            thawed.wait(60)
+            if not has_subagent:
+                return "late"
+        return answer(plain.invoke(said(f"pay {order} 5")))
+
+    def stored():
+        return [(one.config, one.pending_writes) for one in owner.graph.checkpointer.list(thread("s"))]
+
+    frozen, owner = (kind(shop, [clerk, *shop.tools()], guards={"refund": Guard(approval=True)}, lease=1) for _ in "ab")
+    isolated(frozen.house)
+    with ThreadPoolExecutor(1) as pool:
+        late = pool.submit(Agent.say, frozen, "s", "use clerk A", durability="sync")
+        assert entered.wait(60)
+        freeze(frozen.house)
+        assert owner.resume("s") == PAUSED
+        before = stored()
+        thawed.set()
+        with pytest.raises(RunLost):
+            late.result()
+    assert stored() == before
+    shop.decide("A")
+    # The late result of an unguarded tool is still recorded.
+    expected = ("Done: Done: sent 5", ["A 5"]) if has_subagent else ("Done: late", [])
+    assert (owner.resume("s"), shop.payments) == expected
 
 
 def test_a_failed_turn_that_is_sent_again_does_not_pay_again(shop):

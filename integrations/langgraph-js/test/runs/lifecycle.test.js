@@ -114,6 +114,50 @@ test("resume ends a run that has no step left", async () => {
   assert.deepEqual([outcome(await resume(agent, "s")), paid, await statuses(house)], ["paid A", ["A"], ["completed"]]);
 });
 
+for (const hasSubagent of [true, false]) {
+  test(`an overtaken worker cannot write to the thread (subagent: ${hasSubagent})`, async () => {
+    const { db, build, paid, pay, approveAll } = await setUp({ approval: true });
+    const plain = createAgent({ model: calling("pay"), tools: [pay] });
+    let thaw;
+    const clerk = simple("clerk", async ({ order }) => {
+      if (thaw === undefined) {
+        await new Promise((resolve) => {
+          thaw = resolve;
+        });
+        if (!hasSubagent) {
+          return "late";
+        }
+      }
+      return outcome(await plain.invoke({ messages: [["user", order]] }));
+    });
+    const parts = () => {
+      const checkpointer = new StatehouseSaver({ client: db, namespace: threadsOf(db) });
+      return { model: calling("clerk"), tools: [clerk, pay], checkpointer };
+    };
+    const send = (url, init) =>
+      String(init.body).includes("runs.heartbeat") ? Promise.reject(new TypeError("frozen")) : fetch(url, init);
+    const frozen = await setUp({ approval: true }, { leaseMs: 1000 }, { namespace: db.erasures.namespace, fetch: send });
+    const owner = build(parts());
+    const stored = async () => {
+      const found = [];
+      for await (const { config, pendingWrites } of parts().checkpointer.list(thread())) {
+        found.push([config, pendingWrites]);
+      }
+      return found;
+    };
+    const late = say(frozen.build(parts()), "A", { ...thread(), durability: "sync" }).catch((error) => error);
+    await until(() => thaw !== undefined);
+    assert.equal(outcome(await resume(owner, "s")).kind, "approval");
+    const before = await stored();
+    thaw();
+    assert.match((await late).message, /taken/);
+    assert.deepEqual(await stored(), before);
+    await approveAll();
+    // The late result of an unguarded tool is still recorded.
+    assert.deepEqual([outcome(await resume(owner, "s")), paid], hasSubagent ? ["paid A", ["A"]] : ["late", []]);
+  });
+}
+
 test("resume restores an input whose checkpoint was lost, unless it was masked", async () => {
   const { build, paid } = await setUp({});
   const failing = new Answering((messages) =>

@@ -32,7 +32,9 @@ from statehouse.runs.binding import Json, RunScope, enclosing_session, text_part
 from ._barrier import INPUT_STORED, signaling
 from ._conversion import decode, neutral
 from ._discovery import recorder_of
+from ._fence import FENCE, Fence
 from ._tool_calls import Backstop, Graph, with_enclosing_guards
+from .saver import StatehouseSaver
 
 Entry = Callable[[], AbstractContextManager[None]]
 
@@ -81,11 +83,16 @@ class _Invocation:
         self._saver = saver if isinstance(saver, BaseCheckpointSaver) else None
         self._thread: RunnableConfig = {"configurable": {"thread_id": self.scope.session_id, "checkpoint_ns": ""}}
         self._stored: Future[BaseException | None] | None = None
+        self._fence = Fence(self.scope.session_id)
+        if self._recorder:
+            self._configure({FENCE: self._fence})
 
     def begin(self) -> None:
         if self._is_eager:
             self.scope.acquire(self._messages())
             self._mark()
+            if self.scope.previous == "abandoned" and isinstance(self._saver, StatehouseSaver):
+                self._saver._take_over(self._fence)
         if self._saver and self._is_repeated:
             own = list(self._saver.list(self._thread, filter={_RUN: self.scope.info.id}, limit=1))
             self._continue(own, list(self._saver.list(self._thread, filter={"source": "input"}, limit=1)))
@@ -96,6 +103,8 @@ class _Invocation:
         if self._is_eager:
             await self.scope.aacquire(self._messages())
             self._mark()
+            if self.scope.previous == "abandoned" and isinstance(self._saver, StatehouseSaver):
+                await self._saver._atake_over(self._fence)
         if self._saver and self._is_repeated:
             own = [one async for one in self._saver.alist(self._thread, filter={_RUN: self.scope.info.id}, limit=1)]
             self._continue(

@@ -9,6 +9,7 @@ Each thread is one agent. The checkpoint namespace appears between the first two
     w//CHECKPOINT/TASK/INDEX a pending write
     t//TRANSCRIPT            the item numbers of a transcript's entries
     deleted                  written when the thread is deleted
+    taken                    written when a worker takes over an abandoned run; see `_fence`
 
 `_index` describes the keys that list checkpoints across threads.
 """
@@ -20,6 +21,7 @@ from langchain_core.runnables import RunnableConfig
 from statehouse import item_key
 
 DELETED = "deleted"
+TAKEN = "taken"
 FOLLOW = "keys"
 """The field of a head that lists the keys of its checkpoint, so that a node returns them with the head. It is optional."""
 PREFIXES = ("h/", "c/", "a/", "i/", "w/", "t/")

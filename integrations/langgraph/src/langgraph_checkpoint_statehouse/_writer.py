@@ -32,9 +32,10 @@ from . import _index, _reads, _transcripts, _versions
 from ._cache import Cache, Latest
 from ._checkpoints import Checkpoints, references
 from ._codec import READABLE, Codec, text
+from ._fence import Fence
 from ._flows import Flow, commit
 from ._memory import Head, Memory, Parent, Ticket, comes_from_run, unique
-from ._names import DELETED, FOLLOW, Place, unescape
+from ._names import DELETED, FOLLOW, TAKEN, Place, unescape
 from ._values import Division
 from .errors import VALUE_LIMITS, ThreadDeleted, ThreadTakenOver, ValueTooLarge
 
@@ -64,6 +65,7 @@ class Writer:
     cache: Cache
     namespace: str
     single_writer: bool
+    fence: Fence | None = None
 
     def put(
         self,
@@ -182,7 +184,7 @@ class Writer:
         for batch in staged:
             # No record refers to these items yet. The head reserves their numbers and keeps its checkpoint.
             reserve = Put(place.agent, place.head, {"id": head.newest, "last": division.last})
-            version = (yield from _commit(place, [*batch, reserve], version, head.since)).versions[-1]
+            version = (yield from self._commit(place, [*batch, reserve], version, head.since)).versions[-1]
         inherited = parent.record.get("terms", ())
         keys = {FOLLOW: references(place, record)} if newest == place.id else {}
         operations = [
@@ -195,7 +197,7 @@ class Writer:
         # The parent must still exist: pruning it also deletes the items and index entries that the child would share.
         key = place.at(record["parent"]).checkpoint
         reads = [Read(self.namespace, place.agent, key, parent.version)] if parent.version else []
-        done = yield from _commit(place, operations, version, head.since, reads)
+        done = yield from self._commit(place, operations, version, head.since, reads)
         head = Head(done.versions[-1], newest, division.last, head.since, done.commit_ts)
         return head, Parent(done.versions[-2], record, division.marks)
 
@@ -235,9 +237,50 @@ class Writer:
         ticket = self.memory.ticket(place)
         since = ticket.head.since if ticket else self.memory.since(place.thread_id) if comes_from_run(config) else None
         try:
-            yield from _commit_writes(place, operations, since)
+            yield from self._commit_writes(place, operations, since)
         except Conflict:
             raise ThreadDeleted(place.thread_id) from None
+
+    def _commit_writes(self, place: Place, operations: Sequence[Put | PutIfAbsent], since: int | None) -> Flow[None]:
+        """Uses one commit, because a run that finds some of a task's writes assumes that it has all of them."""
+        try:
+            yield from self._commit(place, operations, None, since)
+        except (LimitExceeded, Unsupported) as refusal:
+            once = [one for one in operations if isinstance(one, PutIfAbsent)]
+            if isinstance(refusal, ValueTooLarge) or len(once) < 2:
+                raise
+            # Too many operations for one commit, so the first write carries the others.
+            more = [(one.value["channel"], one.value["value"]) for one in once[1:]]
+            first = replace(once[0], value=once[0].value | {"more": more})
+            others = [one for one in operations if isinstance(one, Put)]
+            yield from self._commit(place, [*others, first], None, since)
+
+    def _commit(
+        self,
+        place: Place,
+        operations: Sequence[Put | PutIfAbsent],
+        head: int | None,
+        since: int | None,
+        reads: Sequence[Read] = (),
+    ) -> Flow[Commit]:
+        """Commits if the thread was not deleted after `since`, and its head and `reads` still have the given versions."""
+        conditions: list[Condition] = [VersionIs(read.agent, read.key, read.version) for read in reads]
+        if since is not None:
+            conditions.append(Unchanged(place.agent, DELETED, since))
+        if self.fence and self.fence.since is not None:
+            conditions.append(Unchanged(place.agent, TAKEN, self.fence.since))
+        if head is not None:
+            conditions.append(VersionIs(place.agent, place.head, head))
+        try:
+            done: Commit = yield commit(operations, conditions, reads)
+        except Refused as refusal:
+            if self.fence and isinstance(refusal, Conflict) and refusal.details.get("key") == TAKEN:
+                raise self.fence.lost() from None
+            if refusal.details.get("limit") not in VALUE_LIMITS:
+                raise
+            largest = max(operations, key=lambda one: len(text(one.value)))
+            raise ValueTooLarge.of(_describe(place, largest), refusal) from None
+        return done
 
 
 def batches(puts: Iterable[Put]) -> list[list[Put]]:
@@ -252,44 +295,6 @@ def batches(puts: Iterable[Put]) -> list[list[Put]]:
         found[-1].append(put)
         size += length
     return found
-
-
-def _commit_writes(place: Place, operations: Sequence[Put | PutIfAbsent], since: int | None) -> Flow[None]:
-    """Uses one commit, because a run that finds some of a task's writes assumes that it has all of them."""
-    try:
-        yield from _commit(place, operations, None, since)
-    except (LimitExceeded, Unsupported) as refusal:
-        once = [one for one in operations if isinstance(one, PutIfAbsent)]
-        if isinstance(refusal, ValueTooLarge) or len(once) < 2:
-            raise
-        # Too many operations for one commit, so the first write carries the others.
-        more = [(one.value["channel"], one.value["value"]) for one in once[1:]]
-        first = replace(once[0], value=once[0].value | {"more": more})
-        others = [one for one in operations if isinstance(one, Put)]
-        yield from _commit(place, [*others, first], None, since)
-
-
-def _commit(
-    place: Place,
-    operations: Sequence[Put | PutIfAbsent],
-    head: int | None,
-    since: int | None,
-    reads: Sequence[Read] = (),
-) -> Flow[Commit]:
-    """Commits if the thread was not deleted after `since`, and its head and `reads` still have the given versions."""
-    conditions: list[Condition] = [VersionIs(read.agent, read.key, read.version) for read in reads]
-    if since is not None:
-        conditions.append(Unchanged(place.agent, DELETED, since))
-    if head is not None:
-        conditions.append(VersionIs(place.agent, place.head, head))
-    try:
-        done: Commit = yield commit(operations, conditions, reads)
-    except Refused as refusal:
-        if refusal.details.get("limit") not in VALUE_LIMITS:
-            raise
-        largest = max(operations, key=lambda one: len(text(one.value)))
-        raise ValueTooLarge.of(_describe(place, largest), refusal) from None
-    return done
 
 
 def _divide(

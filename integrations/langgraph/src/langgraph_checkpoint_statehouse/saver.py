@@ -25,10 +25,11 @@ from ._cache import Cache
 from ._checkpoints import Checkpoints
 from ._clients import connect
 from ._codec import Codec
+from ._fence import Fence
 from ._flows import Flow, arun, astream, run, stream
 from ._listing import Listing
 from ._memory import Memory
-from ._names import DELETED, Place, agent
+from ._names import DELETED, TAKEN, Place, agent
 from ._writer import Writer
 from .why import Step, why
 
@@ -93,11 +94,11 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
 
     def get_tuple(self, config: RunnableConfig) -> CheckpointTuple | None:
         """Returns the checkpoint that `config` names, the thread's latest if it names none, or None if there is none."""
-        return run(self._db, self._settled(config, lambda: self._checkpoints.get(config), is_async=False))
+        return run(self._db, self._load(config, is_async=False))
 
     async def aget_tuple(self, config: RunnableConfig) -> CheckpointTuple | None:
         """Async version of `get_tuple`."""
-        return await arun(self._adb, self._settled(config, lambda: self._checkpoints.get(config), is_async=True))
+        return await arun(self._adb, self._load(config, is_async=True))
 
     def list(
         self,
@@ -141,7 +142,7 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
         `UnserializableValue` for a value that cannot be stored.
         """
         with self._writing(config, checkpoint.get("ts", ""), is_async=False):
-            return run(self._db, self._writer.put(config, checkpoint, metadata, new_versions))
+            return run(self._db, self._writer(config).put(config, checkpoint, metadata, new_versions))
 
     async def aput(
         self,
@@ -152,13 +153,13 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
     ) -> RunnableConfig:
         """Async version of `put`."""
         with self._writing(config, checkpoint.get("ts", ""), is_async=True):
-            return await arun(self._adb, self._writer.put(config, checkpoint, metadata, new_versions))
+            return await arun(self._adb, self._writer(config).put(config, checkpoint, metadata, new_versions))
 
     def put_writes(
         self, config: RunnableConfig, writes: Sequence[tuple[str, Any]], task_id: str, task_path: str = ""
     ) -> None:
         """Atomically stores the pending writes of one task."""
-        writer = self._writer
+        writer = self._writer(config)
         with self._writing(config, is_async=False) as is_alone, lingering(writer.linger(config, writes, is_alone)):
             run(self._db, writer.put_writes(config, writes, task_id, task_path))
 
@@ -166,7 +167,7 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
         self, config: RunnableConfig, writes: Sequence[tuple[str, Any]], task_id: str, task_path: str = ""
     ) -> None:
         """Async version of `put_writes`."""
-        writer = self._writer
+        writer = self._writer(config)
         with self._writing(config, is_async=True) as is_alone, lingering(writer.linger(config, writes, is_alone)):
             await arun(self._adb, writer.put_writes(config, writes, task_id, task_path))
 
@@ -298,9 +299,22 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
     def _checkpoints(self) -> Checkpoints:
         return Checkpoints(self._codec, self._memory, self._cache)
 
-    @property
-    def _writer(self) -> Writer:
-        return Writer(self._codec, self._memory, self._cache, self._db.options.namespace, self.single_writer)
+    def _writer(self, config: RunnableConfig) -> Writer:
+        fence = Fence.of(config) if self.single_writer else None
+        return Writer(self._codec, self._memory, self._cache, self._db.options.namespace, self.single_writer, fence)
+
+    def _load(self, config: RunnableConfig, *, is_async: bool) -> Flow[CheckpointTuple | None]:
+        found = yield from self._settled(config, lambda: self._checkpoints.get(config), is_async=is_async)
+        if (fence := Fence.of(config)) and fence.since is None:
+            fence.since = self._memory.since(fence.thread_id)
+        return found
+
+    def _take_over(self, fence: Fence) -> None:
+        """Rejects all later writes of the recorded runs that have read the thread, including those in flight."""
+        fence.since = self._db.put(agent(fence.thread_id), TAKEN, True).commit_ts
+
+    async def _atake_over(self, fence: Fence) -> None:
+        fence.since = (await self._adb.put(agent(fence.thread_id), TAKEN, True)).commit_ts
 
     def _deleted(self, thread_id: str) -> None:
         self._memory.deleted(thread_id)
