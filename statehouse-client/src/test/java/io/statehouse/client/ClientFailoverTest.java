@@ -306,16 +306,16 @@ class ClientFailoverTest {
     @Test
     void anOverloadedServerIsLeftAloneForAsLongAsItAsks() {
         try (var cluster = new FakeCluster(1);
-                var client = cluster.connectAndWait(o -> o.callTimeout(Duration.ofMillis(700)))) {
+                var client = cluster.connectAndWait(o -> o.callTimeout(Duration.ofSeconds(6)))) {
             cluster.node(0).deed = FakeNode.Deed.FAIL;
             cluster.node(0).failure =
-                    FakeNode.error(ErrorCode.OVERLOADED, "too much to do", Map.of("retry_after_ms", "300"));
+                    FakeNode.error(ErrorCode.OVERLOADED, "too much to do", Map.of("retry_after_ms", "3100"));
 
             assertThatThrownBy(() -> client.put("ada", "task", VALUE))
                     .isInstanceOf(StatehouseException.Unavailable.class)
                     .hasMessageContaining("too much to do");
 
-            assertThat(cluster.node(0).commitIds).hasSizeBetween(2, 3);
+            assertThat(cluster.node(0).commitIds).hasSize(2);
         }
     }
 
