@@ -11,6 +11,7 @@ from refunds import freeze, isolated
 from statehouse import AsyncClient, Client, Put, QuotaExceeded, Unavailable
 from statehouse.runs import NOT_DONE, Guard, GuardError, Recorder, Recording, Usage, _journal, current_call
 from statehouse.runs.binding import ModelReply, ModelRequest, RunScope, ToolResult, call_part, text_part
+from statehouse.runs.messages import tool_message
 
 SECRET = "sk-" + "x" * 24
 
@@ -208,6 +209,14 @@ def test_a_masked_plan_of_an_overtaken_worker_meets_the_call_of_its_successor(db
         asyncio.run(late)
     with RunScope("s", third, mode="resume"):
         assert (tool(third, lambda: paid.append("a"), arguments, "a"), paid) == ("sent", ["b"])
+
+
+def test_a_missing_result_belongs_before_the_next_response_of_its_turn(db):
+    def plan(*ids):
+        return {"role": "assistant", "parts": [call_part(one, "refund", {}) for one in ids]}
+
+    messages = [said("user", "pay"), plan("a", "b"), tool_message("b", "sent"), plan("c"), tool_message("c", "sent")]
+    assert [(one.call_id, one.position) for one in recorder(db).missing_results("s", messages)] == [("a", 3)]
 
 
 def test_a_canceled_tool_has_an_unknown_outcome_and_keeps_its_idempotency_key(db):

@@ -49,7 +49,9 @@ def dangling_calls(messages: Sequence[Json]) -> list[Dangling]:
                 found.append(Dangling(position, call, later.get(call["id"], []).count(call)))
             later.setdefault(call["id"], []).append(call)
         answered -= {call["id"] for call in calls}
-        if not calls and messages[index]["role"] != "tool":
+        # A response may be split into consecutive messages, but the next one begins after the results.
+        follows_result = index > 0 and messages[index - 1]["role"] == "tool"
+        if messages[index]["role"] != "tool" and (follows_result or not calls):
             position = index
     return found[::-1]
 
