@@ -76,7 +76,7 @@ export class Starter {
     const history = isSame(unwritten.slice(0, given.length), given) ? items : [...items, ...unwritten];
     await this.acquire(holds(items, given) ? splitLastTurn(items)[0] : [...history, ...given]);
     if (this.acquired?.previous !== undefined) {
-      return this.continue(given);
+      return this.continue(given, mustKeep);
     }
     const superseded = unwrittenAfter(await this.items(), await this.stored());
     await (superseded.length > 0 ? session?.addItems(superseded) : undefined);
@@ -107,7 +107,7 @@ export class Starter {
     return this.continue(undefined);
   }
 
-  private async continue(given: Items | undefined): Promise<Start> {
+  private async continue(given: Items | undefined, mustKeep = false): Promise<Start> {
     const { slot, session, sessionId } = this.place;
     const [items, responses, found] = [await this.items(), await this.responses(), await slot.load()];
     const stored = found?.statehouse_run === this.acquired?.run.id ? found : undefined;
@@ -127,6 +127,9 @@ export class Starter {
       return this.fromSession(items, responses);
     }
     if (input !== undefined) {
+      // The worker that started the run may have died before it stored the input.
+      const run = mustKeep && stored?.input === undefined ? this.acquired?.run.id : undefined;
+      await (run === undefined ? undefined : slot.save({ ...stored, statehouse_run: run, input }));
       return this.newTurn(input);
     }
     await this.keepStatus();

@@ -169,6 +169,18 @@ test("a failed run resumes with its real input, although the recording is masked
   assert.equal((await desk.session.getItems())[0].content, "refund ada@example.org");
 });
 
+test("a masked input is kept if its run continues with the same message", async () => {
+  const desk = await Desk.open({}, { mask: hiding("secret") });
+  desk.model.getResponse = () => Promise.reject(new Error("the provider is down"));
+  await assert.rejects(desk.say("refund secret"), /provider is down/);
+  await desk.db.delete("run-states", "s");
+  await desk.session.clearSession();
+  await assert.rejects(desk.say("refund secret"), /provider is down/);
+  await desk.session.clearSession();
+  desk.agent.model = modelOf((messages) => desk.answer(messages));
+  assert.deepEqual([await desk.resume(), await desk.statuses()], ["refunded secret", ["completed"]]);
+});
+
 test("a message during a pause drops the state and answers the call", async () => {
   const desk = await Desk.open({ approval: true });
   await desk.say("refund A");
