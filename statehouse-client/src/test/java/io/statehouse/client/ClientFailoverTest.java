@@ -306,16 +306,19 @@ class ClientFailoverTest {
     @Test
     void anOverloadedServerIsLeftAloneForAsLongAsItAsks() {
         try (var cluster = new FakeCluster(1);
-                var client = cluster.connectAndWait(o -> o.callTimeout(Duration.ofSeconds(6)))) {
-            cluster.node(0).deed = FakeNode.Deed.FAIL;
-            cluster.node(0).failure =
-                    FakeNode.error(ErrorCode.OVERLOADED, "too much to do", Map.of("retry_after_ms", "3100"));
+                var client = cluster.connectAndWait(o -> o.callTimeout(Duration.ofSeconds(60)))) {
+            FakeNode node = cluster.node(0);
+            node.failure = FakeNode.error(ErrorCode.OVERLOADED, "too much to do", Map.of("retry_after_ms", "300"));
+            node.deed = FakeNode.Deed.FAIL;
+            long began = System.nanoTime();
 
-            assertThatThrownBy(() -> client.put("ada", "task", VALUE))
-                    .isInstanceOf(StatehouseException.Unavailable.class)
-                    .hasMessageContaining("too much to do");
+            var put = CompletableFuture.runAsync(() -> client.put("ada", "task", VALUE));
+            await().atMost(Duration.ofSeconds(50)).until(() -> node.commitIds.size() >= 3);
+            node.deed = FakeNode.Deed.ANSWER;
+            put.join();
 
-            assertThat(cluster.node(0).commitIds).hasSize(2);
+            assertThat(Duration.ofNanos(System.nanoTime() - began))
+                    .isGreaterThanOrEqualTo(Duration.ofMillis(300).multipliedBy(node.commitIds.size() - 1));
         }
     }
 
