@@ -56,7 +56,12 @@ final class Workers implements AutoCloseable {
 
     @Override
     public void close() {
-        clients.values().forEach(StatehouseClient::close);
-        db.close();
+        try {
+            // A retry thread that outlives its client would fail, and Awaitility reports that in an unrelated test.
+            recorders.values().forEach(Recorder::close);
+        } finally {
+            clients.values().forEach(StatehouseClient::close);
+            db.close();
+        }
     }
 }
