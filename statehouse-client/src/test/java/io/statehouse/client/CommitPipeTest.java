@@ -24,7 +24,7 @@ class CommitPipeTest {
     @Test
     void commitsThatAreUnderWayTogetherShareOneCall() {
         try (var cluster = new FakeCluster(1);
-                var client = cluster.connect()) {
+                var client = cluster.connectForBursts()) {
             var results = all(put(client, COMMITS));
 
             assertThat(results.stream().map(CommitResult::commitTs))
@@ -38,7 +38,7 @@ class CommitPipeTest {
     @Test
     void aCommitThatIsAloneHasACallOfItsOwn() {
         try (var cluster = new FakeCluster(1);
-                var client = cluster.connect()) {
+                var client = cluster.connectForBursts()) {
             client.put("ada", "task", VALUE);
 
             assertThat(cluster.node(0).streams().streams).hasValue(0);
@@ -48,7 +48,7 @@ class CommitPipeTest {
     @Test
     void commitsOneAfterAnotherShareOneCall() {
         try (var cluster = new FakeCluster(1);
-                var client = cluster.connect()) {
+                var client = cluster.connectForBursts()) {
             for (int i = 0; i < COMMITS; i++) {
                 client.put("ada", "task", VALUE);
             }
@@ -61,7 +61,7 @@ class CommitPipeTest {
     @Test
     void aLargeCommitHasACallOfItsOwn() {
         try (var cluster = new FakeCluster(1);
-                var client = cluster.connect()) {
+                var client = cluster.connectForBursts()) {
             // The second small one already shares a call.
             for (int i = 0; i < COMMITS / 20; i++) {
                 client.put("ada", "task", Json.of("x".repeat(MultiplexedStream.REQUEST_BYTES_MAX)));
@@ -74,7 +74,7 @@ class CommitPipeTest {
     @Test
     void theSharedCallOutlivesTheOneInWhichItWasOpened() {
         try (var cluster = new FakeCluster(1);
-                var client = cluster.connect()) {
+                var client = cluster.connectForBursts()) {
             var users = Context.current().withCancellation();
             users.run(() -> all(put(client, COMMITS)));
 
@@ -88,7 +88,7 @@ class CommitPipeTest {
     @Test
     void theTriesOfOneCommitAreNoCompanyForEachOther() {
         try (var cluster = new FakeCluster(2);
-                var client = cluster.connect()) {
+                var client = cluster.connectForBursts()) {
             cluster.lead(cluster.node(1));
 
             client.put("ada", "task", VALUE);
@@ -101,7 +101,7 @@ class CommitPipeTest {
     @Test
     void whatWasUnderWayWhenTheNodeDiedIsAppliedOnce() {
         try (var cluster = new FakeCluster(2);
-                var client = cluster.connect()) {
+                var client = cluster.connectForBursts()) {
             cluster.lead(cluster.node(0));
             all(put(client, COMMITS));
             cluster.node(0).deed = FakeNode.Deed.DO_AND_BE_SILENT;
@@ -119,7 +119,7 @@ class CommitPipeTest {
     @Test
     void aNodeThatDoesNotStreamIsAskedByCallsOfTheirOwn() {
         try (var cluster = new FakeCluster(1);
-                var client = cluster.connect()) {
+                var client = cluster.connectForBursts()) {
             cluster.node(0).streams().isUnknown = true;
 
             assertThat(all(put(client, COMMITS))).hasSize(COMMITS);
@@ -132,7 +132,7 @@ class CommitPipeTest {
     @Test
     void aLeaderThatIsNoneNamesTheOther() {
         try (var cluster = new FakeCluster(2);
-                var client = cluster.connect()) {
+                var client = cluster.connectForBursts()) {
             cluster.lead(cluster.node(0));
             all(put(client, COMMITS));
             cluster.lead(cluster.node(1));
@@ -163,7 +163,7 @@ class CommitPipeTest {
     void aCallbackThatBlocksKeepsNoOtherCommitFromItsAnswer() throws InterruptedException {
         ExecutorService threads = Executors.newCachedThreadPool();
         try (var cluster = new FakeCluster(1);
-                var client = cluster.connect()) {
+                var client = cluster.connectForBursts()) {
             var others = new CountDownLatch(COMMITS);
             var blocked = new ArrayList<CompletableFuture<Void>>();
             for (int i = 0; i < 8; i++) {

@@ -46,6 +46,11 @@ final class FakeCluster implements AutoCloseable {
         return StatehouseClient.connect(changed.apply(patient(addresses())));
     }
 
+    /** A client for thousands of concurrent calls. On a busy machine, short attempts would expire in the queue and be retried. */
+    StatehouseClient connectForBursts() {
+        return connect(options -> options.callTimeout(Duration.ofMinutes(2)).tryTimeout(Duration.ofSeconds(30)));
+    }
+
     /** A client that has reached every node, for timeouts that leave a busy machine no time to open a connection. */
     StatehouseClient connectAndWait(UnaryOperator<ClientOptions> changed) {
         StatehouseClient client = connect(options -> changed.apply(options).connectTimeout(CONNECT_MAX));

@@ -31,7 +31,7 @@ class ReadPipeTest {
     @Test
     void readsThatAreUnderWayTogetherShareOneCall() {
         try (var cluster = new FakeCluster(1);
-                var client = cluster.connect()) {
+                var client = cluster.connectForBursts()) {
             client.put("ada", "task", VALUE);
 
             var entries = all(get(client, READS));
@@ -45,7 +45,7 @@ class ReadPipeTest {
     @Test
     void aReadThatIsAloneHasACallOfItsOwn() {
         try (var cluster = new FakeCluster(1);
-                var client = cluster.connect()) {
+                var client = cluster.connectForBursts()) {
             client.get("ada", "task");
 
             assertThat(cluster.node(0).reads().streams).hasValue(0);
@@ -55,7 +55,7 @@ class ReadPipeTest {
     @Test
     void readsOneAfterAnotherShareOneCall() {
         try (var cluster = new FakeCluster(1);
-                var client = cluster.connect()) {
+                var client = cluster.connectForBursts()) {
             for (int i = 0; i < READS; i++) {
                 client.get("ada", "task");
             }
@@ -92,7 +92,7 @@ class ReadPipeTest {
     @Test
     void aCallbackMayWaitForAFurtherAnswer() {
         try (var cluster = new FakeCluster(1);
-                var client = cluster.connect()) {
+                var client = cluster.connectForBursts()) {
             client.put("ada", "task", VALUE);
             for (int i = 0; i < FEW; i++) {
                 var version = client.getAsync("ada", "task")
@@ -220,7 +220,7 @@ class ReadPipeTest {
     @Test
     void whatWasUnderWayWhenTheNodeDiedIsReadFromTheOther() {
         try (var cluster = new FakeCluster(2);
-                var client = cluster.connect(ReadPipeTest::forBursts)) {
+                var client = cluster.connectForBursts()) {
             cluster.lead(cluster.node(0));
             client.put("ada", "task", VALUE);
             cluster.node(0).deed = FakeNode.Deed.BE_SILENT;
@@ -235,7 +235,7 @@ class ReadPipeTest {
     @Test
     void aNodeThatDoesNotStreamIsAskedByCallsOfTheirOwn() {
         try (var cluster = new FakeCluster(1);
-                var client = cluster.connect()) {
+                var client = cluster.connectForBursts()) {
             client.put("ada", "task", VALUE);
             cluster.node(0).reads().isUnknown = true;
 
@@ -248,7 +248,7 @@ class ReadPipeTest {
     @Test
     void whoIsNotLetInHearsItAtOnce() {
         try (var cluster = new FakeCluster(1);
-                var client = cluster.connect()) {
+                var client = cluster.connectForBursts()) {
             cluster.node(0).reads().refusal = FakeNode.error(ErrorCode.PERMISSION_DENIED, "you may not", Map.of());
 
             var ends = ends(get(client, READS));
@@ -282,11 +282,6 @@ class ReadPipeTest {
             ends.add(failure instanceof CompletionException ? failure.getCause() : failure);
         }
         return ends;
-    }
-
-    /** Leaves a busy machine the time to fail over thousands of reads at once. */
-    private static ClientOptions forBursts(ClientOptions options) {
-        return options.callTimeout(Duration.ofMinutes(2)).tryTimeout(Duration.ofSeconds(30));
     }
 
     private static List<CompletableFuture<Entry>> get(StatehouseClient client, int times) {

@@ -249,10 +249,12 @@ class ReplayTest {
     }
 
     private static void write(StatehouseClient client, int events) {
-        var results = LongStream.rangeClosed(1, events)
-                .mapToObj(i -> client.putAsync("ada", "k" + i, Json.of(i)))
-                .toList();
-        results.forEach(result -> assertThat(result).succeedsWithin(Duration.ofSeconds(20)));
+        for (int written = 0; written < events; written += WRITTEN_AT_ONCE) {
+            LongStream.rangeClosed(written + 1L, Math.min(events, written + WRITTEN_AT_ONCE))
+                    .mapToObj(i -> client.putAsync("ada", "k" + i, Json.of(i)))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
     }
 
     /** 2,000 events that a node cannot send before a reader takes some of them. */
