@@ -1,5 +1,6 @@
 """The cases that the Python, TypeScript and Java clients share for recorded runs."""
 
+import asyncio
 import json
 import math
 import time
@@ -9,7 +10,7 @@ from decimal import Decimal
 from pathlib import Path
 
 import pytest
-from refunds import Declined, approval_statuses, commits, isolated, kill
+from refunds import Declined, approval_statuses, commits, freeze, isolated, kill
 
 from statehouse import QuotaExceeded
 from statehouse.erasure import Target
@@ -51,7 +52,7 @@ class Timeout(Exception):
 class Scenario:
     def __init__(self, db, case):
         self.db, self.session, self.worker, self.pause, self.scope = db, "s", "a", None, None
-        self.thrown = math.inf
+        self.thrown, self.pending = math.inf, {}
         guards = {"refund": self.guard(case["guard"])} if "guard" in case else {}
         options = {"guards": guards, "reserve": case.get("reserve"), "price": lambda *_: Decimal("0.01")}
         options["lease"] = 3600 if "commits" in case else 0.3
@@ -81,6 +82,11 @@ class Scenario:
         if "restart" in step:
             kill(self.workers.pop(self.worker))
             self.scope = None
+        elif "freeze" in step:
+            freeze(house)
+        elif "respond" in step:
+            call, reply, _ = self.pending[self.worker]
+            assert ("called" if asyncio.run(call.afinish(reply)) is None else "reused") == step["respond"]
         elif "open" in step:
             self.scope = RunScope(self.session, house, mode=step["open"])
         elif "close" in step:
@@ -120,6 +126,11 @@ class Scenario:
         messages, reply = [MESSAGES[name] for name in step["model"]], MESSAGES.get(step["reply"])
         request = ModelRequest("m", messages, step.get("instructions", "Be kind."))
         call = house.model_call(self.session, request, branch=step.get("branch"))
+        if "pending" in step:
+            assert asyncio.run(call.abegin()) is None
+            # A scope that is collected releases its run.
+            self.pending[self.worker] = call, ModelReply(reply, reply, "m", Usage(100, 10)), self.scope
+            return
         try:
             outcome = call.run(invoke, lambda _: ModelReply(reply, reply, "m", Usage(100, 10)), restore)
         except Timeout:

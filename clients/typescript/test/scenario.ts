@@ -1,6 +1,7 @@
 /** Plays the `scenarios` of clients/run-cases.json, whose `about` entry defines them. */
 
 import assert from "node:assert/strict";
+import { EventEmitter, once } from "node:events";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { callsOf } from "../src/client.js";
@@ -32,21 +33,26 @@ class Declined extends Error {
   override name = "Declined";
 }
 
-/** Returns a client that is another worker in the same namespace, and a function after which it sends nothing. */
-export async function newWorker(db: Statehouse): Promise<{ db: Statehouse; kill(): void }> {
-  let isDead = false;
+/** Returns a client that is another worker in the same namespace. It sends nothing after `kill`, and no heartbeat after `freeze`. */
+export async function newWorker(db: Statehouse): Promise<{ db: Statehouse; kill(): void; freeze(): void }> {
+  let [isDead, isFrozen] = [false, false];
+  const isCut = async (init?: RequestInit): Promise<boolean> =>
+    isDead || (isFrozen && (await new Response(init?.body).text()).includes("runs.heartbeat"));
   const refusal = (): Response => Response.json({ code: "permission_denied", message: "the worker is dead" }, { status: 403 });
   const { namespace } = callsOf(db).options;
   return {
-    db: await client({ namespace, fetch: async (url, init) => (isDead ? refusal() : fetch(url, init)) }),
+    db: await client({ namespace, fetch: async (url, init) => ((await isCut(init)) ? refusal() : fetch(url, init)) }),
     kill: () => {
       isDead = true;
+    },
+    freeze: () => {
+      isFrozen = true;
     },
   };
 }
 
-/** Makes a model call, and returns how it ended. */
-export function modelStep(house: Recorder, session: string, step: Step): Promise<string> {
+/** Makes a model call, and returns how it ended. The model responds once `inFlight` has resolved. */
+export function modelStep(house: Recorder, session: string, step: Step, inFlight?: () => Promise<void>): Promise<string> {
   const messages = step.model.map((name: string) => CASES.messages[name]);
   const message = CASES.messages[step.reply];
   const request = { model: "m", messages, instructions: step.instructions ?? "Be kind.", branch: step.branch };
@@ -57,7 +63,7 @@ export function modelStep(house: Recorder, session: string, step: Step): Promise
   return house
     .modelCall(session, request)
     .run<string>(
-      () => (message ? "called" : Promise.reject(new Timeout("no response"))),
+      () => (message ? (inFlight?.().then(() => "called") ?? "called") : Promise.reject(new Timeout("no response"))),
       () => ({ message, native: message, model: "m", usage: { input: 100, output: 10 } }),
       restore,
     )
@@ -66,7 +72,9 @@ export function modelStep(house: Recorder, session: string, step: Step): Promise
 
 /** The workers and the open scope of one scenario. */
 export class Scenario {
-  private readonly workers = new Map<string, { house: Recorder; kill(): void }>();
+  private readonly workers = new Map<string, { house: Recorder; kill(): void; freeze(): void }>();
+  /** By worker, the function that ends its pending model call. */
+  private readonly pending = new Map<string, () => Promise<string>>();
   private readonly guard: Guard | undefined;
   private session = "s";
   private worker = "a";
@@ -85,7 +93,7 @@ export class Scenario {
     for (const step of steps) {
       [this.session, this.worker] = [step.session ?? this.session, step.worker ?? this.worker];
       const house = await this.house();
-      await this.act(house, step);
+      await (step.pending || step.freeze || step.respond ? this.overtake(house, step) : this.act(house, step));
       await this.check(house, step);
     }
   }
@@ -115,6 +123,26 @@ export class Scenario {
       await db.tools("ada").reconcile(this.paused, { output: step.reconcile });
     } else if (step.erase) {
       await db.erasures.erase([{ toolCall: step.erase }], { reason: "test" });
+    }
+  }
+
+  private async overtake(house: Recorder, step: Step): Promise<void> {
+    if (step.freeze) {
+      this.workers.get(this.worker)?.freeze();
+    } else if (step.respond) {
+      assert.equal(await this.pending.get(this.worker)?.(), step.respond);
+    } else {
+      const events = new EventEmitter();
+      const inFlight = async (): Promise<void> => {
+        events.emit("request");
+        await once(events, "response");
+      };
+      const ended = (this.scope as RunScope).enter(() => modelStep(house, this.session, step, inFlight));
+      await Promise.race([once(events, "request"), ended]);
+      this.pending.set(this.worker, () => {
+        events.emit("response");
+        return ended;
+      });
     }
   }
 
@@ -174,10 +202,10 @@ export class Scenario {
     const { guard, scenario } = this;
     let worker = this.workers.get(this.worker);
     if (worker === undefined) {
-      const { db, kill } = await newWorker(this.db);
+      const { db, ...controls } = await newWorker(this.db);
       const leaseMs = scenario.commits ? 3_600_000 : 300;
       const options = { guards: guard && { refund: guard }, reserve: scenario.reserve, price: () => 0.01, leaseMs };
-      worker = { house: new Recorder(db, "support", options), kill };
+      worker = { house: new Recorder(db, "support", options), ...controls };
       this.workers.set(this.worker, worker);
     }
     return worker.house;

@@ -33,6 +33,10 @@ export interface Fields {
   run?: string | undefined;
   /** The responses of earlier attempts that this one replaces. */
   replaces?: string[] | undefined;
+  /** The attempt that received a response, unless it was the first. */
+  attempt?: number;
+  /** The sequence number up to which that attempt had read the run's responses when it began. */
+  horizon?: number;
   /** The value that a tool threw, if it was not an `Error`. */
   thrown?: Json | undefined;
   message?: Message;

@@ -70,7 +70,7 @@ export class Journal {
   isLoaded = false;
   private outbox: Write[] = [];
   /** The sequence number of the last event in the log. */
-  private count = 0;
+  count = 0;
   /** The sequence number at which the session began, or began again after it was pruned. */
   private first: number | undefined;
   private dropped = 0;

@@ -37,6 +37,10 @@ export class Log {
   readonly finishedTurns = new Map<string, Set<string>>();
   /** The key of the last response inside each tool call. */
   readonly lastNested = new Map<string, string>();
+  /** The responses that an overtaken worker recorded after its successor had read the log. They count as replaced. */
+  readonly late = new Set<string>();
+  /** The latest attempt of each run that has recorded a response. */
+  private readonly attempts = new Map<string, number>();
   private readonly positions = new Map<string, number>();
   /** The position of the last event that names a run. */
   private lastOfRun = -1;
@@ -69,6 +73,9 @@ export class Log {
       this.messages.set(name, message);
       this.carriers.set(name, key);
     }
+    if (type === "llm_response") {
+      this.markLate(event);
+    }
     if (type === "llm_request") {
       this.addRequest(event);
     } else if (type === "llm_response" && !payload.duplicate) {
@@ -86,13 +93,28 @@ export class Log {
     this.finishedTurns.delete(laneName(payload));
   }
 
+  /** Responses are not fenced, and a successor cannot list in `replaces` one that it has not seen. */
+  private markLate({ payload: { key, run = "", attempt = 1, horizon = 0, duplicate } }: RunEvent): void {
+    const latest = this.attempts.get(run) ?? 1;
+    let late = attempt < latest ? [key] : [];
+    if (attempt > latest) {
+      this.attempts.set(run, attempt);
+      const taken = duplicate && `${stepOf(key)}/response`;
+      late = this.responsesOf(run).filter((one) => one !== taken && (this.events.get(one)?.sequence ?? 0) > horizon);
+    }
+    for (const one of late) {
+      this.late.add(one);
+      this.replaced.set(one, run);
+    }
+  }
+
   private addResponse(event: RunEvent): void {
     const { key, run, replaces = [], parent } = event.payload;
     const [lane, calls] = [laneName(event.payload), callDigests(event)];
     if (run !== undefined) {
       push(this.responsesByRun, run, key);
     }
-    for (const earlier of replaces) {
+    for (const earlier of this.late.has(key) ? [] : replaces) {
       this.replaced.set(earlier, run);
     }
     for (const call of new Set(calls)) {

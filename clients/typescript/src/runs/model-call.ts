@@ -169,7 +169,7 @@ export class ModelCall {
 
   private async recordResponse(reply: ModelReply): Promise<{ response: RunEvent; isOwn: boolean }> {
     const { journal, reservation } = this;
-    const { labels } = this.owner.ownership.info;
+    const { labels, attempt } = this.owner.ownership.info;
     const duration = Math.ceil(performance.now() - this.began);
     const model = reply.model || this.request.model;
     const { input, output, cacheRead, cacheWrite, reasoning } = reply.usage;
@@ -183,6 +183,7 @@ export class ModelCall {
       masked: !isSame(content, toJson({ message: reply.message, native: reply.native })),
       usage: Object.fromEntries(counts.filter(([, count]) => count)),
       replaces: this.replaces.length > 0 ? this.replaces : undefined,
+      ...(attempt > 1 && { attempt, horizon: this.owner.replay.horizon }),
     };
     const metadata = { model, tokens_in: input, tokens_out: output, duration_ms: duration, cost_usd: cost };
     const key = `${this.key}/response`;
@@ -197,7 +198,7 @@ export class ModelCall {
         return { response: event, isOwn: true };
       }
       // A worker that has lost the run answered first. Both count toward the cost, but only one plan may be carried out.
-      const isOwn = stored.payload.masked || callDigests(stored).length === 0;
+      const isOwn = stored.payload.masked || callDigests(stored).length === 0 || journal.log.late.has(key);
       const relation = isOwn ? { replaces: [...this.replaces, key] } : { duplicate: true };
       const second = newEvent("llm_response", `${key}/${newId()}`, this.lane, { ...fields, ...relation }, metadata);
       await journal.append({ events: [second] });

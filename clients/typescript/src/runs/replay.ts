@@ -17,6 +17,8 @@ export interface Asked {
 
 /** The responses that an attempt may reuse and has used, by their event keys. */
 export class Replay {
+  /** The sequence number of the session's last event when the attempt began; 0 if the run is new. */
+  horizon = 0;
   private available: readonly string[] = [];
   /** The responses of a turn that version 0.2 recorded, which name no run. */
   private inherited: readonly string[] = [];

@@ -234,8 +234,11 @@ export class Rerun {
     return recordedError(this.log.events.get(`${step}/error/0`));
   }
 
-  /** Returns the responses that one replaces, unless its request contains them. */
+  /** Returns the responses that one replaces, unless its request contains them. A late response discards only itself. */
   private discardedBy({ payload: { key, replaces = [] } }: RunEvent): string[] {
+    if (this.log.late.has(key)) {
+      return [key];
+    }
     const request = replaces.length > 0 ? this.log.events.get(stepOf(key)) : undefined;
     const sent = request && { messages: this.log.request(request).messages as Message[], names: this.log.digests(stepOf(key)) };
     return replaces.filter((earlier) => {

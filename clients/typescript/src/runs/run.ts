@@ -141,6 +141,7 @@ export class Run {
     if (ownership.previous !== undefined || mode !== "new") {
       const journal = settings.journals.get(this.sessionId);
       await journal.locked(() => journal.catchUp(mustSucceed));
+      this.replay.horizon = journal.count;
       // A turn of version 0.2 stays open in the log after a run has completed it without a new event.
       if (isResuming || mode !== "resume" || ownership.previous !== "completed") {
         this.replay.load(journal.log, this.id, { isResuming, isLoose: mode === "resume", isResent: mode === "new" });

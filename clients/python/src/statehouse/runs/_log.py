@@ -86,6 +86,10 @@ class Log:
         """The keys of the responses, by run."""
         self.replaced: set[str] = set()
         """The responses whose path a later attempt has left."""
+        self.late: set[str] = set()
+        """The responses that an overtaken worker recorded after its successor had read the log. They count as replaced."""
+        self._attempts: dict[str | None, int] = {}
+        """The latest attempt of each run that has recorded a response."""
         self.open_turns: defaultdict[Lane, list[str]] = defaultdict(list)
         """The keys of the responses since the lane's last one without tool calls."""
         self.last_turns: defaultdict[Lane, list[str]] = defaultdict(list)
@@ -117,8 +121,10 @@ class Log:
             self._messages[name], self.carriers[name] = message, key
         if event.type == "llm_request":
             self._add_request(event)
-        elif event.type == "llm_response" and not payload.get("duplicate"):
-            self._add_response(event)
+        elif event.type == "llm_response":
+            self._mark_late(event)
+            if not payload.get("duplicate"):
+                self._add_response(event)
         elif event.type == "error" and "call_id" in payload:
             self._unseen_errors[event.lane, payload["call_id"]] = step_of(key)
         elif event.type == "tool_result":
@@ -136,9 +142,22 @@ class Log:
                 if part.get("type") == "tool_call_response" and (event.lane, part["id"]) in self._unseen_errors:
                     self.seen_errors[self._unseen_errors.pop((event.lane, part["id"]))] = part["response"]
 
+    def _mark_late(self, response: Event) -> None:
+        """Responses are not fenced, and a successor cannot list in `replaces` one that it has not seen."""
+        attempt, latest = response.payload.get("attempt", 1), self._attempts.get(response.run, 1)
+        late = {response.key} if attempt < latest else set()
+        if attempt > latest:
+            self._attempts[response.run], horizon = attempt, response.payload["horizon"]
+            late = {key for key in self.responses[response.run] if (self.events[key].sequence or 0) > horizon}
+            if response.payload.get("duplicate"):
+                late.discard(f"{step_of(response.key)}/response")
+        self.late |= late
+        self.replaced |= late
+
     def _add_response(self, event: Event) -> None:
         self.responses[event.run].append(event.key)
-        self.replaced.update(event.payload.get("replaces", ()))
+        if event.key not in self.late:
+            self.replaced.update(event.payload.get("replaces", ()))
         self.last_turns[event.lane].append(event.key)
         for call in dict.fromkeys(event.call_digests):
             self.plans[call].append(event.key)

@@ -259,6 +259,8 @@ class ModelCall:
         content = {name: self._settings.mask(value) for name, value in original.items()}
         fields = {"request": self._digest, **content, "masked": content != original}
         fields["usage"] = {name: tokens for name, tokens in asdict(usage).items() if tokens}
+        if self._run.info.attempt > 1:
+            fields |= {"attempt": self._run.info.attempt, "horizon": self._run.path.horizon}
         metadata: Json = {"model": model, "tokens_in": usage.input, "tokens_out": usage.output}
         metadata["duration_ms"] = math.ceil(1000 * (time.monotonic() - self._began))
         metadata |= {} if cost is None else {"cost_usd": cost}
@@ -280,7 +282,7 @@ class ModelCall:
             if stored is None or stored.payload == own.payload:
                 return own, True
             # An overtaken worker's response was recorded first. Both cost money, but only one plan may be carried out.
-            is_usable = bool(stored.call_digests) and not stored.payload["masked"]
+            is_usable = bool(stored.call_digests) and not stored.payload["masked"] and key not in journal.log.late
             fields |= {"duplicate": True} if is_usable else {"replaces": [*left, key]}
             second = self._event("llm_response", f"{key}/{new_id()}", fields, metadata)
             journal.append(Write([second]))

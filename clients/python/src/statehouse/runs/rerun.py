@@ -70,6 +70,7 @@ class Rerun:
             raise ValueError(f"session {session_id} cannot be rerun: events were lost before event {gap.sequence}")
         # A resumed run that left its path recorded some steps twice. The rerun follows the path that it kept.
         self._abandoned = {key for one in self._of_type("llm_response") for key in self._left_behind(one)}
+        self._abandoned |= self._log.late
         self._pending = [one for one in self._of_type("llm_request") if not self._is_replaced(one)]
         if not self._pending:
             raise ValueError(f"session {session_id} has no recorded model call")
@@ -215,6 +216,8 @@ class Rerun:
 
     def _left_behind(self, response: Event) -> list[str]:
         """Returns the responses that this one replaces, unless its conversation went on from them."""
+        if response.key in self._log.late:
+            return []
         replaced = [self._log.events[key] for key in response.payload.get("replaces", ()) if key in self._log.events]
         names = self._log.digests(step_of(response.key)) if replaced else []
         return [] if any(is_among(self._log, one, names, ()) for one in replaced) else [one.key for one in replaced]

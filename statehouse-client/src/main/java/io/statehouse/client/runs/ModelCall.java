@@ -234,15 +234,21 @@ public final class ModelCall {
                 return own;
             }
             // Both count toward the cost, but only one plan may be carried out.
-            JsonObject fields =
-                    Trees.with(own.payload.deepCopy(), "key", own.key() + "/" + UUID.randomUUID(), "duplicate", true);
-            journal.append(scope.write(
-                    List.of(RunEvent.stored(RunEvent.RESPONSE, fields, 0).describedBy(own.metadata))));
-            if (stored.isMasked() || stored.callDigests().isEmpty()) {
-                return own;
+            boolean isUsable = !stored.isMasked()
+                    && !stored.callDigests().isEmpty()
+                    && !journal.log().isReplaced(stored.key());
+            JsonObject fields = Trees.with(own.payload.deepCopy(), "key", own.key() + "/" + UUID.randomUUID());
+            if (isUsable) {
+                fields.addProperty("duplicate", true);
+            } else {
+                List<String> left = new ArrayList<>(replaces);
+                left.add(stored.key());
+                fields.add("replaces", Trees.of(left));
             }
-            scope.path.noteReturned(stored, run.branch, true);
-            return stored;
+            RunEvent second = RunEvent.stored(RunEvent.RESPONSE, fields, 0).describedBy(own.metadata);
+            journal.append(scope.write(List.of(second)));
+            scope.path.noteReturned(isUsable ? stored : second, run.branch, isUsable);
+            return isUsable ? stored : own;
         }
     }
 
@@ -359,6 +365,9 @@ public final class ModelCall {
                 usage.cacheWrite());
         tokens.entrySet().removeIf(count -> count.getValue().getAsLong() == 0);
         Trees.with(fields, "masked", !fields.equals(original), "request", digest, "usage", tokens);
+        if (scope.info().attempt() > 1) {
+            Trees.with(fields, "attempt", scope.info().attempt(), "horizon", scope.path.horizon());
+        }
         return replaces.isEmpty() ? fields : Trees.with(fields, "replaces", replaces);
     }
 

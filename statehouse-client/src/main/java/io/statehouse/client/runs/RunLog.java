@@ -30,6 +30,7 @@ final class RunLog {
     private final Map<Lane, String> lastRequests = new HashMap<>();
     private final Map<Lane, List<RunEvent>> lastTurns = new HashMap<>();
     private final Set<String> replaced = new HashSet<>();
+    private final Map<String, Long> latestAttempts = new HashMap<>();
     private final Map<String, String> lastNested = new HashMap<>();
     private final Map<String, List<RunEvent>> plans = new HashMap<>();
     private final Map<String, List<String>> expanded = new LinkedHashMap<>();
@@ -65,11 +66,14 @@ final class RunLog {
     }
 
     private void addResponse(RunEvent event) {
+        replaceLateResponses(event);
         if (Trees.isTrue(event.payload, "duplicate")) {
             return;
         }
         Lane lane = event.lane();
-        replaced.addAll(Trees.texts(event.payload, "replaces"));
+        if (!isReplaced(event.key())) {
+            replaced.addAll(Trees.texts(event.payload, "replaces"));
+        }
         for (String call : new LinkedHashSet<>(event.callDigests())) {
             plans.computeIfAbsent(call, digest -> new ArrayList<>()).add(event);
         }
@@ -79,6 +83,24 @@ final class RunLog {
         lastTurns.computeIfAbsent(lane, any -> new ArrayList<>()).add(event);
         if (lane.parent() != null) {
             lastNested.put(lane.parent(), event.key());
+        }
+    }
+
+    /** Responses are not fenced, and a successor cannot list in {@code replaces} one that it has not seen. */
+    private void replaceLateResponses(RunEvent response) {
+        String run = response.text("run");
+        long attempt = Math.max(Trees.number(response.payload, "attempt"), 1);
+        long latest = latestAttempts.getOrDefault(run, 1L);
+        if (attempt < latest) {
+            replaced.add(response.key());
+        } else if (attempt > latest) {
+            latestAttempts.put(run, attempt);
+            String taken = Trees.isTrue(response.payload, "duplicate") ? response.step() + "/response" : "";
+            ofType(RunEvent.RESPONSE).stream()
+                    .filter(one -> run.equals(one.run()) && one.sequence > Trees.number(response.payload, "horizon"))
+                    .map(RunEvent::key)
+                    .filter(key -> !key.equals(response.key()) && !key.equals(taken))
+                    .forEach(replaced::add);
         }
     }
 

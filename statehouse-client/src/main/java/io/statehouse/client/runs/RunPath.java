@@ -60,6 +60,11 @@ final class RunPath {
                 .toList();
     }
 
+    /** Returns the sequence number of the last response that was in the log when the run was acquired, or 0. */
+    long horizon() {
+        return earlier.stream().mapToLong(one -> one.sequence).max().orElse(0);
+    }
+
     /** Gives up the last responses, on which nothing was done. Replaying them could fail the run again forever. */
     void dropUnstarted() {
         for (int index = earlier.size() - 1; index >= 0 && !journal.log().isStarted(earlier.get(index)); index--) {

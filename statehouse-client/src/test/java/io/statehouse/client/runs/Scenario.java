@@ -19,11 +19,14 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Plays one of the {@code scenarios} in {@code clients/run-cases.json}, whose {@code about} entry defines the steps. */
@@ -34,6 +37,7 @@ final class Scenario implements AutoCloseable {
     private final JsonObject messages;
     private final Workers workers;
     private final StatehouseClient db;
+    private final Map<String, Supplier<String>> pending = new HashMap<>();
     private String session = "s";
     private String worker = "a";
     private String pauseId = "";
@@ -123,6 +127,10 @@ final class Scenario implements AutoCloseable {
         if (step.has("restart")) {
             workers.kill(worker);
             opened = null;
+        } else if (step.has("freeze")) {
+            workers.expireLease(worker);
+        } else if (step.has("respond")) {
+            assertThat(Objects.requireNonNull(pending.remove(worker)).get()).isEqualTo(Trees.text(step, "respond"));
         } else if (step.has("open")) {
             boolean isResume = Trees.text(step, "open").equals("resume");
             opened = recorder.open(session, isResume ? RunOptions.DEFAULT.resuming() : RunOptions.DEFAULT);
@@ -178,7 +186,13 @@ final class Scenario implements AutoCloseable {
             return "error";
         }
         Json reply = message(Trees.text(step, "reply"));
-        return call.finish(new ModelReply(reply, reply, "m", new Usage(100, 10, 0, 0))) == null ? "called" : "reused";
+        var response = new ModelReply(reply, reply, "m", new Usage(100, 10, 0, 0));
+        Supplier<String> finish = () -> call.finish(response) == null ? "called" : "reused";
+        if (step.has("pending")) {
+            pending.put(worker, finish);
+            return "";
+        }
+        return finish.get();
     }
 
     private Json message(String name) {
