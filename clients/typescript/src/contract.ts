@@ -10,6 +10,7 @@ export const DECISIONS = "@decisions";
 export const GLOBAL_DOCUMENT = "@global";
 export const GRANT = "grant/";
 export const GUILD = "@guild:";
+export const HOLDS = "@holds";
 export const LEASES = "@leases";
 export const LEASE_HELD = "held/";
 export const LEASE_QUEUE = "queue/";
@@ -207,11 +208,13 @@ export type RunStart = {
   readonly force?: boolean | undefined;
 };
 
-/** The run on whose behalf events are recorded. With `start`, their commit creates it; otherwise it is a fence. */
+/** The run on whose behalf events are recorded. With `start`, their commit creates it; otherwise it is a fence. `agent` is the subagent that makes the request. A request that a hold refused is recorded by repeating it with the hold's scope in `held_by`. */
 export type RecordingRun = {
   readonly id: string;
   readonly invocation: string;
   readonly start?: RunStart | undefined;
+  readonly agent?: string | undefined;
+  readonly held_by?: string | undefined;
 };
 
 /** Appends the events whose keys the session has not seen, in one commit with `reads` as its read set. The same commit creates the session if needed, and adds or removes pauses. Only `events.record` and `budget.reserve` accept a `run`. With `first_sequence`, the request fails if the session has been purged since it began with that number. */
@@ -795,7 +798,7 @@ export type GuardVerdict = "execute" | "reuse" | "refuse" | "pause" | "wait" | "
 export type RefusalStatus = "rejected" | "conflict" | "error";
 
 /** The reason why a guarded call pauses. */
-export type GuardPauseKind = "approval" | "outcome_unknown";
+export type GuardPauseKind = "approval" | "outcome_unknown" | "hold";
 
 /** An event that the server added to the session. */
 export type AddedEvent = {
@@ -864,6 +867,56 @@ export type GuildRef = {
   readonly guild_id: string;
 };
 
+/** Lifts a hold, which makes the runs that it paused ready. */
+export type LiftHold = {
+  readonly scope: string;
+};
+
+/** The response to `holds.lift`. `lifted` is false if the scope had no hold. */
+export type LiftedHold = {
+  readonly lifted: boolean;
+};
+
+/** Lists all holds by scope. */
+export type ListHolds = {
+};
+
+/** A hold. */
+export type HoldInfo = {
+  readonly scope: string;
+  readonly reason: string | null;
+  readonly by: string | null;
+  readonly set_at: string;
+};
+
+/** The holds of a namespace. */
+export type HoldList = {
+  readonly holds: Array<HoldInfo>;
+};
+
+/** Sets or replaces a hold. `by` defaults to the name of the caller's token. */
+export type SetHold = {
+  readonly scope: string;
+  readonly reason?: string | undefined;
+  readonly by?: string | undefined;
+};
+
+/** A tool call with a live claim, whose side effect may still happen. */
+export type CallInFlight = {
+  readonly key: string;
+  readonly tool: string;
+  readonly session: string | null;
+  readonly run: string | null;
+  readonly claimed_at: string;
+};
+
+/** Nothing in the hold's scope is claimed after `commit_ts`. `in_flight` has its calls as of that commit. */
+export type PlacedHold = {
+  readonly hold: HoldInfo;
+  readonly commit_ts: number;
+  readonly in_flight: Array<CallInFlight>;
+};
+
 /** Acquires all the resources or none. With `take_over`, fences their current holders. */
 export type AcquireLease = {
   readonly resources: ReadonlyArray<string>;
@@ -904,7 +957,7 @@ export type RenewLease = {
 /** The kind of an invocation: a new message, a continuation by the framework, or an explicit resume. */
 export type AcquireMode = "new" | "continue" | "resume";
 
-/** Takes over the run that an invocation continues, or starts one. With `is_named`, only `id` selects it. */
+/** Takes over the run that an invocation continues, or starts one. With `is_named`, only `id` selects it. With `if_ready`, a named run is skipped unless `runs.poll` would offer it. */
 export type AcquireRun = {
   readonly session_id: string;
   readonly id: string;
@@ -924,13 +977,20 @@ export type AcquireRun = {
   readonly lease_ms: number;
   readonly create?: SessionSeed | undefined;
   readonly wait_ms?: number | undefined;
+  readonly if_ready?: boolean | undefined;
 };
 
 /** The answer to `runs.acquire`. The caller owns the run only if it is `started` or `acquired`. */
-export type AcquireVerdict = "started" | "acquired" | "wait" | "paused" | "superseded";
+export type AcquireVerdict = "started" | "acquired" | "wait" | "paused" | "superseded" | "cancelled" | "skipped";
 
-/** The state of a run. An abandoned run's owner has no lease, and a ready run has a pause that is over. */
-export type RunStatus = "running" | "paused" | "ready" | "abandoned" | "completed" | "failed" | "superseded";
+/** The state of a run. An abandoned run's owner has no lease, a parked run was abandoned three times, and a ready run waits only for a worker. */
+export type RunStatus = "running" | "paused" | "ready" | "abandoned" | "completed" | "failed" | "superseded" | "parked" | "cancelled";
+
+/** The person who cancelled a run, and the reason. */
+export type RunCancellation = {
+  readonly by: string | null;
+  readonly reason: string | null;
+};
 
 /** A run. `owner` is the worker of a running run. Only `runs.get` returns the user messages in `input`. */
 export type RunInfo = {
@@ -947,6 +1007,9 @@ export type RunInfo = {
   readonly updated_at: string;
   readonly error: string | null;
   readonly input?: Array<Json>;
+  readonly crashes: number;
+  readonly hold?: HoldInfo;
+  readonly cancellation?: RunCancellation;
 };
 
 /** The tool call at which a run waits. `ref` is the id of the approval or the key of the tool call. */
@@ -963,6 +1026,83 @@ export type RunAcquisition = {
   readonly run?: RunInfo;
   readonly previous?: RunStatus;
   readonly pause?: PausedCall;
+};
+
+/** Summarizes stalled work. Ready runs and granted approvals count after `overdue_ms`, by default 30 seconds. */
+export type GetAttention = {
+  readonly overdue_ms?: number | undefined;
+  readonly limit?: number | undefined;
+};
+
+/** The numbers of stalled runs and approvals. `unserved` counts the overdue ready runs. */
+export type AttentionCounts = {
+  readonly parked: number;
+  readonly abandoned: number;
+  readonly unserved: number;
+  readonly held: number;
+  readonly unused_approvals: number;
+};
+
+/** A run that has been parked, abandoned or ready `since` some time. */
+export type StalledRun = {
+  readonly session_id: string;
+  readonly id: string;
+  readonly agent: string;
+  readonly status: RunStatus;
+  readonly attempt: number;
+  readonly crashes: number;
+  readonly since: string;
+};
+
+/** An approval that was granted, but whose action has not been executed. */
+export type UnusedApproval = {
+  readonly id: string;
+  readonly action: string;
+  readonly session: string | null;
+  readonly since: string;
+};
+
+/** Stalled work, oldest first, with up to `limit` approvals and runs of each status. With `is_partial`, there was too much to examine, and the counts are lower bounds. */
+export type AttentionSummary = {
+  readonly counts: AttentionCounts;
+  readonly runs: Array<StalledRun>;
+  readonly approvals: Array<UnusedApproval>;
+  readonly holds: Array<HoldInfo>;
+  readonly is_partial: boolean;
+};
+
+/** Ends an unfinished or failed run, and withdraws its approvals. `by` defaults to the name of the caller's token. */
+export type CancelRun = {
+  readonly session_id: string;
+  readonly id: string;
+  readonly reason?: string | undefined;
+  readonly by?: string | undefined;
+};
+
+/** The run claims nothing after `commit_ts`, which is null if it had already completed or been superseded. */
+export type CancelledRun = {
+  readonly run: RunInfo;
+  readonly commit_ts: number | null;
+  readonly in_flight: Array<CallInFlight>;
+};
+
+/** Waits until a run has events after the sequence number `after`, leaves the given `status`, or ends. */
+export type FollowRun = {
+  readonly session_id: string;
+  readonly id: string;
+  readonly after?: number | undefined;
+  readonly status?: RunStatus | undefined;
+  readonly limit?: number | undefined;
+  readonly wait_ms?: number | undefined;
+};
+
+/** A run's next events, and the `after` of the next request. `run` is null until it starts. The last page is `done`, and has the final model response of a completed run as its `result`. */
+export type RunProgress = {
+  readonly run: RunInfo | null;
+  readonly events: Array<EventInfo>;
+  readonly after: number;
+  readonly done: boolean;
+  readonly result?: EventInfo;
 };
 
 /** Reads a run with its input. */
@@ -992,8 +1132,28 @@ export type RunPage = {
   readonly next: string | null;
 };
 
-/** The status in which an attempt leaves its run. */
-export type ReleaseStatus = "completed" | "failed" | "paused";
+/** The identity of a run. */
+export type RunRef = {
+  readonly session_id: string;
+  readonly id: string;
+};
+
+/** Waits for ready and abandoned runs of an agent; with `version`, only for those that it started. */
+export type PollRuns = {
+  readonly agent: string;
+  readonly version?: string | undefined;
+  readonly exclude?: ReadonlyArray<RunRef> | undefined;
+  readonly limit?: number | undefined;
+  readonly wait_ms?: number | undefined;
+};
+
+/** Runs to acquire with `if_ready`. Other workers are offered the same ones. */
+export type OfferedRuns = {
+  readonly runs: Array<RunInfo>;
+};
+
+/** The status in which an attempt leaves its run. `ready` hands it back for another worker. */
+export type ReleaseStatus = "completed" | "failed" | "paused" | "ready";
 
 /** Ends an attempt. `record` is written even if the attempt no longer owns the run. */
 export type ReleaseRun = {
@@ -1009,6 +1169,12 @@ export type ReleaseRun = {
 export type RunRelease = {
   readonly released: boolean;
   readonly recorded?: Recorded;
+};
+
+/** Makes a parked, abandoned or failed run ready, and resets its count of crashes. */
+export type RetryRun = {
+  readonly session_id: string;
+  readonly id: string;
 };
 
 /** The kind of owner of a document. */
@@ -1235,9 +1401,13 @@ export interface Reads {
   "events.state": [GetState, StateInfo];
   "events.totals": [GetTotals, EventTotals | Record<string, EventTotals>];
   "guild.documents": [GuildRef, Array<string>];
+  "holds.list": [ListHolds, HoldList];
   "lease.get": [GetLease, LeaseInfo];
+  "runs.attention": [GetAttention, AttentionSummary];
+  "runs.follow": [FollowRun, RunProgress];
   "runs.get": [GetRun, RunInfo];
   "runs.list": [ListRuns, RunPage];
+  "runs.poll": [PollRuns, OfferedRuns];
   "state.fetch": [FetchDocument, FetchedDocument];
   "tools.get": [GetTool, ToolInfo];
   "tools.list": [ListTools, ToolPage];
@@ -1266,12 +1436,16 @@ export interface Writes {
   "guild.pause": [GuildRef, null];
   "guild.restore": [CheckpointRef, null];
   "guild.resume": [GuildRef, null];
+  "holds.lift": [LiftHold, LiftedHold];
+  "holds.set": [SetHold, PlacedHold];
   "lease.acquire": [AcquireLease, LeaseGrant];
   "lease.release": [ReleaseLease, null];
   "lease.renew": [RenewLease, Array<HeldLease>];
   "runs.acquire": [AcquireRun, RunAcquisition];
+  "runs.cancel": [CancelRun, CancelledRun];
   "runs.heartbeat": [RenewWorker, null];
   "runs.release": [ReleaseRun, RunRelease];
+  "runs.retry": [RetryRun, RunInfo];
   "state.load": [LoadDocument, DocumentInfo];
   "state.remove": [DocumentRef, null];
   "state.update": [UpdateDocument, DocumentInfo];

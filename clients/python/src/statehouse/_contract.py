@@ -21,6 +21,7 @@ DECISIONS: Final = "@decisions"
 GLOBAL_DOCUMENT: Final = "@global"
 GRANT: Final = "grant/"
 GUILD: Final = "@guild:"
+HOLDS: Final = "@holds"
 LEASES: Final = "@leases"
 LEASE_HELD: Final = "held/"
 LEASE_QUEUE: Final = "queue/"
@@ -202,10 +203,12 @@ class RunStart(TypedDict):
     force: NotRequired[bool | None]
 
 class RecordingRun(TypedDict):
-    """The run on whose behalf events are recorded. With `start`, their commit creates it; otherwise it is a fence."""
+    """The run on whose behalf events are recorded. With `start`, their commit creates it; otherwise it is a fence. `agent` is the subagent that makes the request. A request that a hold refused is recorded by repeating it with the hold's scope in `held_by`."""
     id: str
     invocation: str
     start: NotRequired[RunStart | None]
+    agent: NotRequired[str | None]
+    held_by: NotRequired[str | None]
 
 class RecordEvents(TypedDict):
     """Appends the events whose keys the session has not seen, in one commit with `reads` as its read set. The same commit creates the session if needed, and adds or removes pauses. Only `events.record` and `budget.reserve` accept a `run`. With `first_sequence`, the request fails if the session has been purged since it began with that number."""
@@ -731,7 +734,7 @@ GuardVerdict = Literal["execute", "reuse", "refuse", "pause", "wait", "reconcile
 RefusalStatus = Literal["rejected", "conflict", "error"]
 """The status of the tool result that reports a refusal to the model."""
 
-GuardPauseKind = Literal["approval", "outcome_unknown"]
+GuardPauseKind = Literal["approval", "outcome_unknown", "hold"]
 """The reason why a guarded call pauses."""
 
 class AddedEvent(TypedDict):
@@ -794,6 +797,48 @@ class GuildRef(TypedDict):
     """Names a guild."""
     guild_id: str
 
+class LiftHold(TypedDict):
+    """Lifts a hold, which makes the runs that it paused ready."""
+    scope: str
+
+class LiftedHold(TypedDict):
+    """The response to `holds.lift`. `lifted` is false if the scope had no hold."""
+    lifted: bool
+
+class ListHolds(TypedDict):
+    """Lists all holds by scope."""
+
+class HoldInfo(TypedDict):
+    """A hold."""
+    scope: str
+    reason: str | None
+    by: str | None
+    set_at: str
+
+class HoldList(TypedDict):
+    """The holds of a namespace."""
+    holds: list[HoldInfo]
+
+class SetHold(TypedDict):
+    """Sets or replaces a hold. `by` defaults to the name of the caller's token."""
+    scope: str
+    reason: NotRequired[str | None]
+    by: NotRequired[str | None]
+
+class CallInFlight(TypedDict):
+    """A tool call with a live claim, whose side effect may still happen."""
+    key: str
+    tool: str
+    session: str | None
+    run: str | None
+    claimed_at: str
+
+class PlacedHold(TypedDict):
+    """Nothing in the hold's scope is claimed after `commit_ts`. `in_flight` has its calls as of that commit."""
+    hold: HoldInfo
+    commit_ts: int
+    in_flight: list[CallInFlight]
+
 class AcquireLease(TypedDict):
     """Acquires all the resources or none. With `take_over`, fences their current holders."""
     resources: Sequence[str]
@@ -830,7 +875,7 @@ AcquireMode = Literal["new", "continue", "resume"]
 """The kind of an invocation: a new message, a continuation by the framework, or an explicit resume."""
 
 class AcquireRun(TypedDict):
-    """Takes over the run that an invocation continues, or starts one. With `is_named`, only `id` selects it."""
+    """Takes over the run that an invocation continues, or starts one. With `is_named`, only `id` selects it. With `if_ready`, a named run is skipped unless `runs.poll` would offer it."""
     session_id: str
     id: str
     is_named: NotRequired[bool | None]
@@ -849,12 +894,18 @@ class AcquireRun(TypedDict):
     lease_ms: int
     create: NotRequired[SessionSeed | None]
     wait_ms: NotRequired[int | None]
+    if_ready: NotRequired[bool | None]
 
-AcquireVerdict = Literal["started", "acquired", "wait", "paused", "superseded"]
+AcquireVerdict = Literal["started", "acquired", "wait", "paused", "superseded", "cancelled", "skipped"]
 """The answer to `runs.acquire`. The caller owns the run only if it is `started` or `acquired`."""
 
-RunStatus = Literal["running", "paused", "ready", "abandoned", "completed", "failed", "superseded"]
-"""The state of a run. An abandoned run's owner has no lease, and a ready run has a pause that is over."""
+RunStatus = Literal["running", "paused", "ready", "abandoned", "completed", "failed", "superseded", "parked", "cancelled"]
+"""The state of a run. An abandoned run's owner has no lease, a parked run was abandoned three times, and a ready run waits only for a worker."""
+
+class RunCancellation(TypedDict):
+    """The person who cancelled a run, and the reason."""
+    by: str | None
+    reason: str | None
 
 class RunInfo(TypedDict):
     """A run. `owner` is the worker of a running run. Only `runs.get` returns the user messages in `input`."""
@@ -871,6 +922,9 @@ class RunInfo(TypedDict):
     updated_at: str
     error: str | None
     input: NotRequired[list[Any]]
+    crashes: int
+    hold: NotRequired[HoldInfo]
+    cancellation: NotRequired[RunCancellation]
 
 class PausedCall(TypedDict):
     """The tool call at which a run waits. `ref` is the id of the approval or the key of the tool call."""
@@ -885,6 +939,74 @@ class RunAcquisition(TypedDict):
     run: NotRequired[RunInfo]
     previous: NotRequired[RunStatus]
     pause: NotRequired[PausedCall]
+
+class GetAttention(TypedDict):
+    """Summarizes stalled work. Ready runs and granted approvals count after `overdue_ms`, by default 30 seconds."""
+    overdue_ms: NotRequired[int | None]
+    limit: NotRequired[int | None]
+
+class AttentionCounts(TypedDict):
+    """The numbers of stalled runs and approvals. `unserved` counts the overdue ready runs."""
+    parked: int
+    abandoned: int
+    unserved: int
+    held: int
+    unused_approvals: int
+
+class StalledRun(TypedDict):
+    """A run that has been parked, abandoned or ready `since` some time."""
+    session_id: str
+    id: str
+    agent: str
+    status: RunStatus
+    attempt: int
+    crashes: int
+    since: str
+
+class UnusedApproval(TypedDict):
+    """An approval that was granted, but whose action has not been executed."""
+    id: str
+    action: str
+    session: str | None
+    since: str
+
+class AttentionSummary(TypedDict):
+    """Stalled work, oldest first, with up to `limit` approvals and runs of each status. With `is_partial`, there was too much to examine, and the counts are lower bounds."""
+    counts: AttentionCounts
+    runs: list[StalledRun]
+    approvals: list[UnusedApproval]
+    holds: list[HoldInfo]
+    is_partial: bool
+
+class CancelRun(TypedDict):
+    """Ends an unfinished or failed run, and withdraws its approvals. `by` defaults to the name of the caller's token."""
+    session_id: str
+    id: str
+    reason: NotRequired[str | None]
+    by: NotRequired[str | None]
+
+class CancelledRun(TypedDict):
+    """The run claims nothing after `commit_ts`, which is null if it had already completed or been superseded."""
+    run: RunInfo
+    commit_ts: int | None
+    in_flight: list[CallInFlight]
+
+class FollowRun(TypedDict):
+    """Waits until a run has events after the sequence number `after`, leaves the given `status`, or ends."""
+    session_id: str
+    id: str
+    after: NotRequired[int | None]
+    status: NotRequired[RunStatus | None]
+    limit: NotRequired[int | None]
+    wait_ms: NotRequired[int | None]
+
+class RunProgress(TypedDict):
+    """A run's next events, and the `after` of the next request. `run` is null until it starts. The last page is `done`, and has the final model response of a completed run as its `result`."""
+    run: RunInfo | None
+    events: list[EventInfo]
+    after: int
+    done: bool
+    result: NotRequired[EventInfo]
 
 class GetRun(TypedDict):
     """Reads a run with its input."""
@@ -909,8 +1031,25 @@ class RunPage(TypedDict):
     runs: list[RunInfo]
     next: str | None
 
-ReleaseStatus = Literal["completed", "failed", "paused"]
-"""The status in which an attempt leaves its run."""
+class RunRef(TypedDict):
+    """The identity of a run."""
+    session_id: str
+    id: str
+
+class PollRuns(TypedDict):
+    """Waits for ready and abandoned runs of an agent; with `version`, only for those that it started."""
+    agent: str
+    version: NotRequired[str | None]
+    exclude: NotRequired[Sequence[RunRef] | None]
+    limit: NotRequired[int | None]
+    wait_ms: NotRequired[int | None]
+
+class OfferedRuns(TypedDict):
+    """Runs to acquire with `if_ready`. Other workers are offered the same ones."""
+    runs: list[RunInfo]
+
+ReleaseStatus = Literal["completed", "failed", "paused", "ready"]
+"""The status in which an attempt leaves its run. `ready` hands it back for another worker."""
 
 class ReleaseRun(TypedDict):
     """Ends an attempt. `record` is written even if the attempt no longer owns the run."""
@@ -925,6 +1064,11 @@ class RunRelease(TypedDict):
     """The response to `runs.release`. `released` is false if the attempt no longer owned the run."""
     released: bool
     recorded: NotRequired[Recorded]
+
+class RetryRun(TypedDict):
+    """Makes a parked, abandoned or failed run ready, and resets its count of crashes."""
+    session_id: str
+    id: str
 
 StateOwner = Literal["agent", "guild", "global"]
 """The kind of owner of a document."""
@@ -1152,15 +1296,23 @@ GUILD_DOCUMENTS: Method[GuildRef, list[str]] = Method("guild.documents")
 GUILD_PAUSE: Method[GuildRef, None] = Method("guild.pause")
 GUILD_RESTORE: Method[CheckpointRef, None] = Method("guild.restore")
 GUILD_RESUME: Method[GuildRef, None] = Method("guild.resume")
+HOLDS_LIFT: Method[LiftHold, LiftedHold] = Method("holds.lift")
+HOLDS_LIST: Method[ListHolds, HoldList] = Method("holds.list")
+HOLDS_SET: Method[SetHold, PlacedHold] = Method("holds.set")
 LEASE_ACQUIRE: Method[AcquireLease, LeaseGrant] = Method("lease.acquire")
 LEASE_GET: Method[GetLease, LeaseInfo] = Method("lease.get")
 LEASE_RELEASE: Method[ReleaseLease, None] = Method("lease.release")
 LEASE_RENEW: Method[RenewLease, list[HeldLease]] = Method("lease.renew")
 RUNS_ACQUIRE: Method[AcquireRun, RunAcquisition] = Method("runs.acquire")
+RUNS_ATTENTION: Method[GetAttention, AttentionSummary] = Method("runs.attention")
+RUNS_CANCEL: Method[CancelRun, CancelledRun] = Method("runs.cancel")
+RUNS_FOLLOW: Method[FollowRun, RunProgress] = Method("runs.follow")
 RUNS_GET: Method[GetRun, RunInfo] = Method("runs.get")
 RUNS_HEARTBEAT: Method[RenewWorker, None] = Method("runs.heartbeat")
 RUNS_LIST: Method[ListRuns, RunPage] = Method("runs.list")
+RUNS_POLL: Method[PollRuns, OfferedRuns] = Method("runs.poll")
 RUNS_RELEASE: Method[ReleaseRun, RunRelease] = Method("runs.release")
+RUNS_RETRY: Method[RetryRun, RunInfo] = Method("runs.retry")
 STATE_FETCH: Method[FetchDocument, FetchedDocument] = Method("state.fetch")
 STATE_LOAD: Method[LoadDocument, DocumentInfo] = Method("state.load")
 STATE_REMOVE: Method[DocumentRef, None] = Method("state.remove")

@@ -60,7 +60,7 @@ export interface CallInfo {
  * occurs only if `onMessage` refuses a message because the application has interrupted a run.
  */
 export interface Pause {
-  readonly kind: "approval" | "outcome_unknown" | "interrupt";
+  readonly kind: "approval" | "outcome_unknown" | "hold" | "interrupt";
   readonly id: string;
   readonly session: string;
   readonly tool: string;

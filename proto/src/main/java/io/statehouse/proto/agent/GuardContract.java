@@ -43,7 +43,8 @@ public final class GuardContract {
     /** The reason why a guarded call pauses. */
     public enum GuardPauseKind implements Word {
         APPROVAL,
-        OUTCOME_UNKNOWN
+        OUTCOME_UNKNOWN,
+        HOLD
     }
 
     /** The answer of an application's {@code reconcile} function. */

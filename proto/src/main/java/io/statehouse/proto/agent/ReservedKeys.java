@@ -54,6 +54,9 @@ public final class ReservedKeys {
     /** The leases of the workers that own runs. */
     public static final String WORKERS = "@workers";
 
+    /** The holds on agents, tools and labels. */
+    public static final String HOLDS = "@holds";
+
     /** Followed by a guild id: the agent that holds the guild's documents. */
     public static final String GUILD = "@guild:";
 
@@ -75,6 +78,7 @@ public final class ReservedKeys {
             BUDGETS,
             SPENDING,
             WORKERS,
+            HOLDS,
             "@executions",
             "@idempotency",
             "@idempotency-keys");

@@ -2,6 +2,7 @@ package io.statehouse.proto.agent;
 
 import io.statehouse.proto.agent.AgentMethod.Access;
 import io.statehouse.proto.agent.AgentMethod.None;
+import io.statehouse.proto.agent.HoldContract.HoldInfo;
 import io.statehouse.proto.agent.RunContract.PauseKind;
 import io.statehouse.proto.agent.RunContract.RecordEvents;
 import io.statehouse.proto.agent.RunContract.Recorded;
@@ -38,7 +39,7 @@ public final class RunLifecycleContract {
 
     private RunLifecycleContract() {}
 
-    /** The state of a run. An abandoned run's owner has no lease, and a ready run has a pause that is over. */
+    /** The state of a run. An abandoned run's owner has no lease, a parked run was abandoned three times, and a ready run waits only for a worker. */
     public enum RunStatus implements Word {
         RUNNING,
         PAUSED,
@@ -46,14 +47,17 @@ public final class RunLifecycleContract {
         ABANDONED,
         COMPLETED,
         FAILED,
-        SUPERSEDED
+        SUPERSEDED,
+        PARKED,
+        CANCELLED
     }
 
-    /** The status in which an attempt leaves its run. */
+    /** The status in which an attempt leaves its run. {@code ready} hands it back for another worker. */
     public enum ReleaseStatus implements Word {
         COMPLETED,
         FAILED,
-        PAUSED
+        PAUSED,
+        READY
     }
 
     /** The kind of an invocation: a new message, a continuation by the framework, or an explicit resume. */
@@ -81,7 +85,9 @@ public final class RunLifecycleContract {
         ACQUIRED,
         WAIT,
         PAUSED,
-        SUPERSEDED
+        SUPERSEDED,
+        CANCELLED,
+        SKIPPED
     }
 
     /**
@@ -103,12 +109,18 @@ public final class RunLifecycleContract {
     @Closed
     public record RunFence(@NotEmpty String id, @NotEmpty String invocation) {}
 
-    /** The run on whose behalf events are recorded. With {@code start}, their commit creates it; otherwise it is a fence. */
+    /**
+     * The run on whose behalf events are recorded. With {@code start}, their commit creates it; otherwise it is a fence.
+     * {@code agent} is the subagent that makes the request. A request that a hold refused is recorded by repeating it with
+     * the hold's scope in {@code held_by}.
+     */
     @Closed
     public record RecordingRun(
             @NotEmpty String id,
             @NotEmpty String invocation,
-            @Nullable RunStart start) {}
+            @Nullable RunStart start,
+            @Nullable String agent,
+            @NotEmpty @Nullable String heldBy) {}
 
     /** A new run. With {@code force}, it starts even if an unfinished run should be continued instead. */
     @Closed
@@ -118,7 +130,10 @@ public final class RunLifecycleContract {
             @Max(LeaseContract.DURATION_MAX_MS) long leaseMs,
             @Nullable Boolean force) {}
 
-    /** Takes over the run that an invocation continues, or starts one. With {@code is_named}, only {@code id} selects it. */
+    /**
+     * Takes over the run that an invocation continues, or starts one. With {@code is_named}, only {@code id} selects it.
+     * With {@code if_ready}, a named run is skipped unless {@code runs.poll} would offer it.
+     */
     public record AcquireRun(
             @NotEmpty String sessionId,
             @NotEmpty String id,
@@ -129,7 +144,8 @@ public final class RunLifecycleContract {
             @NotEmpty String invocation,
             @Max(LeaseContract.DURATION_MAX_MS) long leaseMs,
             @Nullable SessionSeed create,
-            @Max(LeaseContract.DURATION_MAX_MS) @Nullable Long waitMs) {}
+            @Max(LeaseContract.DURATION_MAX_MS) @Nullable Long waitMs,
+            @Nullable Boolean ifReady) {}
 
     /** Ends an attempt. {@code record} is written even if the attempt no longer owns the run. */
     public record ReleaseRun(
@@ -174,7 +190,14 @@ public final class RunLifecycleContract {
             String startedAt,
             String updatedAt,
             @Nullable String error,
-            @Omitted @Nullable List<RawJson> input) {}
+            @Omitted @Nullable List<RawJson> input,
+            long crashes,
+            @Omitted @Nullable HoldInfo hold,
+            @Omitted @Nullable RunCancellation cancellation) {}
+
+    /** The person who cancelled a run, and the reason. */
+    public record RunCancellation(
+            @Nullable String by, @Nullable String reason) {}
 
     /** The response to {@code runs.acquire}. {@code previous} is the status that an acquired run had before. */
     public record RunAcquisition(

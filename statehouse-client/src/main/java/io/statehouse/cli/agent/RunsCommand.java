@@ -74,8 +74,8 @@ public final class RunsCommand {
 
         private static boolean hasEnded(RunStatus status) {
             return switch (status) {
-                case COMPLETED, FAILED, SUPERSEDED -> true;
-                case RUNNING, PAUSED, READY, ABANDONED -> false;
+                case COMPLETED, FAILED, SUPERSEDED, CANCELLED -> true;
+                case RUNNING, PAUSED, READY, ABANDONED, PARKED -> false;
             };
         }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** Describes the call of an operator's method for the audit log, before its parameters are validated. */
 final class MethodSubject {
     /** These may name a person, and erasure does not reach the audit log. */
-    private static final List<String> HASHED = List.of("id", "budget");
+    private static final List<String> HASHED = List.of("id", "budget", "scope");
 
     /** Fixed words and amounts. All other parameters are omitted. */
     private static final List<String> SHOWN = List.of("decision", "period", "tokens", "money", "calls");

@@ -27,12 +27,14 @@ import io.statehouse.statemachine.command.RecordedRead;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.event.KeyEvent;
+import io.statehouse.statemachine.journal.JournalPage;
 import io.statehouse.statemachine.journal.JournalQuery;
 import io.statehouse.statemachine.state.LiveTimeline;
 import io.statehouse.statemachine.view.StateView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -53,6 +55,9 @@ public final class Decisions {
     public static final int TRIES_MAX = 64;
 
     private static final String PARAMS_LABEL = "statehouse.params";
+
+    private static final int CHANGES_COMMITS_MAX = 2_000;
+    private static final long CHANGES_BYTES_MAX = 16L << 20;
 
     private final StateService state;
     private final KeyRemovals removals;
@@ -233,6 +238,38 @@ public final class Decisions {
             boolean isKnown = since != null && past.isUnchanged(agent, since);
             return new ConditionalRead<>(isKnown ? null : question.apply(present), present.at());
         });
+    }
+
+    /** Returns the agent's keys that this node has written, deleted or expired after a commit; empty if it cannot list them all. */
+    public Optional<List<Key>> changedKeys(Request request, Agent agent, CommitTs since) {
+        return await(
+                request.caller(),
+                state.queryHistory(
+                        request.caller(), request.namespace(), ReadPoint.HERE, past -> changedKeys(past, agent, since)),
+                false);
+    }
+
+    private static Optional<List<Key>> changedKeys(PastViews past, Agent agent, CommitTs since) {
+        if (past.present().lastErasure().isAfter(since)) {
+            return Optional.empty();
+        }
+        var later = new JournalQuery(
+                new JournalQuery.Scope.OfAgent(agent),
+                since.next(),
+                past.present().at(),
+                false);
+        try {
+            JournalPage page = past.read(later, CHANGES_COMMITS_MAX, CHANGES_BYTES_MAX);
+            return page.next() != null
+                    ? Optional.empty()
+                    : Optional.of(page.events().stream()
+                            .flatMap(commit -> commit.events().stream())
+                            .map(KeyEvent::key)
+                            .filter(key -> key.agent().equals(agent))
+                            .toList());
+        } catch (CompactedException e) {
+            return Optional.empty();
+        }
     }
 
     /** Returns the first bytes of a value's JSON text. */

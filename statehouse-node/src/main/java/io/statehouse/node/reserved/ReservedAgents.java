@@ -14,7 +14,8 @@ import java.util.Set;
  */
 public final class ReservedAgents {
     /** These constrain writers, so not even a method changes them on a writer's behalf. */
-    private static final Set<String> OPERATOR_ONLY = Set.of(ReservedKeys.DECISIONS, ReservedKeys.BUDGETS);
+    private static final Set<String> OPERATOR_ONLY =
+            Set.of(ReservedKeys.DECISIONS, ReservedKeys.BUDGETS, ReservedKeys.HOLDS);
 
     private ReservedAgents() {}
 

@@ -63,6 +63,10 @@ class JsonRpcMatrixTest {
             "list_pending_goals",
             "list_sessions",
             "list_tool_executions",
+            "holds.list",
+            "runs.attention",
+            "runs.follow",
+            "runs.poll",
             "runs.get",
             "runs.list",
             "session.audit",
@@ -101,6 +105,8 @@ class JsonRpcMatrixTest {
             "runs.acquire",
             "runs.heartbeat",
             "runs.release",
+            "runs.cancel",
+            "runs.retry",
             "state.load",
             "state.remove",
             "state.update",
@@ -113,7 +119,8 @@ class JsonRpcMatrixTest {
             "update_memory",
             "update_session",
             "update_tool_execution");
-    private static final List<String> FOR_OPERATORS = List.of("approval.decide", "budget.remove", "budget.set");
+    private static final List<String> FOR_OPERATORS =
+            List.of("holds.set", "holds.lift", "approval.decide", "budget.remove", "budget.set");
 
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static SecuredNode node;

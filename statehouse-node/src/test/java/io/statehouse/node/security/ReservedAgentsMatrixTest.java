@@ -49,6 +49,7 @@ class ReservedAgentsMatrixTest {
                             "@pauses",
                             "@runs",
                             "@workers",
+                            "@holds",
                             "@guild:g",
                             "@global",
                             "@timeline",

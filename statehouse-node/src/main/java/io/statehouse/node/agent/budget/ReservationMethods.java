@@ -8,6 +8,7 @@ import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.method.Turns;
 import io.statehouse.node.agent.run.RunCommits;
 import io.statehouse.node.agent.run.RunRecording;
+import io.statehouse.node.agent.session.HoldScopes;
 import io.statehouse.node.agent.session.Recording;
 import io.statehouse.node.decision.Decisions;
 import io.statehouse.node.error.ErrorKind;
@@ -67,7 +68,12 @@ public final class ReservationMethods {
      * @param budgets the budgets that would apply, whether or not they are set
      */
     private record ValidatedRequest(
-            String id, List<Budget> budgets, UnitAmounts spend, long ttlMillis, DocumentBuilder document) {
+            String id,
+            List<Budget> budgets,
+            UnitAmounts spend,
+            long ttlMillis,
+            DocumentBuilder document,
+            HoldScopes scopes) {
         static ValidatedRequest of(MethodCall call, Reserve request) {
             long ttl = Defaults.ttl(request.ttlMs(), TTL_DEFAULT);
             UnitAmounts spend = UnitAmounts.of(request.amounts()).orElse(UnitAmounts.ONE_CALL);
@@ -82,7 +88,11 @@ public final class ReservationMethods {
                     .with("reserved", spend.toNode())
                     .with("ttl_ms", ttl);
             UsageSums.requireShort(document);
-            return new ValidatedRequest(id, Budget.candidates(request), spend, ttl, document);
+            HoldScopes scopes = new HoldScopes()
+                    .agent(request.agent())
+                    .tool(request.tool())
+                    .labels(Defaults.orEmpty(request.labels()));
+            return new ValidatedRequest(id, Budget.candidates(request), spend, ttl, document, scopes);
         }
     }
 
@@ -115,6 +125,7 @@ public final class ReservationMethods {
     /** Decides on a reservation; the result is empty if the current day must be started first. */
     private static Decisions.Step<Optional<ChangedReservation>> decide(
             MethodCall call, ValidatedRequest wanted, RunRecording recording, StateView view) {
+        CommitCondition notHeld = wanted.scopes.requireFree(call, view);
         LogDay day = LogDay.find(call, view);
         if (day == null) {
             return MethodCall.answer(Optional.empty());
@@ -132,6 +143,7 @@ public final class ReservationMethods {
         List<JsonNode> held = new ArrayList<>();
         List<KeyOperation> operations = new ArrayList<>();
         List<CommitCondition> conditions = new ArrayList<>(day.conditions());
+        conditions.add(notHeld);
         DocumentBuilder reservation =
                 DocumentBuilder.empty().with("reservation", wanted.id).with("reserved", wanted.spend.toNode());
         for (Account account : accounts) {

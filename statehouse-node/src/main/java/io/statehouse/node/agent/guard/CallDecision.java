@@ -7,6 +7,7 @@ import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.method.ToolCallKey;
 import io.statehouse.node.agent.run.RunFences;
 import io.statehouse.node.agent.run.UndeliveredClaims;
+import io.statehouse.node.agent.session.HoldScopes;
 import io.statehouse.node.agent.session.SessionChange;
 import io.statehouse.node.agent.session.StepEvents;
 import io.statehouse.node.agent.session.StoredRun;
@@ -17,6 +18,7 @@ import io.statehouse.proto.agent.GuardContract.BeginGuard;
 import io.statehouse.proto.agent.GuardContract.GuardPauseKind;
 import io.statehouse.proto.agent.GuardContract.GuardedStep;
 import io.statehouse.proto.agent.GuardContract.RefusalStatus;
+import io.statehouse.proto.agent.HoldContract.HoldInfo;
 import io.statehouse.proto.agent.RawJson;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.proto.agent.RunContract.PauseKind;
@@ -195,6 +197,19 @@ final class CallDecision {
         if (!permissions.mayHaveEffects()) {
             throw MethodCall.withoutEffects(request.tool());
         }
+        // A framework may pass the calls that a cancelled run left in its checkpoint to a later run.
+        if (RunFences.isOfCancelledRun(
+                change,
+                Objects.requireNonNullElse(request.plan(), request.call().step() + "/called"))) {
+            return new Verdict.Refuse(slot.key(), RefusalStatus.REJECTED, "Not executed: its run was cancelled.");
+        }
+        HoldScopes scopes = HoldScopes.of(run).agent(request.call().agent()).tool(request.tool());
+        change.watch(HoldScopes.gate(change.call()));
+        HoldInfo hold = scopes.find(change.call(), change.view());
+        if (hold != null) {
+            RunFences.markHeld(change, run, hold.scope());
+            return new Verdict.Pause(slot.key(), GuardPauseKind.HOLD, hold.scope());
+        }
         boolean isFirst = call.ledgerKey() == null;
         ToolRecord unresolved = isFirst ? effects.unresolvedBesides(call, slot.key()) : null;
         if (unresolved != null) {
@@ -210,7 +225,7 @@ final class CallDecision {
             return new Verdict.Execute(slot.key(), null);
         }
         approval.consume();
-        ToolRecord claimed = slot.claim(request, owner, call.approval());
+        ToolRecord claimed = slot.claim(request, owner, scopes, call.approval());
         call.setClaim(claimed, request.call().run());
         new UndeliveredClaims(change).add(claimed, call.firstStep());
         return new Verdict.Execute(slot.key(), claimed.token());
@@ -238,7 +253,8 @@ final class CallDecision {
         boolean isOver = verdict instanceof Verdict.Execute
                 || verdict instanceof Verdict.Reuse
                 || verdict instanceof Verdict.Refuse;
-        if (verdict instanceof Verdict.Pause pause) {
+        // A hold is noted in the run, because released clients know only two kinds of pauses.
+        if (verdict instanceof Verdict.Pause pause && pause.kind() != GuardPauseKind.HOLD) {
             PauseKind kind = pause.kind() == GuardPauseKind.APPROVAL ? PauseKind.APPROVAL : PauseKind.TOOL;
             call.pause(agent, kind, pause.id(), unused);
         } else if (unused != null) {

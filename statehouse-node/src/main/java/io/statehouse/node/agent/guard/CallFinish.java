@@ -131,9 +131,11 @@ final class CallFinish {
         call.close();
         call.unpause();
         withdraw(Objects.requireNonNullElse(call.approval(), call.id()));
-        // The result of a superseded run reaches no model, so the next equal call must still find it.
+        // The result of a superseded or cancelled run reaches no model, so the next equal call must still find it.
         StoredRun run = run();
-        if (record != null && record.isSettled() && (run == null || run.status() != RunStatus.SUPERSEDED)) {
+        if (record != null
+                && record.isSettled()
+                && (run == null || (run.status() != RunStatus.SUPERSEDED && run.status() != RunStatus.CANCELLED))) {
             claims.remove(record.tool(), record.key());
         }
     }

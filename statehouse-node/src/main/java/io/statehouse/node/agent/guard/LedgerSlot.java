@@ -4,7 +4,9 @@ import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.method.ToolCallKey;
+import io.statehouse.node.agent.session.HoldScopes;
 import io.statehouse.node.agent.session.SessionChange;
+import io.statehouse.node.agent.tool.CallsInFlight;
 import io.statehouse.node.agent.tool.LedgerPointers;
 import io.statehouse.node.agent.tool.ToolClaims;
 import io.statehouse.node.agent.tool.ToolRecord;
@@ -124,7 +126,7 @@ final class LedgerSlot {
      *
      * @param approval the approval that covers all attempts with these arguments, or null
      */
-    ToolRecord claim(BeginGuard request, CallOwner owner, @Nullable String approval) {
+    ToolRecord claim(BeginGuard request, CallOwner owner, HoldScopes scopes, @Nullable String approval) {
         MethodCall call = change.call();
         String inputHash = ToolClaims.inputHash(request.arguments().input());
         ToolRecord claimed = record;
@@ -140,7 +142,8 @@ final class LedgerSlot {
                 Math.max(1, request.policy().keepMs()),
                 change.sessionId());
         claimed.setPointer(pointer);
-        claimed.setGuard(StoredArguments.of(request.arguments()).writeTo(owner.writeTo(DocumentBuilder.empty())));
+        DocumentBuilder facts = CallsInFlight.attribution(request.call().run().id(), scopes);
+        claimed.setGuard(StoredArguments.of(request.arguments()).writeTo(owner.writeTo(facts)));
         if (approval != null) {
             claimed.setApproval(approval);
         }

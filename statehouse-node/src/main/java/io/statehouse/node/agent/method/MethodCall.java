@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -228,6 +229,11 @@ public final class MethodCall {
     public <T> CompletableFuture<Decisions.ConditionalRead<T>> readUnlessUnchanged(
             Agent agent, @Nullable Long since, Function<StateView, T> question) {
         return decisions.readIfChanged(request, agent, since == null ? null : new CommitTs(since), reader(question));
+    }
+
+    /** See {@link Decisions#changedKeys}. */
+    public Optional<List<Key>> changedKeys(Agent agent, CommitTs since) {
+        return decisions.changedKeys(request, agent, since);
     }
 
     /** Returns the first bytes of a value, even of one that is stored in parts. */

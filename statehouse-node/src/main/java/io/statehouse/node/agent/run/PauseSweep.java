@@ -29,6 +29,7 @@ final class PauseSweep {
 
     static final String SUPERSEDED = "a new message superseded its run";
     static final String COMPLETED = "its run completed without it";
+    private static final String CANCELLED = "its run was cancelled";
     private static final String FAILED = "its run failed and was not resumed";
     private static final String DISPLACED = "its run was resumed and did not plan the call again";
 
@@ -68,6 +69,9 @@ final class PauseSweep {
                 return null;
             }
             RunStatus status = run == null ? RunStatus.SUPERSEDED : run.status();
+            if (status == RunStatus.CANCELLED) {
+                return CANCELLED;
+            }
             return status == RunStatus.COMPLETED ? COMPLETED : status == RunStatus.FAILED ? FAILED : SUPERSEDED;
         });
     }
@@ -78,6 +82,13 @@ final class PauseSweep {
         StoredRun run = table.find(runId);
         boolean isPaused = run != null && run.status() == RunStatus.PAUSED;
         remove(table, open -> isPaused && open.isDisplaced() && runId.equals(open.run()) ? DISPLACED : null);
+    }
+
+    /** Removes the pauses of the runs that cannot be continued, in commits of its own. */
+    void removeAllStale() {
+        latest = table -> removeStale(table, null, "");
+        repeatAfterCommit();
+        finish();
     }
 
     /** Forgets the sweep of a decision that did not commit. */

@@ -63,20 +63,23 @@ final class RunAdmission {
         }
     }
 
-    /** Decides {@code record.run.start}: starts the run, or throws if the caller must use {@code runs.acquire}. */
-    void startWithEvents(String id, boolean isForced) {
+    /** Decides {@code record.run.start}: returns the started run, or throws if the caller must use {@code runs.acquire}. */
+    StoredRun startWithEvents(String id, boolean isForced) {
         StoredRun known = table.find(id);
         if (known == null) {
             if (!isForced && (candidates.find(AcquireMode.NEW) != null || refusal() != null)) {
                 throw exists("session " + table.change().sessionId() + " has an unfinished run");
             }
             supersede();
-            table.start(id, spec, owner);
-        } else if (!isForced && !known.invocation().equals(owner.invocation())) {
-            throw exists("run " + id + " exists");
-        } else if (!isForced && known.status() == RunStatus.SUPERSEDED) {
-            throw RunFences.lost(id);
+            return table.start(id, spec, owner);
         }
+        if (!isForced && !known.invocation().equals(owner.invocation())) {
+            throw exists("run " + id + " exists");
+        }
+        if (!isForced && (known.status() == RunStatus.SUPERSEDED || known.status() == RunStatus.CANCELLED)) {
+            throw RunFences.lost(id, known);
+        }
+        return known;
     }
 
     private static ServiceException exists(String fact) {
@@ -94,12 +97,34 @@ final class RunAdmission {
             return start(id, mode);
         }
         RunStatus status = table.views().status(candidate);
-        if (status == RunStatus.RUNNING || status == RunStatus.SUPERSEDED) {
-            AcquireVerdict verdict = status == RunStatus.RUNNING ? AcquireVerdict.WAIT : AcquireVerdict.SUPERSEDED;
+        AcquireVerdict verdict = switch (status) {
+            case RUNNING -> AcquireVerdict.WAIT;
+            case SUPERSEDED -> AcquireVerdict.SUPERSEDED;
+            case CANCELLED -> AcquireVerdict.CANCELLED;
+            case PAUSED, READY, ABANDONED, PARKED, COMPLETED, FAILED -> AcquireVerdict.ACQUIRED;
+        };
+        if (verdict != AcquireVerdict.ACQUIRED) {
             return new RunAcquisition(verdict, table.views().describe(candidate, status), null, null);
         }
         table.acquire(candidate, owner);
         return owned(candidate);
+    }
+
+    /** Decides {@code runs.acquire} with {@code if_ready}. */
+    RunAcquisition acquireIfReady(String id) {
+        RunAcquisition repeated = alreadyOwned();
+        if (repeated != null) {
+            return repeated;
+        }
+        StoredRun run = named(id);
+        if (run == null
+                || !RunScope.of(spec).contains(run)
+                || !table.views().isOffered(run, table.views().status(run))) {
+            table.change().discard();
+            return new RunAcquisition(AcquireVerdict.SKIPPED, null, null, null);
+        }
+        table.serve(run, owner);
+        return owned(run);
     }
 
     /** Returns the verdict that this attempt has already received, or null if it owns no run. */
@@ -137,8 +162,8 @@ final class RunAdmission {
             supersede();
         }
         StoredRun run = table.start(id, spec, owner);
-        RunInfo started =
-                run.describe(table.change().sessionId(), RunStatus.RUNNING, ContractCodec.node(spec.context()), null);
+        RunInfo started = run.describe(
+                table.change().sessionId(), RunStatus.RUNNING, ContractCodec.node(spec.context()), null, 0, null);
         return new RunAcquisition(AcquireVerdict.STARTED, started, null, null);
     }
 
@@ -150,6 +175,9 @@ final class RunAdmission {
         RunViews views = table.views();
         StoredRun paused = table.unfinished().stream()
                 .filter(run -> run.status() == RunStatus.PAUSED)
+                .filter(run -> !run.isHandedBack()
+                        || views.status(run) == RunStatus.PAUSED
+                        || views.pausesOf(run).findAny().isPresent())
                 .max(Comparator.comparingLong(StoredRun::order))
                 .orElse(null);
         Stream<Pauses.Open> pauses = paused == null
@@ -178,6 +206,7 @@ final class RunAdmission {
             table.supersede(run);
         }
         table.failed().stream().filter(scope::contains).forEach(table::retire);
+        table.cancelled().stream().filter(scope::contains).forEach(table::retire);
         sweep.removeStale(table, scope, PauseSweep.SUPERSEDED);
     }
 }

@@ -16,8 +16,13 @@ import org.jspecify.annotations.Nullable;
 /** Finds the run that an invocation without a run id continues. */
 final class RunCandidates {
     /** The statuses of candidates, the preferred one first. */
-    private static final List<RunStatus> PREFERENCE =
-            List.of(RunStatus.READY, RunStatus.ABANDONED, RunStatus.FAILED, RunStatus.PAUSED, RunStatus.RUNNING);
+    private static final List<RunStatus> PREFERENCE = List.of(
+            RunStatus.READY,
+            RunStatus.ABANDONED,
+            RunStatus.PARKED,
+            RunStatus.FAILED,
+            RunStatus.PAUSED,
+            RunStatus.RUNNING);
 
     private final RunTable table;
     private final RunSpec spec;
@@ -35,8 +40,12 @@ final class RunCandidates {
     StoredRun find(AcquireMode mode) {
         return switch (mode) {
             case NEW -> best(this::isSameMessage).orElse(null);
-            case CONTINUE -> best(this::mayContinue).orElse(null);
-            case RESUME -> best(this::mayContinue).or(this::recentlyEnded).orElse(null);
+            case CONTINUE -> best(this::mayContinue).or(this::cancelled).orElse(null);
+            case RESUME ->
+                best(this::mayContinue)
+                        .or(this::recentlyEnded)
+                        .or(this::cancelled)
+                        .orElse(null);
         };
     }
 
@@ -75,6 +84,10 @@ final class RunCandidates {
         return RunScope.of(spec).contains(run)
                 && isOfSameUser(run)
                 && (spec.input() == null || run.input() == null || spec.input().equals(run.input()));
+    }
+
+    private Optional<StoredRun> cancelled() {
+        return table.cancelled().stream().filter(this::mayContinue).findFirst();
     }
 
     private Optional<StoredRun> recentlyEnded() {

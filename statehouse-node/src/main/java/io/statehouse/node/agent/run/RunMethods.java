@@ -7,13 +7,16 @@ import io.statehouse.node.agent.session.EventKeys;
 import io.statehouse.node.agent.session.SessionChange;
 import io.statehouse.node.agent.session.SessionDecision;
 import io.statehouse.node.agent.session.StoredRun;
+import io.statehouse.node.error.Refusals;
 import io.statehouse.proto.agent.AgentMethod.None;
 import io.statehouse.proto.agent.RunContract;
 import io.statehouse.proto.agent.RunContract.RecordEvents;
 import io.statehouse.proto.agent.RunLifecycleContract;
+import io.statehouse.proto.agent.RunLifecycleContract.AcquireMode;
 import io.statehouse.proto.agent.RunLifecycleContract.AcquireRun;
 import io.statehouse.proto.agent.RunLifecycleContract.AcquireVerdict;
 import io.statehouse.proto.agent.RunLifecycleContract.ReleaseRun;
+import io.statehouse.proto.agent.RunLifecycleContract.ReleaseStatus;
 import io.statehouse.proto.agent.RunLifecycleContract.RenewWorker;
 import io.statehouse.proto.agent.RunLifecycleContract.RunAcquisition;
 import io.statehouse.proto.agent.RunLifecycleContract.RunRelease;
@@ -52,6 +55,10 @@ public final class RunMethods {
     /** Every round uses the same transaction id. It stays free until one commits, which a retry then finds. */
     private RunAcquisition acquire(MethodCall call, AcquireRun request) {
         RunAdmission.validate(request.spec(), request.mode());
+        if (Defaults.isTrue(request.ifReady())
+                && !(Defaults.isTrue(request.isNamed()) && request.mode() == AcquireMode.RESUME)) {
+            throw Refusals.invalid("if_ready", "needs is_named and the mode resume");
+        }
         long end = call.endOfWait(Defaults.or(request.waitMs(), 0));
         RunAcquisition acquisition = tryAcquire(call, request);
         while (acquisition.verdict() == AcquireVerdict.WAIT && System.nanoTime() - end < 0) {
@@ -76,15 +83,19 @@ public final class RunMethods {
                 call,
                 sessionId,
                 () -> decision.commit(
-                        change -> admission
-                                .apply(change)
-                                .acquire(request.id(), Defaults.isTrue(request.isNamed()), request.mode()),
+                        change -> Defaults.isTrue(request.ifReady())
+                                ? admission.apply(change).acquireIfReady(request.id())
+                                : admission
+                                        .apply(change)
+                                        .acquire(request.id(), Defaults.isTrue(request.isNamed()), request.mode()),
                         (done, present) -> {
                             RunAcquisition owned = admission
                                     .apply(new SessionChange(call, present, sessionId))
                                     .alreadyOwned();
                             if (owned == null) {
-                                throw RunFences.lost(request.id());
+                                throw RunFences.lost(
+                                        request.id(),
+                                        StoredRun.find(present, EventKeys.of(call, sessionId), request.id()));
                             }
                             return owned;
                         }));
@@ -117,6 +128,7 @@ public final class RunMethods {
                 table.pause(run);
                 sweep.removeDisplaced(table, run.id());
             }
+            case READY -> table.handBack(run);
             case COMPLETED -> {
                 table.end(run, RunStatus.COMPLETED, request.error());
                 sweep.removeStale(table, RunScope.of(run), PauseSweep.COMPLETED);
@@ -134,7 +146,9 @@ public final class RunMethods {
     private static boolean isReleased(@Nullable StoredRun run, ReleaseRun request) {
         return run != null
                 && run.invocation().equals(request.invocation())
-                && run.status().word().equals(request.status().word());
+                && (request.status() == ReleaseStatus.READY
+                        ? run.status() == RunStatus.PAUSED && run.isHandedBack()
+                        : run.status().word().equals(request.status().word()));
     }
 
     private static CompletableFuture<None> heartbeat(MethodCall call, RenewWorker request) {

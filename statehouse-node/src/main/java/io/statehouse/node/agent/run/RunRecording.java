@@ -2,8 +2,10 @@ package io.statehouse.node.agent.run;
 
 import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.node.agent.session.HoldScopes;
 import io.statehouse.node.agent.session.Recording;
 import io.statehouse.node.agent.session.SessionChange;
+import io.statehouse.node.agent.session.StoredRun;
 import io.statehouse.node.agent.session.Withdrawals;
 import io.statehouse.node.decision.Decisions;
 import io.statehouse.proto.agent.RunContract.RecordEvents;
@@ -87,7 +89,7 @@ public final class RunRecording {
         return result;
     }
 
-    /** Like {@link Recording#propose(StateView, List, List)}, or throws if the run cannot start or is lost. */
+    /** Like {@link Recording#propose(StateView, List, List)}, or throws if the run cannot start, is lost or is held. */
     public <T> Decisions.Step.Proposed<T> propose(
             StateView view, List<KeyOperation> ownOperations, List<CommitCondition> ownConditions) {
         if (requested == null) {
@@ -97,12 +99,22 @@ public final class RunRecording {
         SessionChange change = new SessionChange(call, view, requested.sessionId);
         RecordingRun run = requested.run;
         RunStart start = run.start();
+        StoredRun stored;
+        boolean isForced = start != null && Defaults.isTrue(start.force());
         if (start == null) {
-            RunFences.require(change, new RunFence(run.id(), run.invocation()));
+            stored = RunFences.require(change, new RunFence(run.id(), run.invocation()));
         } else {
             var owner = new RunOwner(start.worker(), run.invocation(), start.leaseMs());
-            new RunAdmission(new RunTable(change), Objects.requireNonNull(requested.sweep), start.spec(), owner)
-                    .startWithEvents(run.id(), Defaults.isTrue(start.force()));
+            stored = new RunAdmission(
+                            new RunTable(change), Objects.requireNonNull(requested.sweep), start.spec(), owner)
+                    .startWithEvents(run.id(), isForced);
+        }
+        // A forced start reports requests that were made during an outage, so it is too late to stop them.
+        if (!ownOperations.isEmpty() || (run.heldBy() == null && !isForced)) {
+            change.require(HoldScopes.of(stored).agent(run.agent()).requireFree(call, view));
+        } else if (run.heldBy() != null && stored.isOwnedBy(run.invocation())) {
+            stored.markHandedBack();
+            RunFences.markHeld(change, stored, run.heldBy());
         }
         return recording.propose(change, ownOperations, ownConditions);
     }

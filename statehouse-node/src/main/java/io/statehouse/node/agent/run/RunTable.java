@@ -14,6 +14,7 @@ import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.json.JsonNode.JsonString;
+import io.statehouse.statemachine.json.JsonWriter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -26,14 +27,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * The runs of one session during a decision, including the changes that it has made to them.
  *
- * <p>The table's own key lists the runs that ended last, and the failed ones that can still be continued. Every start,
+ * <p>The table's own key lists the runs that ended last, and the failed and cancelled ones that no message has followed. Every start,
  * acquisition and end writes that key conditionally, which serializes them.
  */
 final class RunTable {
     /** The key prefix that lists the runs in the order of their start. */
     static final String ORDER = LayerKeys.RUN + "order/";
 
-    /** The length of each of the two lists. */
+    /** The table has this member once the session has had a cancelled run. */
+    static final String CANCELLED = "cancelled";
+
+    /** The length of each list. */
     private static final int LISTED_MAX = 8;
 
     private final SessionChange change;
@@ -47,6 +51,10 @@ final class RunTable {
     /** The hashes of the failed runs that no new message has followed, newest first. */
     private final List<String> failed;
 
+    /** Like {@link #failed}, for cancelled runs. */
+    private final List<String> cancelled;
+
+    private boolean hasEverCancelled;
     private long lastOrder;
 
     RunTable(SessionChange change) {
@@ -57,6 +65,8 @@ final class RunTable {
                 Keys.document(change.watch(change.keys().runTable())), DocumentBuilder::empty);
         this.ended = hashes(stored, "ended");
         this.failed = hashes(stored, "failed");
+        this.cancelled = hashes(stored, CANCELLED);
+        this.hasEverCancelled = stored.has(CANCELLED);
         this.lastOrder = stored.number("order");
     }
 
@@ -97,6 +107,11 @@ final class RunTable {
         return failed.stream().flatMap(hash -> load(hash).stream()).toList();
     }
 
+    /** Returns the cancelled runs whose unfinished turns an invocation must not continue. */
+    List<StoredRun> cancelled() {
+        return cancelled.stream().flatMap(hash -> load(hash).stream()).toList();
+    }
+
     /** Returns the runs that ended last, newest first. */
     List<StoredRun> ended() {
         return ended.stream().flatMap(hash -> load(hash).stream()).toList();
@@ -126,7 +141,18 @@ final class RunTable {
     /** Gives a run to another attempt, which fences the earlier ones. */
     void acquire(StoredRun run, RunOwner owner) {
         requireStillAbandoned(run);
-        beginAttempt(run, owner, views.status(run));
+        boolean isInterrupted =
+                run.status() == RunStatus.RUNNING || (run.status() == RunStatus.PAUSED && run.isHandedBack());
+        RunStatus previous = isInterrupted ? RunStatus.ABANDONED : views.status(run);
+        run.setCrashes(views.crashes(run));
+        beginAttempt(run, owner, previous);
+    }
+
+    /** Like {@link #acquire}, for a polling worker. Pauses that are over by now will not make the run ready again. */
+    void serve(StoredRun run, RunOwner owner) {
+        acquire(run, owner);
+        run.setServed(views.outcomes(run));
+        save(run);
     }
 
     private void beginAttempt(StoredRun run, RunOwner owner, @Nullable RunStatus previous) {
@@ -141,6 +167,31 @@ final class RunTable {
     void pause(StoredRun run) {
         run.setStatus(RunStatus.PAUSED, null, nowMillis);
         save(run);
+    }
+
+    void handBack(StoredRun run) {
+        run.markHandedBack();
+        pause(run);
+    }
+
+    void retry(StoredRun run) {
+        requireStillAbandoned(run);
+        run.setCrashes(0);
+        ended.remove(run.hash());
+        failed.remove(run.hash());
+        handBack(run);
+        saveLists();
+    }
+
+    void cancel(StoredRun run) {
+        if (isContinuable(run)) {
+            prepend(cancelled, run);
+        }
+        hasEverCancelled = true;
+        run.setCrashes(views.crashes(run));
+        ended.remove(run.hash());
+        failed.remove(run.hash());
+        end(run, RunStatus.CANCELLED, null);
     }
 
     void supersede(StoredRun run) {
@@ -158,8 +209,9 @@ final class RunTable {
         saveLists();
     }
 
-    /** Makes a failed run one that only its id or its history finds. */
+    /** Makes a failed or cancelled run one that only its id or its history finds. */
     void retire(StoredRun run) {
+        cancelled.remove(run.hash());
         failed.remove(run.hash());
         saveLists();
     }
@@ -184,7 +236,8 @@ final class RunTable {
         change.put(key, run.toNode());
         Key indexed = UnfinishedRuns.indexKey(change.call(), change.sessionId(), run.hash());
         if (run.isUnfinished()) {
-            change.put(indexed, DocumentBuilder.string(change.sessionId()));
+            // Written even if unchanged, because polls find the runs that have changed by this key.
+            change.write(new KeyOperation.Put(indexed, JsonWriter.write(DocumentBuilder.string(change.sessionId()))));
         } else {
             change.delete(indexed);
         }
@@ -196,6 +249,9 @@ final class RunTable {
                 .with("order", lastOrder)
                 .with("ended", DocumentBuilder.strings(ended))
                 .with("failed", DocumentBuilder.strings(failed));
+        if (hasEverCancelled) {
+            stored.with(CANCELLED, DocumentBuilder.strings(cancelled));
+        }
         change.write(new KeyOperation.Put(change.keys().runTable(), stored.toJson()));
     }
 }

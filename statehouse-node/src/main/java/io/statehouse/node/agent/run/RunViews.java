@@ -2,9 +2,11 @@ package io.statehouse.node.agent.run;
 
 import io.statehouse.node.agent.method.ContractCodec;
 import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.pause.PauseListing;
 import io.statehouse.node.agent.session.EventKeys;
+import io.statehouse.node.agent.session.HoldScopes;
 import io.statehouse.node.agent.session.Pauses;
 import io.statehouse.node.agent.session.RunEvents;
 import io.statehouse.node.agent.session.StoredRun;
@@ -26,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Derives the statuses of one session's runs as of a view, and describes them. */
 final class RunViews {
+    /** A run is parked by this many crashes. */
+    private static final int CRASHES_MAX = 3;
+
     private final MethodCall call;
     private final StateView view;
     private final String sessionId;
@@ -60,22 +65,84 @@ final class RunViews {
 
     RunStatus status(StoredRun run) {
         if (run.isAbandoned(call, view)) {
-            return RunStatus.ABANDONED;
+            return hasCrashed(run) && run.crashes() + 1 >= CRASHES_MAX ? RunStatus.PARKED : RunStatus.ABANDONED;
         }
-        return run.status() == RunStatus.PAUSED && pausesOf(run).anyMatch(this::isReady)
-                ? RunStatus.READY
-                : run.status();
+        boolean isReady = run.status() == RunStatus.PAUSED
+                && (run.isHandedBack()
+                        || !run.heldBy().isEmpty()
+                        || !run.served().containsAll(outcomes(run)))
+                && run.hold(call, view) == null;
+        return isReady ? RunStatus.READY : run.status();
+    }
+
+    /** Returns whether polling workers may take a run that has this derived status. */
+    boolean isOffered(StoredRun run, RunStatus status) {
+        return status == RunStatus.READY || (status == RunStatus.ABANDONED && hasCrashed(run));
+    }
+
+    /** Returns the number of attempts whose workers disappeared, including the latest. */
+    long crashes(StoredRun run) {
+        return run.crashes() + (hasCrashed(run) ? 1 : 0);
+    }
+
+    private boolean hasCrashed(StoredRun run) {
+        return run.isAbandoned(call, view) && !LapsedLease.of(call, view, run).isInGrace();
+    }
+
+    /** Identifies the decisions and reconciliations that have ended a run's pauses. */
+    List<String> outcomes(StoredRun run) {
+        return pausesOf(run)
+                .filter(this::isReady)
+                .map(this::awaitedKey)
+                .map(key -> EventKeys.hash(key.name() + "\n" + Keys.version(view, key)))
+                .toList();
+    }
+
+    /** Returns the key that changes when a pause ends. */
+    Key awaitedKey(Pauses.Open open) {
+        return switch (open.pause().kind()) {
+            case APPROVAL ->
+                StoredApproval.openKey(call.namespace(), open.pause().ref());
+            case TOOL -> ToolRecord.ledgerKey(call, open.pause().ref());
+        };
+    }
+
+    /** Returns the log time since which a run has been ready, abandoned or parked. */
+    long stalledSinceMillis(StoredRun run) {
+        long changed = changedMillis(keys.run(run.hash()));
+        if (run.status() == RunStatus.RUNNING) {
+            return Math.max(changed, LapsedLease.of(call, view, run).noticedMillis());
+        }
+        long decided = pausesOf(run)
+                .filter(this::isReady)
+                .mapToLong(open -> changedMillis(awaitedKey(open)))
+                .min()
+                .orElse(0);
+        return HoldScopes.awaitedBy(run).hashes().stream()
+                .mapToLong(hash -> changedMillis(HoldScopes.key(call, hash)))
+                .reduce(Math.max(changed, decided), Math::max);
+    }
+
+    private long changedMillis(Key key) {
+        StoredEntry entry = view.find(key);
+        return entry == null ? 0 : entry.wallMillis();
     }
 
     RunInfo describe(StoredRun run, RunStatus status) {
-        return run.describe(sessionId, status, context(run), null);
+        return describe(run, status, null);
+    }
+
+    private RunInfo describe(StoredRun run, RunStatus status, @Nullable List<RawJson> input) {
+        // The view does not show the lease of an attempt that is just beginning.
+        long crashes = status == RunStatus.RUNNING ? run.crashes() : crashes(run);
+        return run.describe(sessionId, status, context(run), input, crashes, run.hold(call, view));
     }
 
     RunInfo describeWithInput(StoredRun run) {
         List<RawJson> input = RunEvents.input(view, keys, run).stream()
                 .map(ContractCodec::raw)
                 .toList();
-        return run.describe(sessionId, status(run), context(run), input);
+        return describe(run, status(run), input);
     }
 
     /** Describes the tool call of a pause from its event, or else from its approval or its record. */

@@ -163,9 +163,11 @@ public final class SessionDocuments {
         String lastType = last == null ? null : last.text("type");
         int pauses = Pauses.count(view, keys);
         SessionStatus ended = NewEvent.ERROR.equals(lastType) ? SessionStatus.FAILED : SessionStatus.OK;
-        SessionStatus attended = pauses > 0 ? SessionStatus.PAUSED : ended;
         String id = keys.agent().id().substring(ReservedKeys.SESSION.length());
-        boolean isAbandoned = UnfinishedRuns.of(call, view, id).stream().anyMatch(run -> run.isAbandoned(call, view));
+        List<StoredRun> runs = UnfinishedRuns.of(call, view, id);
+        boolean isHeld = runs.stream().anyMatch(run -> run.hold(call, view) != null);
+        SessionStatus attended = pauses > 0 || isHeld ? SessionStatus.PAUSED : ended;
+        boolean isAbandoned = runs.stream().anyMatch(run -> run.isAbandoned(call, view));
         return new SessionSummary(
                 isAbandoned ? SessionStatus.FAILED : attended,
                 lastType,

@@ -46,7 +46,7 @@ import java.util.stream.Stream;
  *
  * <p>A delete removes only the session's document. A purge also deletes all its other keys, so that retention can free them. It takes
  * one commit per page of keys; the session is gone with the first, and repeating the purge finishes one that was interrupted.
- * Both withdraw the unused approvals of the session's pauses. A prune spares a session that has one, or a live run.
+ * Both withdraw the unused approvals of the session's pauses. A prune spares a session that has one, or a live or held run.
  */
 public final class SessionRemoval {
     /** Leaves room for the index entries within one transaction. */
@@ -135,11 +135,12 @@ public final class SessionRemoval {
                 .filter(StoredApproval::isUnused);
     }
 
-    /** Returns whether a session waits for an approval or for its use, or has a run whose worker holds a lease. */
+    /** Returns whether a session waits for an approval or for its use, or has a live or held run. */
     private static boolean isInUse(MethodCall call, StateView view, String id) {
         return unusedApprovals(call, view, id).findAny().isPresent()
                 || UnfinishedRuns.of(call, view, id).stream()
-                        .anyMatch(run -> run.status() == RunStatus.RUNNING && !run.isAbandoned(call, view));
+                        .anyMatch(run -> (run.status() == RunStatus.RUNNING && !run.isAbandoned(call, view))
+                                || run.hold(call, view) != null);
     }
 
     /** Purges the sessions without activity for some time, oldest first; {@code next} is null after the last. */

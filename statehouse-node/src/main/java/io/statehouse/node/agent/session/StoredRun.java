@@ -4,18 +4,24 @@ import io.statehouse.node.agent.method.ContractCodec;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.proto.agent.HoldContract.HoldInfo;
 import io.statehouse.proto.agent.RawJson;
 import io.statehouse.proto.agent.ReservedKeys;
+import io.statehouse.proto.agent.RunLifecycleContract.RunCancellation;
 import io.statehouse.proto.agent.RunLifecycleContract.RunInfo;
 import io.statehouse.proto.agent.RunLifecycleContract.RunSpec;
 import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
 import io.statehouse.proto.agent.Word;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.json.JsonNode;
+import io.statehouse.statemachine.json.JsonNode.JsonString;
 import io.statehouse.statemachine.view.StateView;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +35,10 @@ public final class StoredRun {
     public static final String USER_LABEL = "user";
 
     private static final int ERROR_CHARS_MAX = 4_096;
+
+    private static final String HANDED_BACK = "handed_back";
+    private static final String HELD_BY = "held_by";
+    private static final String SERVED = "served";
 
     private final DocumentBuilder document;
 
@@ -105,6 +115,10 @@ public final class StoredRun {
         return document.optionalText("instructions");
     }
 
+    public @Nullable String version() {
+        return document.optionalText("version");
+    }
+
     public long order() {
         return document.number("order");
     }
@@ -126,7 +140,7 @@ public final class StoredRun {
         return document.text("invocation");
     }
 
-    /** Returns the stored status, which is never ready or abandoned. An unrecognized one counts as failed. */
+    /** Returns the stored status, which is never ready, abandoned or parked. An unrecognized one counts as failed. */
     public RunStatus status() {
         return Objects.requireNonNullElse(Word.find(RunStatus.class, document.text("status")), RunStatus.FAILED);
     }
@@ -150,9 +164,63 @@ public final class StoredRun {
         return status() == RunStatus.RUNNING && !(isOn(call) && Keys.hasValue(view, leaseKey(call, worker())));
     }
 
+    /** Returns the hold that keeps the run paused, or null if there is none. */
+    public @Nullable HoldInfo hold(MethodCall call, StateView view) {
+        return status() == RunStatus.PAUSED ? HoldScopes.awaitedBy(this).find(call, view) : null;
+    }
+
     /** Returns whether the latest attempt began on the timeline of the call. */
     public boolean isOn(MethodCall call) {
         return document.number("timeline") == call.timeline().id();
+    }
+
+    /** Returns the number of attempts before the latest one whose workers disappeared. */
+    public long crashes() {
+        return document.number("crashes");
+    }
+
+    public void setCrashes(long crashes) {
+        document.with("crashes", crashes);
+    }
+
+    /** Returns whether the latest attempt stopped between two steps, so that the next one continues as after a crash. */
+    public boolean isHandedBack() {
+        return document.flag(HANDED_BACK);
+    }
+
+    public void markHandedBack() {
+        document.with(HANDED_BACK, true);
+    }
+
+    /** Returns the hashes of the scopes whose holds stopped the latest attempt. */
+    public List<String> heldBy() {
+        return strings(HELD_BY);
+    }
+
+    public void markHeldBy(String scope) {
+        Set<String> hashes = new LinkedHashSet<>(heldBy());
+        hashes.add(EventKeys.hash(scope));
+        document.with(HELD_BY, DocumentBuilder.strings(hashes));
+    }
+
+    /** Identifies the decisions and outcomes for which a polling worker made the latest attempt. */
+    public List<String> served() {
+        return strings(SERVED);
+    }
+
+    public void setServed(List<String> outcomes) {
+        document.with(SERVED, DocumentBuilder.strings(outcomes));
+    }
+
+    private List<String> strings(String name) {
+        return document.items(name).stream()
+                .map(item -> ((JsonString) item).value())
+                .toList();
+    }
+
+    /** Stores the {@code by} and the {@code reason} of a cancellation. */
+    public void setCancellation(DocumentBuilder cancellation) {
+        document.with("cancellation", cancellation);
     }
 
     /** Starts the next attempt. */
@@ -163,6 +231,9 @@ public final class StoredRun {
                 .with("invocation", invocation)
                 .with("timeline", call.timeline().id())
                 .with("previous", previous == null ? null : previous.word());
+        Stream.of(HANDED_BACK, HELD_BY, SERVED)
+                .filter(document::has)
+                .forEach(name -> document.with(name, DocumentBuilder.NULL));
         setStatus(RunStatus.RUNNING, null, nowMillis);
     }
 
@@ -181,8 +252,16 @@ public final class StoredRun {
      * Describes the run.
      *
      * @param status the stored or the derived status
+     * @param crashes includes the latest attempt if that has crashed
      */
-    public RunInfo describe(String sessionId, RunStatus status, JsonNode context, @Nullable List<RawJson> input) {
+    public RunInfo describe(
+            String sessionId,
+            RunStatus status,
+            JsonNode context,
+            @Nullable List<RawJson> input,
+            long crashes,
+            @Nullable HoldInfo hold) {
+        DocumentBuilder cancellation = document.object("cancellation");
         return new RunInfo(
                 id(),
                 sessionId,
@@ -190,12 +269,17 @@ public final class StoredRun {
                 status,
                 labels(),
                 ContractCodec.raw(context),
-                document.optionalText("version"),
+                version(),
                 attempt(),
                 status == RunStatus.RUNNING ? worker() : null,
                 document.text("started_at"),
                 document.text("updated_at"),
                 document.optionalText("error"),
-                input);
+                input,
+                crashes,
+                hold,
+                status == RunStatus.CANCELLED
+                        ? new RunCancellation(cancellation.optionalText("by"), cancellation.optionalText("reason"))
+                        : null);
     }
 }

@@ -7,6 +7,7 @@ import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.IdempotencyKey;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.node.agent.session.HoldScopes;
 import io.statehouse.node.agent.session.Recording;
 import io.statehouse.node.decision.Decisions;
 import io.statehouse.node.error.ServiceException;
@@ -167,6 +168,9 @@ public final class ToolClaims {
                 Recording.sessionOf(request.session(), request.record()));
         List<KeyOperation> operations = new ArrayList<>();
         List<CommitCondition> conditions = new ArrayList<>(unchanged(entry));
+        conditions.add(HoldScopes.ofSession(call, view, record.session())
+                .tool(request.tool())
+                .requireFree(call, view));
         String approval = request.approval();
         // One approval covers all attempts with the same input.
         if (approval != null && !approval.equals(record.approval())) {

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /**
  * A node whose log time moves only when a test says so, and the requests of the workers in one namespace.
  *
- * <p>Every request uses a writer's token, except the decisions on approvals. JSON is written with single quotes.
+ * <p>Every request uses a writer's token, except the decisions on approvals and holds. JSON is written with single quotes.
  */
 @Execution(ExecutionMode.SAME_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -49,6 +49,7 @@ abstract class RunFixture {
     static final Duration CLAIM = Duration.ofSeconds(30);
     static final Duration SETTLE = Duration.ofSeconds(20);
     static final String APPROVAL = "'approval':true";
+    static final String IF_READY = "'is_named':true,'if_ready':true";
     static final String RECONCILES = "'can_reconcile':true";
 
     private final HandClock clock = new HandClock();
@@ -139,6 +140,11 @@ abstract class RunFixture {
             call("runs.heartbeat", "{'worker':'%s','lease_ms':%d}".formatted(worker, lease.toMillis()));
         }
 
+        /** Returns the parameters that name the run. */
+        String ref(String... more) {
+            return object("'session_id':'%s','id':'%s'".formatted(session, id), more);
+        }
+
         String status() {
             return call("runs.get", "{'session_id':'%s','id':'%s'}".formatted(session, id))
                     .text("status");
@@ -217,6 +223,29 @@ abstract class RunFixture {
         Attempt attempt = new Attempt(earlier.session, earlier.id);
         assertThat(verdict(attempt.acquire("resume", "'is_named':true"))).isEqualTo("acquired");
         return attempt;
+    }
+
+    /** Acquires a run as a polling worker, and checks the status that it had. */
+    Attempt serve(Attempt earlier, String previous) {
+        Attempt attempt = new Attempt(earlier.session, earlier.id);
+        assertThat(attempt.acquire("resume", IF_READY).text("previous")).isEqualTo(previous);
+        return attempt;
+    }
+
+    /** Returns the ids of the runs that a worker of the agent {@code a} is offered. */
+    List<String> poll(String... more) {
+        return texts(items(call("runs.poll", object("'agent':'a'", more)), "runs"), "id");
+    }
+
+    DocumentBuilder hold(String scope) {
+        return parse(asOperator("holds.set", "{'scope':'" + scope + "','reason':'incident'}"))
+                .object("result");
+    }
+
+    boolean lift(String scope) {
+        return parse(asOperator("holds.lift", "{'scope':'" + scope + "'}"))
+                .object("result")
+                .flag("lifted");
     }
 
     /** Starts a run that pauses for the approval of the step {@code t1}. */

@@ -58,6 +58,23 @@ class RunTimelinesTest extends RunFixture {
     }
 
     @Test
+    void holdAppliesToTimelinesThatWereForkedBeforeIt() {
+        long number = fork(false);
+        Attempt run = start("s", "r1");
+        timeline = 0;
+        hold("tool:pay");
+        timeline = number;
+
+        assertThat(run.begin("t1").text("kind")).isEqualTo("hold");
+        run.release("paused");
+        assertThat(poll()).isEmpty();
+        lift("tool:pay");
+        assertThat(poll()).containsExactly("r1");
+        timeline = 0;
+        assertThat(poll()).isEmpty();
+    }
+
+    @Test
     void mergedRunIsResumedOnMain() {
         fork(false);
         Attempt paused = pausedForApproval("s", "r1");

@@ -1,0 +1,106 @@
+package io.statehouse.proto.agent;
+
+import io.statehouse.proto.agent.AgentMethod.Access;
+import io.statehouse.proto.agent.EventContract.EventInfo;
+import io.statehouse.proto.agent.HoldContract.CallInFlight;
+import io.statehouse.proto.agent.HoldContract.HoldInfo;
+import io.statehouse.proto.agent.RunLifecycleContract.RunInfo;
+import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
+import io.statehouse.proto.agent.Wire.Closed;
+import io.statehouse.proto.agent.Wire.Max;
+import io.statehouse.proto.agent.Wire.NotEmpty;
+import io.statehouse.proto.agent.Wire.Omitted;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Finding the runs that need a worker or a person, and cancelling, retrying and following them. */
+public final class RunControlContract {
+    public static final AgentMethod<PollRuns, OfferedRuns> POLL =
+            AgentMethod.of("runs.poll", Access.READER, PollRuns.class, OfferedRuns.class);
+    public static final AgentMethod<CancelRun, CancelledRun> CANCEL =
+            AgentMethod.of("runs.cancel", Access.WRITER, CancelRun.class, CancelledRun.class);
+    public static final AgentMethod<RetryRun, RunInfo> RETRY =
+            AgentMethod.of("runs.retry", Access.WRITER, RetryRun.class, RunInfo.class);
+    public static final AgentMethod<FollowRun, RunProgress> FOLLOW =
+            AgentMethod.of("runs.follow", Access.READER, FollowRun.class, RunProgress.class);
+    public static final AgentMethod<GetAttention, AttentionSummary> ATTENTION =
+            AgentMethod.of("runs.attention", Access.READER, GetAttention.class, AttentionSummary.class);
+
+    private RunControlContract() {}
+
+    /** The identity of a run. */
+    @Closed
+    public record RunRef(
+            @NotEmpty String sessionId, @NotEmpty String id) {}
+
+    /** Waits for ready and abandoned runs of an agent; with {@code version}, only for those that it started. */
+    public record PollRuns(
+            @NotEmpty String agent,
+            @Nullable String version,
+            @Nullable List<RunRef> exclude,
+            @Max(1_000) @Nullable Long limit,
+            @Max(LeaseContract.DURATION_MAX_MS) @Nullable Long waitMs) {}
+
+    /** Runs to acquire with {@code if_ready}. Other workers are offered the same ones. */
+    public record OfferedRuns(List<RunInfo> runs) {}
+
+    /** Ends an unfinished or failed run, and withdraws its approvals. {@code by} defaults to the name of the caller's token. */
+    public record CancelRun(
+            @NotEmpty String sessionId,
+            @NotEmpty String id,
+            @Nullable String reason,
+            @Nullable String by) {}
+
+    /** The run claims nothing after {@code commit_ts}, which is null if it had already completed or been superseded. */
+    public record CancelledRun(RunInfo run, @Nullable Long commitTs, List<CallInFlight> inFlight) {}
+
+    /** Makes a parked, abandoned or failed run ready, and resets its count of crashes. */
+    public record RetryRun(
+            @NotEmpty String sessionId, @NotEmpty String id) {}
+
+    /** Waits until a run has events after the sequence number {@code after}, leaves the given {@code status}, or ends. */
+    public record FollowRun(
+            @NotEmpty String sessionId,
+            @NotEmpty String id,
+            @Nullable Long after,
+            @Nullable RunStatus status,
+            @Max(1_000) @Nullable Long limit,
+            @Max(LeaseContract.DURATION_MAX_MS) @Nullable Long waitMs) {}
+
+    /**
+     * A run's next events, and the {@code after} of the next request. {@code run} is null until it starts. The last page is
+     * {@code done}, and has the final model response of a completed run as its {@code result}.
+     */
+    public record RunProgress(
+            @Nullable RunInfo run,
+            List<EventInfo> events,
+            long after,
+            boolean done,
+            @Omitted @Nullable EventInfo result) {}
+
+    /** Summarizes stalled work. Ready runs and granted approvals count after {@code overdue_ms}, by default 30 seconds. */
+    public record GetAttention(
+            @Nullable Long overdueMs, @Max(1_000) @Nullable Long limit) {}
+
+    /** A run that has been parked, abandoned or ready {@code since} some time. */
+    public record StalledRun(
+            String sessionId, String id, String agent, RunStatus status, long attempt, long crashes, String since) {}
+
+    /** An approval that was granted, but whose action has not been executed. */
+    public record UnusedApproval(
+            String id, String action, @Nullable String session, String since) {}
+
+    /** The numbers of stalled runs and approvals. {@code unserved} counts the overdue ready runs. */
+    public record AttentionCounts(long parked, long abandoned, long unserved, long held, long unusedApprovals) {}
+
+    /**
+     * Stalled work, oldest first, with up to {@code limit} approvals and runs of each status. With {@code is_partial}, there
+     * was too much to examine, and the counts are lower bounds.
+     */
+    public record AttentionSummary(
+            AttentionCounts counts,
+            List<StalledRun> runs,
+            List<UnusedApproval> approvals,
+            List<HoldInfo> holds,
+            boolean isPartial) {}
+}

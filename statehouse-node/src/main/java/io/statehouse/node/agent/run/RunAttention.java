@@ -1,0 +1,145 @@
+package io.statehouse.node.agent.run;
+
+import io.statehouse.node.agent.method.Defaults;
+import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.Method;
+import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.node.agent.session.StoredRun;
+import io.statehouse.node.agent.session.UnfinishedRuns;
+import io.statehouse.node.reserved.StoredApproval;
+import io.statehouse.node.service.ReadPoint;
+import io.statehouse.proto.agent.HoldContract.HoldInfo;
+import io.statehouse.proto.agent.ReservedKeys;
+import io.statehouse.proto.agent.RunControlContract;
+import io.statehouse.proto.agent.RunControlContract.AttentionCounts;
+import io.statehouse.proto.agent.RunControlContract.AttentionSummary;
+import io.statehouse.proto.agent.RunControlContract.GetAttention;
+import io.statehouse.proto.agent.RunControlContract.StalledRun;
+import io.statehouse.proto.agent.RunControlContract.UnusedApproval;
+import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
+import io.statehouse.statemachine.view.ListPage;
+import io.statehouse.statemachine.view.NamedEntry;
+import io.statehouse.statemachine.view.PageRequest;
+import io.statehouse.statemachine.view.StateView;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/**
+ * Implements {@code runs.attention}.
+ *
+ * <p>An idle worker writes nothing and may poll any node, so no node knows which agents are served. A run that stays ready
+ * shows that its agent has no worker, or none with free capacity.
+ */
+public final class RunAttention {
+    private static final long OVERDUE_MILLIS_DEFAULT = 30_000;
+    private static final int LIMIT_DEFAULT = 100;
+    private static final int PAGE_KEYS = 250;
+    private static final int PAGES_MAX = 200;
+    private static final long TIME_MILLIS_MAX = 5_000;
+
+    private final MethodCall call;
+    private final long overdueMillis;
+    private final long endNanos;
+    private final List<StalledRun> runs = new ArrayList<>();
+    private final List<UnusedApproval> approvals = new ArrayList<>();
+    private long held;
+    private boolean isPartial;
+
+    private RunAttention(MethodCall call, GetAttention request) {
+        this.call = call;
+        this.overdueMillis = Defaults.or(request.overdueMs(), OVERDUE_MILLIS_DEFAULT);
+        this.endNanos = call.endOfWait(TIME_MILLIS_MAX);
+    }
+
+    public static Map<String, Method> all() {
+        return Map.ofEntries(Method.of(
+                RunControlContract.ATTENTION,
+                (call, request) ->
+                        new RunAttention(call, request).summarize(Defaults.or(request.limit(), LIMIT_DEFAULT))));
+    }
+
+    private AttentionSummary summarize(long limit) {
+        List<HoldInfo> holds = call.read(view -> HoldMethods.list(call, view));
+        scan(ReservedKeys.DECISIONS, ReservedKeys.GRANT, this::addGrant);
+        scan(ReservedKeys.RUNS, "", this::addRun);
+        runs.sort(Comparator.comparing(run -> Instant.parse(run.since())));
+        approvals.sort(Comparator.comparing(approval -> Instant.parse(approval.since())));
+        return new AttentionSummary(
+                new AttentionCounts(
+                        runs(RunStatus.PARKED).count(),
+                        runs(RunStatus.ABANDONED).count(),
+                        runs(RunStatus.READY).count(),
+                        held,
+                        approvals.size()),
+                Stream.of(RunStatus.PARKED, RunStatus.ABANDONED, RunStatus.READY)
+                        .flatMap(status -> runs(status).limit(limit))
+                        .toList(),
+                approvals.stream().limit(limit).toList(),
+                holds,
+                isPartial);
+    }
+
+    private Stream<StalledRun> runs(RunStatus status) {
+        return runs.stream().filter(run -> run.status() == status);
+    }
+
+    private void scan(String agent, String prefix, BiConsumer<StateView, NamedEntry> add) {
+        String after = null;
+        int pages = 0;
+        do {
+            var request = new PageRequest(prefix, after, PAGE_KEYS, Long.MAX_VALUE);
+            after = call.query(ReadPoint.HERE, view -> {
+                        ListPage<NamedEntry> page = view.scan(call.agent(agent), request);
+                        page.items().forEach(entry -> add.accept(view, entry));
+                        return page;
+                    })
+                    .next();
+        } while (after != null && ++pages < PAGES_MAX && System.nanoTime() - endNanos < 0);
+        isPartial |= after != null;
+    }
+
+    private void addRun(StateView view, NamedEntry indexed) {
+        UnfinishedRuns.Indexed found = UnfinishedRuns.find(call, view, indexed);
+        if (found == null) {
+            return;
+        }
+        StoredRun run = found.run();
+        var views = new RunViews(call, view, found.sessionId());
+        RunStatus status = views.status(run);
+        if (status == RunStatus.RUNNING || status == RunStatus.PAUSED) {
+            held += run.hold(call, view) == null ? 0 : 1;
+            return;
+        }
+        long since = views.stalledSinceMillis(run);
+        if (status != RunStatus.READY || isOverdue(view, since)) {
+            runs.add(new StalledRun(
+                    found.sessionId(),
+                    run.id(),
+                    run.agent(),
+                    status,
+                    run.attempt(),
+                    views.crashes(run),
+                    DocumentBuilder.time(since)));
+        }
+    }
+
+    private void addGrant(StateView view, NamedEntry grant) {
+        String id = StoredApproval.idOfGrant(call.agent(ReservedKeys.DECISIONS).key(grant.name()));
+        long since = grant.entry().wallMillis();
+        StoredApproval approval =
+                id == null || !isOverdue(view, since) ? null : StoredApproval.find(view, call.namespace(), id);
+        if (approval != null) {
+            String session = DocumentBuilder.of(approval.request().document()).optionalText("session");
+            approvals.add(new UnusedApproval(approval.id(), approval.action(), session, DocumentBuilder.time(since)));
+        }
+    }
+
+    private boolean isOverdue(StateView view, long sinceMillis) {
+        return call.nowMillis(view) - sinceMillis >= overdueMillis;
+    }
+}

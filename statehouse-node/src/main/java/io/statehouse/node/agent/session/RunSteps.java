@@ -1,0 +1,120 @@
+package io.statehouse.node.agent.session;
+
+import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.Keys;
+import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.proto.agent.EventContract.EventInfo;
+import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
+import io.statehouse.statemachine.JsonBytes;
+import io.statehouse.statemachine.command.KeyOperation;
+import io.statehouse.statemachine.state.StoredEntry;
+import io.statehouse.statemachine.view.StateView;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the events of one run from its session, in which those of other runs may be interleaved. */
+public final class RunSteps {
+    private static final long PAGE_BYTES_MAX = 1 << 20;
+
+    /** The final response is searched for among this many events before the run's end. */
+    private static final int RESULT_EVENTS_MAX = 2_000;
+
+    private static final int LEADING_BYTES_MAX = 8 << 10;
+    private static final String STRING = "\"(?:[^\"\\\\]++|\\\\.)*+\"";
+    private static final Pattern LEADING_MEMBERS =
+            Pattern.compile("\\s*\\{(?:\\s*" + STRING + "\\s*:\\s*(?:" + STRING + "|[\\w.+-]++)\\s*,)++");
+
+    private final MethodCall call;
+    private final StateView view;
+    private final String sessionId;
+    private final EventKeys keys;
+    private final StoredRun run;
+
+    /** The last sequence number that can be the run's. */
+    private final long last;
+
+    public RunSteps(MethodCall call, StateView view, String sessionId, StoredRun run) {
+        this.call = call;
+        this.view = view;
+        this.sessionId = sessionId;
+        this.keys = EventKeys.of(call, sessionId);
+        this.run = run;
+        long length = Keys.version(view, keys.events());
+        // Calls that were in flight, and withdrawals, are recorded after any other end.
+        this.last = run.status() == RunStatus.COMPLETED
+                ? LatestPayloads.lastCommittedBy(
+                        view,
+                        keys,
+                        Objects.requireNonNull(view.find(keys.run(run.hash()))).commitTs(),
+                        length)
+                : length;
+    }
+
+    /** The run's events among those up to the sequence number {@code after}. */
+    public record Page(List<EventInfo> events, long after, boolean hasMore) {}
+
+    private record Step(EventInfo event, DocumentBuilder payload, long bytes) {}
+
+    /** Examines up to {@code limit} events of the session. */
+    public Page after(long sequence, int limit) {
+        List<EventInfo> events = new ArrayList<>();
+        long number = Math.max(sequence, run.eventsBefore());
+        long bytes = 0;
+        for (int examined = 0; number < last && examined < limit && bytes < PAGE_BYTES_MAX; examined++) {
+            Step step = read(++number);
+            bytes += step == null ? 0 : step.bytes;
+            if (step != null && isOwn(step)) {
+                events.add(step.event);
+            }
+        }
+        return new Page(events, number, number < last);
+    }
+
+    /** Returns the last model response outside any tool call, or null if the run has none. */
+    public @Nullable EventInfo result() {
+        for (long number = last; number > Math.max(run.eventsBefore(), last - RESULT_EVENTS_MAX); number--) {
+            Step step = read(number);
+            if (step != null
+                    && isOwn(step)
+                    && step.event.type().equals("llm_response")
+                    && !step.payload.has("parent")
+                    && !step.payload.flag("duplicate")) {
+                return step.event;
+            }
+        }
+        return null;
+    }
+
+    private boolean isOwn(Step step) {
+        return step.payload.text("run").equals(run.id());
+    }
+
+    private @Nullable Step read(long number) {
+        StoredEntry entry = view.find(KeyOperation.Append.item(keys.events(), number));
+        if (entry == null || entry.value() == null) {
+            return null;
+        }
+        DocumentBuilder stored = DocumentBuilder.parse(entry.value());
+        JsonBytes large = LargePayloads.find(view, keys, stored);
+        EventInfo event =
+                NewEvent.describe(stored, large, sessionId, number, NewEvent.time(stored, entry.wallMillis()));
+        return large == null
+                ? new Step(event, stored.object("payload"), entry.value().length())
+                : new Step(event, leadingMembers(large), large.size());
+    }
+
+    /** Returns the members of a large payload that precede its first nested value. Clients write the run among them. */
+    private DocumentBuilder leadingMembers(JsonBytes large) {
+        Matcher members = LEADING_MEMBERS.matcher(
+                new String(call.start(keys.events(), large, LEADING_BYTES_MAX), StandardCharsets.UTF_8));
+        return members.lookingAt()
+                ? DocumentBuilder.parse(JsonBytes.ofTrusted(
+                        (members.group().substring(0, members.end() - 1) + "}").getBytes(StandardCharsets.UTF_8)))
+                : DocumentBuilder.empty();
+    }
+}
