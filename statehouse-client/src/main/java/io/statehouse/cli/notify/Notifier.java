@@ -1,5 +1,6 @@
 package io.statehouse.cli.notify;
 
+import io.statehouse.cli.output.Plural;
 import io.statehouse.client.Commit;
 import io.statehouse.client.Entry;
 import io.statehouse.client.Event;
@@ -12,6 +13,7 @@ import io.statehouse.client.RefusalCode;
 import io.statehouse.client.Replay;
 import io.statehouse.client.StatehouseClient;
 import io.statehouse.client.StatehouseException.Refused;
+import io.statehouse.proto.text.Printable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +27,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * Delivers each event at least once, by recording its progress in the store only after a delivery.
+ * Delivers each event at least once, by recording its progress in the store only after a delivery or a permanent rejection.
  *
  * <p>All instances with the same name poll, and one that finds work takes a lease for as long as it delivers. An idle notifier
  * therefore writes nothing, and a dead one blocks the others only until its lease expires.
@@ -60,6 +62,8 @@ final class Notifier {
 
     /** Whether this poll left commits unexamined. */
     private boolean isBehind;
+
+    private long skipped;
 
     Notifier(StatehouseClient client, String name, Delivery delivery, Consumer<String> warn) {
         this.client = client;
@@ -98,11 +102,14 @@ final class Notifier {
         return isBehind;
     }
 
-    /** Polls until this instance has caught up. */
+    /** Polls until this instance has caught up, and then throws if the receiver has rejected a notification. */
     void drain() throws IOException, InterruptedException {
         boolean hasMore = true;
         while (hasMore) {
             hasMore = poll(true);
+        }
+        if (skipped > 0) {
+            throw new IOException("the webhook rejected " + Plural.of(skipped, "notification"));
         }
     }
 
@@ -110,7 +117,7 @@ final class Notifier {
         for (Notification notification : step.notifications()) {
             if (!unrecorded.contains(notification.id())) {
                 leases.renew(lease, LEASE_TTL);
-                delivery.send(notification);
+                deliver(notification);
                 unrecorded.add(notification.id());
             }
         }
@@ -118,6 +125,19 @@ final class Notifier {
         step.progress().accept(commit);
         client.commit(commit.build());
         step.notifications().forEach(notification -> unrecorded.remove(notification.id()));
+    }
+
+    private void deliver(Notification notification) throws IOException, InterruptedException {
+        try {
+            delivery.send(notification);
+        } catch (WebhookRejectedException e) {
+            if (!e.isPermanent()) {
+                throw e;
+            }
+            skipped++;
+            warn.accept("skipped " + notification.id() + " (" + Printable.of(notification.summary()) + "): "
+                    + e.getMessage());
+        }
     }
 
     private List<Step> due(boolean withBudgets) {

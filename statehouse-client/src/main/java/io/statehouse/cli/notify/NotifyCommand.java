@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -24,8 +25,8 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Each event is delivered at least once and retried until the webhook responds",
-            "with 2xx. Progress is stored in the namespace; run several instances for",
-            "failover.",
+            "with 2xx, or rejects its content with a status such as 400. Progress is",
+            "stored in the namespace; run several instances for failover.",
             "",
             "Examples:",
             "  statehousectl notify --webhook https://ops.example/hook --secret-file secret",
@@ -111,8 +112,10 @@ public final class NotifyCommand extends CliCommand {
                 if (e instanceof Refused refused && FATAL.contains(refused.code())) {
                     throw refused;
                 }
-                session.output().remark(e.getMessage() + "; retrying in " + backoff.toSeconds() + " s");
-                LockSupport.parkNanos(backoff.toNanos());
+                Duration asked = e instanceof WebhookRejectedException rejected ? rejected.retryAfter() : Duration.ZERO;
+                long seconds = Math.max(backoff.toSeconds(), asked.toSeconds());
+                session.output().remark(e.getMessage() + "; retrying in " + seconds + " s");
+                TimeUnit.SECONDS.sleep(seconds);
                 backoff = Duration.ofMillis(Math.min(BACKOFF_MAX.toMillis(), 2 * backoff.toMillis()));
             }
         }

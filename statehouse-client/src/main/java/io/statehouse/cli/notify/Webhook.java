@@ -2,6 +2,8 @@ package io.statehouse.cli.notify;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.statehouse.proto.text.Printable;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -12,11 +14,18 @@ import java.time.Instant;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Posts to one webhook URL. Errors never include the URL, which may be a secret. */
 final class Webhook {
     static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+    private static final int BODY_BYTES_MAX = 8 << 10;
+    private static final int REASON_CHARS_MAX = 200;
+    private static final Pattern URL_PART = Pattern.compile("[\\w-]{8,}");
 
     private final URI url;
     private final @Nullable WebhookSigner signer;
@@ -45,17 +54,34 @@ final class Webhook {
         if (signer != null) {
             request.header("webhook-signature", signer.sign(id, now, body));
         }
-        int status = send(request.build());
-        if (status / 100 != 2) {
-            throw new IOException("the webhook responded with HTTP " + status);
+        var start = new ByteArrayOutputStream();
+        HttpResponse<Void> response = send(request.build(), start);
+        if (response.statusCode() / 100 != 2) {
+            String retryAfter = response.headers().firstValue("retry-after").orElse("");
+            throw new WebhookRejectedException(response.statusCode(), reason(start.toString(UTF_8)), retryAfter);
         }
     }
 
+    /** Shortens a response body to one line. Error pages often repeat the URL, so its longer parts are removed. */
+    private String reason(String body) {
+        String line = body;
+        Matcher parts = URL_PART.matcher(url.getRawPath() + "?" + url.getRawQuery());
+        while (parts.find()) {
+            line = line.replace(parts.group(), "***");
+        }
+        line = line.strip().replaceAll("\\s+", " ");
+        return Printable.of(line.substring(0, Math.min(line.length(), REASON_CHARS_MAX)));
+    }
+
     /** The request's own timeout would not cover a response body that never ends. */
-    private int send(HttpRequest request) throws IOException, InterruptedException {
-        var response = http.sendAsync(request, HttpResponse.BodyHandlers.discarding());
+    private HttpResponse<Void> send(HttpRequest request, ByteArrayOutputStream bodyStart)
+            throws IOException, InterruptedException {
+        Consumer<byte[]> keep =
+                bytes -> bodyStart.write(bytes, 0, Math.min(bytes.length, BODY_BYTES_MAX - bodyStart.size()));
+        var response =
+                http.sendAsync(request, HttpResponse.BodyHandlers.ofByteArrayConsumer(chunk -> chunk.ifPresent(keep)));
         try {
-            return response.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).statusCode();
+            return response.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw new IOException("cannot reach the webhook at " + url.getHost() + " (" + e.getCause() + ")", e);
         } catch (TimeoutException e) {

@@ -19,6 +19,7 @@ import io.statehouse.client.StatehouseClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,6 +53,14 @@ class NotifyCommandTest {
         receiver.createContext("/", exchange -> {
             RECEIVED.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
             exchange.sendResponseHeaders(status, -1);
+            exchange.close();
+        });
+        receiver.createContext("/secret-token", exchange -> {
+            String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+            RECEIVED.add(body);
+            exchange.getResponseHeaders().add("Retry-After", body.startsWith("{") ? "0" : body);
+            exchange.sendResponseHeaders(body.contains("poison") ? 400 : status, 0);
+            exchange.getResponseBody().write("invalid_blocks\nat /secret-token".getBytes(UTF_8));
             exchange.close();
         });
         receiver.start();
@@ -143,6 +152,37 @@ class NotifyCommandTest {
 
         notifyOnce("retry", "--name", "newcomer");
         assertThat(received("id")).as("from the backlog of another notifier").isEqualTo(ids);
+    }
+
+    @Test
+    void rejectedNotificationIsSkippedWithItsReasonButAWrongUrlLosesNone() {
+        var approvals = client.inNamespace("picky").agentLayer().approvals("support");
+        approvals.request("a", "poison", Json.of(1), "", DAY);
+        approvals.request("b", "refund", Json.of(1), "", DAY);
+        String[] command = {"notify", "--once", "--webhook", url().replace("path", "token"), "--namespace", "picky"};
+        CommandShell shell = CommandShell.on(node.address());
+        status = 404;
+        assertThat(shell.run(command).err()).contains("HTTP 404");
+
+        status = 200;
+        CommandShell.Run run = shell.run(command);
+
+        assertThat(run.out()).contains("approval for refund");
+        assertThat(run.err()).contains("approval for poison", "HTTP 400: invalid_blocks at /***");
+        assertThat(run.code()).isNotEqualTo(CommandExit.OK);
+        assertThat(shell.run(command).code()).isEqualTo(CommandExit.OK);
+    }
+
+    @Test
+    void retryAfterIsReadAsSecondsOrADateAndBounded() {
+        var webhook = new Webhook(URI.create(url().replace("path", "token")), null);
+        status = 429;
+        Map.of("30", 30, "1.5", 2, "9".repeat(30), 3_600, "Fri, 01 Jan 2100 00:00:00 GMT", 3_600, "soon", 0)
+                .forEach((header, seconds) -> assertThatIOException()
+                        .isThrownBy(() -> webhook.post("id", header))
+                        .isInstanceOfSatisfying(
+                                WebhookRejectedException.class,
+                                e -> assertThat(e.retryAfter()).hasSeconds(seconds)));
     }
 
     @Test
