@@ -373,7 +373,10 @@ export type RemoveBudget = {
   readonly period?: BudgetPeriod | undefined;
 };
 
-/** Reserves amounts from every budget that applies, or from none. */
+/** The fate of a reservation that is neither settled nor released in time: it is freed, or charged as an estimate. */
+export type OnExpiry = "release" | "charge";
+
+/** Reserves amounts from every budget that applies, or from none. The labels of the event session `session` apply too, except those whose names are in `labels`. */
 export type Reserve = {
   readonly agent?: string | undefined;
   readonly session?: string | undefined;
@@ -385,6 +388,7 @@ export type Reserve = {
   readonly calls?: number | string | undefined;
   readonly ttl_ms?: number | undefined;
   readonly record?: RecordEvents | undefined;
+  readonly on_expiry?: OnExpiry | undefined;
 };
 
 /** Replaces all limits of a budget. A unit that is left out is unlimited. */
@@ -403,7 +407,7 @@ export type BudgetLimits = {
   readonly limits: Quantities;
 };
 
-/** Charges the actual amounts. A unit that is left out is charged as reserved. */
+/** Charges the actual or `estimated` amounts. A unit that is left out is charged as reserved. */
 export type SettleReservation = {
   readonly id: string;
   readonly tokens?: number | string | undefined;
@@ -412,6 +416,7 @@ export type SettleReservation = {
   readonly model?: string | undefined;
   readonly tool?: string | undefined;
   readonly record?: RecordEvents | undefined;
+  readonly estimated?: boolean | undefined;
 };
 
 /** A settled reservation. `over` is the excess, and `late` says that it had expired. */
@@ -439,7 +444,7 @@ export type GetUsage = {
   readonly to?: string | undefined;
 };
 
-/** The spending of one group. It has the members that `by` names. */
+/** The spending of one group. It has the members that `by` names. `estimated` is the part of it that is estimated, which includes the open reservations that are charged on expiry. */
 export type UsageRow = {
   readonly day?: string;
   readonly agent?: string;
@@ -448,6 +453,7 @@ export type UsageRow = {
   readonly tokens: number;
   readonly money: number;
   readonly calls: number;
+  readonly estimated?: Quantities;
 };
 
 /** Appends one event. Metadata members that the server does not know are kept as text in `extra`. */
@@ -498,11 +504,13 @@ export type CreateSession = {
 /** Whether a session has an open pause, has an abandoned run or ends with an `error` event, or neither. */
 export type SessionStatus = "paused" | "failed" | "ok";
 
-/** The sums over `llm_request` and `llm_response` events. */
+/** The sums over `llm_request` and `llm_response` events, and the failed model calls of recorded runs. `cost_usd` includes an estimate for `estimated_calls`, and nothing for `unpriced_calls`. */
 export type TokenTotals = {
   readonly in: number;
   readonly out: number;
   readonly cost_usd: number;
+  readonly estimated_calls?: number;
+  readonly unpriced_calls?: number;
 };
 
 /** The status and totals of a session. */

@@ -351,8 +351,11 @@ class RemoveBudget(TypedDict):
     budget: str
     period: NotRequired[BudgetPeriod | None]
 
+OnExpiry = Literal["release", "charge"]
+"""The fate of a reservation that is neither settled nor released in time: it is freed, or charged as an estimate."""
+
 class Reserve(TypedDict):
-    """Reserves amounts from every budget that applies, or from none."""
+    """Reserves amounts from every budget that applies, or from none. The labels of the event session `session` apply too, except those whose names are in `labels`."""
     agent: NotRequired[str | None]
     session: NotRequired[str | None]
     labels: NotRequired[Sequence[str] | None]
@@ -363,6 +366,7 @@ class Reserve(TypedDict):
     calls: NotRequired[int | str | None]
     ttl_ms: NotRequired[int | None]
     record: NotRequired[RecordEvents | None]
+    on_expiry: NotRequired[OnExpiry | None]
 
 class SetBudget(TypedDict):
     """Replaces all limits of a budget. A unit that is left out is unlimited."""
@@ -379,7 +383,7 @@ class BudgetLimits(TypedDict):
     limits: Quantities
 
 class SettleReservation(TypedDict):
-    """Charges the actual amounts. A unit that is left out is charged as reserved."""
+    """Charges the actual or `estimated` amounts. A unit that is left out is charged as reserved."""
     id: str
     tokens: NotRequired[int | str | None]
     money: NotRequired[Decimal | float | str | None]
@@ -387,6 +391,7 @@ class SettleReservation(TypedDict):
     model: NotRequired[str | None]
     tool: NotRequired[str | None]
     record: NotRequired[RecordEvents | None]
+    estimated: NotRequired[bool | None]
 
 class SettledReservation(TypedDict):
     """A settled reservation. `over` is the excess, and `late` says that it had expired."""
@@ -413,7 +418,7 @@ GetUsage = TypedDict("GetUsage", {
 """Sums spending between two dates, grouped by any of `day`, `agent`, `model` and `tool`."""
 
 class UsageRow(TypedDict):
-    """The spending of one group. It has the members that `by` names."""
+    """The spending of one group. It has the members that `by` names. `estimated` is the part of it that is estimated, which includes the open reservations that are charged on expiry."""
     day: NotRequired[str]
     agent: NotRequired[str]
     model: NotRequired[str]
@@ -421,6 +426,7 @@ class UsageRow(TypedDict):
     tokens: int
     money: Decimal | float
     calls: int
+    estimated: NotRequired[Quantities]
 
 class AppendEvent(TypedDict):
     """Appends one event. Metadata members that the server does not know are kept as text in `extra`."""
@@ -470,8 +476,10 @@ TokenTotals = TypedDict("TokenTotals", {
     "in": "int",
     "out": "int",
     "cost_usd": "Decimal | float",
+    "estimated_calls": "NotRequired[int]",
+    "unpriced_calls": "NotRequired[int]",
 })
-"""The sums over `llm_request` and `llm_response` events."""
+"""The sums over `llm_request` and `llm_response` events, and the failed model calls of recorded runs. `cost_usd` includes an estimate for `estimated_calls`, and nothing for `unpriced_calls`."""
 
 class SessionSummary(TypedDict):
     """The status and totals of a session."""

@@ -97,7 +97,7 @@ public final class Budgets {
      */
     public Settlement settle(Reservation reservation, Spend spent) {
         SettledReservation settled = agents.call(
-                BudgetContract.SETTLE, new SettleReservation(reservation.id(), spent.given(), null, null, null));
+                BudgetContract.SETTLE, new SettleReservation(reservation.id(), spent.given(), null, null, null, null));
         return new Settlement(Spend.of(settled.spent()), Spend.of(settled.over()), settled.late());
     }
 

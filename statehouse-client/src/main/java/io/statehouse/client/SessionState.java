@@ -1,5 +1,6 @@
 package io.statehouse.client;
 
+import io.statehouse.proto.agent.RunContract;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Instant;
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param data the latest payload of each event type
  * @param lastEventAt the timestamp of the last event, or null if there is none
  * @param eventCount the number of events
- * @param tokensIn the total input tokens of {@code llm_request} and {@code llm_response} events
+ * @param tokensIn the total input tokens of {@code llm_request} and {@code llm_response} events, and of a recorded
+ *     run's failed model calls
  * @param tokensOut the total output tokens of those events
  * @param costUsd the exact total cost of those events, in US dollars
  * @param toolCalls the number of {@code tool_called} events
@@ -40,6 +42,13 @@ public record SessionState(
         data = Collections.unmodifiableMap(new TreeMap<>(data));
     }
 
+    private static boolean isFailedModelCall(SessionEvent event) {
+        return event.type().equals("error")
+                && event.payload().text().startsWith("{")
+                && event.payload().toMap().get("key") instanceof String key
+                && key.startsWith(RunContract.MODEL_CALL_PREFIX);
+    }
+
     private static final class DefaultReducer implements Reducer<SessionState> {
         @Override
         public SessionState initial() {
@@ -50,7 +59,9 @@ public record SessionState(
         public SessionState apply(SessionState state, SessionEvent event) {
             Map<String, Json> data = new TreeMap<>(state.data);
             data.put(event.type(), event.payload());
-            boolean isLlm = event.type().equals("llm_request") || event.type().equals("llm_response");
+            boolean isLlm = event.type().equals("llm_request")
+                    || event.type().equals("llm_response")
+                    || isFailedModelCall(event);
             SessionEvent.Metadata metadata = event.metadata();
             return new SessionState(
                     event.sequenceNumber(),

@@ -78,6 +78,7 @@ public record Spender(String agent, String session, List<String> labels, String 
                 orNull(tool),
                 most.given(),
                 timeToLive.toMillis(),
+                null,
                 null);
     }
 

@@ -55,6 +55,12 @@ public final class BudgetContract {
         RELEASED
     }
 
+    /** The fate of a reservation that is neither settled nor released in time: it is freed, or charged as an estimate. */
+    public enum OnExpiry implements Word {
+        RELEASE,
+        CHARGE
+    }
+
     /** Amounts in a request. Callers without exact numbers pass strings. */
     public record GivenAmounts(
             @As({Long.class, String.class}) @Nullable RawJson tokens,
@@ -84,7 +90,10 @@ public final class BudgetContract {
             @Nullable String from,
             @Nullable String to) {}
 
-    /** Reserves amounts from every budget that applies, or from none. */
+    /**
+     * Reserves amounts from every budget that applies, or from none. The labels of the event session {@code session} apply
+     * too, except those whose names are in {@code labels}.
+     */
     public record Reserve(
             @NotEmpty @Nullable String agent,
             @NotEmpty @Nullable String session,
@@ -93,15 +102,17 @@ public final class BudgetContract {
             @Nullable String tool,
             @Inline GivenAmounts amounts,
             @Max(LeaseContract.DURATION_MAX_MS) @Nullable Long ttlMs,
-            @Nullable RecordEvents record) {}
+            @Nullable RecordEvents record,
+            @Nullable OnExpiry onExpiry) {}
 
-    /** Charges the actual amounts. A unit that is left out is charged as reserved. */
+    /** Charges the actual or {@code estimated} amounts. A unit that is left out is charged as reserved. */
     public record SettleReservation(
             @NotEmpty String id,
             @Inline GivenAmounts spent,
             @Nullable String model,
             @Nullable String tool,
-            @Nullable RecordEvents record) {}
+            @Nullable RecordEvents record,
+            @Nullable Boolean estimated) {}
 
     /** Frees a reservation without charging it. */
     public record ReleaseReservation(
@@ -134,7 +145,10 @@ public final class BudgetContract {
     public record BudgetPage(
             List<BudgetInfo> budgets, @Nullable String next) {}
 
-    /** The spending of one group. It has the members that {@code by} names. */
+    /**
+     * The spending of one group. It has the members that {@code by} names. {@code estimated} is the part of it that is
+     * estimated, which includes the open reservations that are charged on expiry.
+     */
     public record UsageRow(
             @Omitted @Nullable String day,
             @Omitted @Nullable String agent,
@@ -142,7 +156,8 @@ public final class BudgetContract {
             @Omitted @Nullable String tool,
             BigInteger tokens,
             BigDecimal money,
-            BigInteger calls) {}
+            BigInteger calls,
+            @Omitted @Nullable Quantities estimated) {}
 
     /** Amounts that are held for one call. */
     public record ReservationInfo(

@@ -148,9 +148,18 @@ public final class EventContract {
             long errors,
             @Omitted @Nullable Map<String, PayloadParts> dataParts) {}
 
-    /** The sums over {@code llm_request} and {@code llm_response} events. */
-    public record TokenTotals(BigInteger in, BigInteger out, BigDecimal costUsd) {
-        public static final TokenTotals ZERO = new TokenTotals(BigInteger.ZERO, BigInteger.ZERO, BigDecimal.ZERO);
+    /**
+     * The sums over {@code llm_request} and {@code llm_response} events, and the failed model calls of recorded runs.
+     * {@code cost_usd} includes an estimate for {@code estimated_calls}, and nothing for {@code unpriced_calls}.
+     */
+    public record TokenTotals(
+            BigInteger in,
+            BigInteger out,
+            BigDecimal costUsd,
+            @Omitted @Nullable Long estimatedCalls,
+            @Omitted @Nullable Long unpricedCalls) {
+        public static final TokenTotals ZERO =
+                new TokenTotals(BigInteger.ZERO, BigInteger.ZERO, BigDecimal.ZERO, null, null);
     }
 
     /** The sums over events. {@code types} counts them by type. */

@@ -26,6 +26,12 @@ public final class RunContract {
     /** The commit label that holds the id of the session in which the commit recorded events. */
     public static final String SESSION_LABEL = "session";
 
+    /** The start of the {@code key} of a model call's events. */
+    public static final String MODEL_CALL_PREFIX = "llm/";
+
+    /** The metadata member that marks a cost as {@code estimated}, {@code unknown} or {@code cached}. */
+    public static final String COST_BASIS = "cost_basis";
+
     public static final AgentMethod<RecordEvents, Recorded> RECORD =
             AgentMethod.of("events.record", Access.WRITER, RecordEvents.class, Recorded.class);
     public static final AgentMethod<ListPauses, PausePage> PAUSES =

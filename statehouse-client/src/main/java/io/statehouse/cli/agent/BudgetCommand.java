@@ -27,7 +27,6 @@ import io.statehouse.proto.agent.RawJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -257,7 +256,8 @@ public final class BudgetCommand {
         @Override
         public void run() {
             long ttl = OptionValues.age(life, "--expires-in").toMillis();
-            var request = new BudgetContract.Reserve(agent, sessionId, labels, model, tool, most.given(), ttl, null);
+            var request =
+                    new BudgetContract.Reserve(agent, sessionId, labels, model, tool, most.given(), ttl, null, null);
             Response<ChangedReservation> reserved = write.execute(session, BudgetContract.RESERVE, request);
             session.output()
                     .line(
@@ -284,7 +284,7 @@ public final class BudgetCommand {
         @Override
         public void run() {
             Response<SettledReservation> response = write.execute(
-                    session, BudgetContract.SETTLE, new SettleReservation(id, spent.given(), null, null, null));
+                    session, BudgetContract.SETTLE, new SettleReservation(id, spent.given(), null, null, null, null));
             SettledReservation settled = response.value();
             printResult(
                     response.json(),
@@ -320,6 +320,8 @@ public final class BudgetCommand {
             description = "Sums the charges of all sessions.",
             footer = {"", "Example:", "  statehousectl budget usage --by day,model --from 2026-10-01"})
     static final class Usage extends CliCommand {
+        private static final String ESTIMATED = "estimated";
+
         @Option(
                 names = "--by",
                 paramLabel = "NAME",
@@ -341,7 +343,11 @@ public final class BudgetCommand {
             List<String> sums = AgentCalls.of(session).list(BudgetContract.USAGE, new GetUsage(by, from, to)).stream()
                     .map(Response::json)
                     .toList();
-            List<String> names = Stream.concat(by.stream(), UNITS.stream()).toList();
+            List<String> names = new ArrayList<>(by);
+            names.addAll(UNITS);
+            if (sums.stream().anyMatch(sum -> !JsonText.field(sum, ESTIMATED).equals("null"))) {
+                names.add(ESTIMATED);
+            }
             list(
                     sums,
                     sum -> sum,
@@ -352,6 +358,15 @@ public final class BudgetCommand {
 
         private static String cell(String sum, String name) {
             String value = JsonText.field(sum, name);
+            if (name.equals(ESTIMATED)) {
+                return value.equals("null")
+                        ? "-"
+                        : String.join(
+                                ", ",
+                                JsonText.fields(value).stream()
+                                        .map(unit -> unit.name() + " " + unit.json())
+                                        .toList());
+            }
             String text = value.startsWith("\"") ? JsonText.string(value) : value;
             return text.isEmpty() ? "-" : text;
         }

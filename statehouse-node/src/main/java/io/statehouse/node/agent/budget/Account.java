@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * expired one frees its amounts without a call. Places are reused and the gate records the highest one, so the cost of
  * reading them follows the number of concurrent reservations.
  *
+ * <p>A prepaid reservation is in the stored sum from the start, and counts as reserved instead for as long as it holds its
+ * place. Its expiry therefore charges it without a call.
+ *
  * @param limits a unit that is missing is unlimited
  * @param reservations the ids of the open reservations
  * @param freePlace the lowest free place
@@ -97,6 +100,7 @@ record Account(
         Place place = new Place(budget.subject(), budget.span(day));
         StoredEntry gate = view.find(place.gate(call));
         UnitAmounts reserved = UnitAmounts.NOTHING;
+        UnitAmounts prepaid = UnitAmounts.NOTHING;
         List<String> reservations = new ArrayList<>();
         long places = placesOf(gate);
         int last = 0;
@@ -111,17 +115,19 @@ record Account(
                 last = number;
                 DocumentBuilder reservation = DocumentBuilder.parse(held.value());
                 reserved = reserved.plus(UnitAmounts.parse(reservation.node("reserved")));
+                prepaid = prepaid.plus(Reservation.prepaid(reservation));
                 reservations.add(reservation.text("reservation"));
             }
         }
-        StoredEntry spent = view.find(place.spent(call));
+        StoredEntry sum = view.find(place.spent(call));
+        UnitAmounts spent = sum == null || sum.value() == null
+                ? UnitAmounts.NOTHING
+                : UnitAmounts.parse(DocumentBuilder.node(sum.value())).less(prepaid);
         return new Account(
                 budget,
                 place,
                 UnitAmounts.parse(set.node("limits")),
-                spent == null || spent.value() == null
-                        ? UnitAmounts.NOTHING
-                        : UnitAmounts.parse(DocumentBuilder.node(spent.value())),
+                spent.isZero() ? UnitAmounts.NOTHING : spent,
                 reserved,
                 reservations,
                 free == 0 ? number : free,

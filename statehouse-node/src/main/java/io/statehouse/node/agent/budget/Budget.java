@@ -4,10 +4,13 @@ import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.proto.agent.BudgetContract.BudgetPeriod;
 import io.statehouse.proto.agent.BudgetContract.Reserve;
+import io.statehouse.statemachine.Limits;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +43,7 @@ record Budget(String subject, BudgetPeriod period) {
     }
 
     /** Returns all budgets that would apply to a reservation, whether or not they are set. */
-    static List<Budget> candidates(Reserve request) {
+    static List<Budget> candidates(Reserve request, Map<String, String> sessionLabels) {
         List<String> labels = Defaults.orEmpty(request.labels());
         if (labels.size() > LABELS_MAX) {
             throw Refusals.limitExceeded("budgetLabelsMax", LABELS_MAX, labels.size());
@@ -52,10 +55,23 @@ record Budget(String subject, BudgetPeriod period) {
         if (request.session() != null) {
             subjects.add(SESSION + request.session());
         }
-        labels.stream().distinct().forEach(label -> subjects.add(LABEL + label));
+        labels.forEach(label -> subjects.add(LABEL + label));
+        sessionLabels.forEach((name, value) -> {
+            // A session gets the labels of its first run, and a later run may be for another user.
+            String subject = LABEL + name + "=" + value;
+            if (labels.stream().noneMatch(label -> label.startsWith(name + "=")) && fitsInKey(subject)) {
+                subjects.add(subject);
+            }
+        });
         return subjects.stream()
+                .distinct()
                 .flatMap(subject -> Arrays.stream(BudgetPeriod.values()).map(period -> new Budget(subject, period)))
                 .toList();
+    }
+
+    private static boolean fitsInKey(String subject) {
+        return new Budget(subject, BudgetPeriod.TOTAL).key().getBytes(StandardCharsets.UTF_8).length
+                <= Limits.DEFAULT.keyBytesMax();
     }
 
     /** Returns the name of the key that holds the limits. */

@@ -23,10 +23,13 @@ import org.jspecify.annotations.Nullable;
  * The amounts reserved for a call, read from a view.
  *
  * @param places one in each budget that applies to the call
- * @param isHeld false if the reservation has expired, which freed its amounts
+ * @param isHeld false if the reservation has expired, which freed its amounts or left them charged
  */
 record Reservation(String id, DocumentBuilder document, long version, List<HeldPlace> places, boolean isHeld) {
     static final String PREFIX = "reservation/";
+
+    /** Marks a reservation, and its places, whose amounts were charged when it was made. */
+    static final String PREPAID = "prepaid";
 
     /** How long a reservation can be settled and read. */
     private static final Duration KEPT = Duration.ofDays(30);
@@ -111,10 +114,16 @@ record Reservation(String id, DocumentBuilder document, long version, List<HeldP
         return UnitAmounts.parse(document.node("reserved"));
     }
 
-    /** Adds the writes that free the places and charge the budgets and the usage sums. */
+    /** Returns the amounts of a reservation or a place that are already in the sums. */
+    static UnitAmounts prepaid(DocumentBuilder document) {
+        return document.flag(PREPAID) ? UnitAmounts.parse(document.node("reserved")) : UnitAmounts.NOTHING;
+    }
+
+    /** Adds the writes that free the places and charge the budgets. */
     void end(MethodCall call, UnitAmounts spent, List<KeyOperation> operations, List<CommitCondition> conditions) {
         conditions.add(new CommitCondition.VersionEquals(key(call, id), version));
         boolean isMore = !isHeld || spent.above(reserved()) != null;
+        UnitAmounts due = spent.plus(prepaid(document).negated());
         for (HeldPlace place : places) {
             if (isHeld) {
                 Key key = place.at.place(call, place.number);
@@ -122,8 +131,8 @@ record Reservation(String id, DocumentBuilder document, long version, List<HeldP
                 conditions.add(new CommitCondition.VersionEquals(key, place.version));
                 conditions.add(new CommitCondition.Exists(key));
             }
-            if (!spent.isZero()) {
-                operations.add(add(place.at.spent(call), spent));
+            if (!due.isZero()) {
+                operations.add(add(place.at.spent(call), due));
                 if (isMore) {
                     // An empty patch gives the gate a new version.
                     operations.add(new KeyOperation.Edit(
@@ -133,12 +142,9 @@ record Reservation(String id, DocumentBuilder document, long version, List<HeldP
                 }
             }
         }
-        if (!spent.isZero()) {
-            operations.add(add(UsageSums.key(call, document), spent));
-        }
     }
 
-    private static KeyOperation add(Key key, UnitAmounts spent) {
+    static KeyOperation add(Key key, UnitAmounts spent) {
         return new KeyOperation.Edit(key, KeyOperation.Change.ADD, JsonWriter.write(spent.toNode()));
     }
 }

@@ -17,6 +17,7 @@ import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.service.ReadPoint;
 import io.statehouse.proto.agent.BudgetContract;
 import io.statehouse.proto.agent.BudgetContract.ChangedReservation;
+import io.statehouse.proto.agent.BudgetContract.OnExpiry;
 import io.statehouse.proto.agent.BudgetContract.ReleaseReservation;
 import io.statehouse.proto.agent.BudgetContract.ReservationStatus;
 import io.statehouse.proto.agent.BudgetContract.Reserve;
@@ -24,6 +25,7 @@ import io.statehouse.proto.agent.BudgetContract.SettleReservation;
 import io.statehouse.proto.agent.BudgetContract.SettledReservation;
 import io.statehouse.proto.agent.LeaseContract;
 import io.statehouse.proto.agent.RunContract.Recorded;
+import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.json.JsonNode;
@@ -62,14 +64,10 @@ public final class ReservationMethods {
                 Method.of(BudgetContract.RELEASE, ReservationMethods::release));
     }
 
-    /**
-     * A validated reservation request.
-     *
-     * @param budgets the budgets that would apply, whether or not they are set
-     */
+    /** A validated reservation request. */
     private record ValidatedRequest(
             String id,
-            List<Budget> budgets,
+            Reserve request,
             UnitAmounts spend,
             long ttlMillis,
             DocumentBuilder document,
@@ -92,7 +90,15 @@ public final class ReservationMethods {
                     .agent(request.agent())
                     .tool(request.tool())
                     .labels(Defaults.orEmpty(request.labels()));
-            return new ValidatedRequest(id, Budget.candidates(request), spend, ttl, document, scopes);
+            if (request.onExpiry() == OnExpiry.CHARGE) {
+                document.with(Reservation.PREPAID, true);
+            }
+            return new ValidatedRequest(id, request, spend, ttl, document, scopes);
+        }
+
+        /** Returns the budgets that would apply, whether or not they are set. */
+        List<Budget> budgets(MethodCall call, StateView view) {
+            return Budget.candidates(request, SessionBudgets.labels(call, view, request.session()));
         }
     }
 
@@ -101,7 +107,7 @@ public final class ReservationMethods {
         RunRecording recording = new RunRecording(runs, call, request.record());
         List<String> bounding = call.query(
                 ReadPoint.HERE,
-                view -> wanted.budgets.stream()
+                view -> wanted.budgets(call, view).stream()
                         .filter(budget -> Keys.hasValue(view, Account.limitsKey(call, budget)))
                         .map(budget -> call.namespace() + "/" + budget.key())
                         .toList());
@@ -130,7 +136,7 @@ public final class ReservationMethods {
         if (day == null) {
             return MethodCall.answer(Optional.empty());
         }
-        List<Account> accounts = wanted.budgets.stream()
+        List<Account> accounts = wanted.budgets(call, view).stream()
                 .map(budget -> Account.find(call, view, budget, day.name()))
                 .filter(Objects::nonNull)
                 .toList();
@@ -146,6 +152,12 @@ public final class ReservationMethods {
         conditions.add(notHeld);
         DocumentBuilder reservation =
                 DocumentBuilder.empty().with("reservation", wanted.id).with("reserved", wanted.spend.toNode());
+        UnitAmounts prepaid = Reservation.prepaid(wanted.document);
+        if (!prepaid.isZero()) {
+            reservation.with(Reservation.PREPAID, true);
+            accounts.forEach(
+                    account -> operations.add(Reservation.add(account.at().spent(call), prepaid)));
+        }
         for (Account account : accounts) {
             account.requireRoom(wanted.spend);
             held.add(account.heldPlace());
@@ -155,6 +167,7 @@ public final class ReservationMethods {
             operations.add(account.passGate(call));
         }
         wanted.document.with("day", day.name()).with("held", DocumentBuilder.list(held));
+        operations.addAll(Charge.estimate(prepaid).addTo(UsageSums.key(call, wanted.document)));
         operations.addAll(SessionBudgets.list(call, wanted.document));
         operations.add(0, Reservation.put(call, wanted.id, wanted.document));
         conditions.add(new CommitCondition.Absent(Reservation.key(call, wanted.id)));
@@ -171,6 +184,7 @@ public final class ReservationMethods {
         return recording.commit(
                 view -> {
                     Reservation reservation = requireOpen(call, view, request.id());
+                    Key reservedSum = UsageSums.key(call, reservation.document());
                     UnitAmounts spent = given.orElse(reservation.reserved());
                     UnitAmounts over = spent.above(reservation.reserved());
                     DocumentBuilder document = reservation
@@ -186,7 +200,8 @@ public final class ReservationMethods {
                         document.with("tool", request.tool());
                     }
                     UsageSums.requireShort(document);
-                    return end(call, view, reservation, spent, recording);
+                    Charge charge = Defaults.isTrue(request.estimated()) ? Charge.estimate(spent) : Charge.exact(spent);
+                    return end(call, view, reservation, reservedSum, charge, recording);
                 },
                 ReservationMethods::settled);
     }
@@ -207,7 +222,13 @@ public final class ReservationMethods {
                 view -> {
                     Reservation reservation = requireOpen(call, view, request.id());
                     reservation.document().with("status", ReservationStatus.RELEASED.word());
-                    return end(call, view, reservation, UnitAmounts.NOTHING, recording);
+                    return end(
+                            call,
+                            view,
+                            reservation,
+                            UsageSums.key(call, reservation.document()),
+                            Charge.NONE,
+                            recording);
                 },
                 ReservationMethods::changed);
     }
@@ -221,12 +242,27 @@ public final class ReservationMethods {
         return reservation;
     }
 
+    /** @param reservedSum the usage sum that has the prepayment; a settlement may name another model */
     private static <T> Decisions.Step<T> end(
-            MethodCall call, StateView view, Reservation reservation, UnitAmounts spent, Recording recording) {
+            MethodCall call,
+            StateView view,
+            Reservation reservation,
+            Key reservedSum,
+            Charge charge,
+            Recording recording) {
         List<KeyOperation> operations = new ArrayList<>();
         List<CommitCondition> conditions = new ArrayList<>();
         operations.add(Reservation.put(call, reservation.id(), reservation.document()));
-        reservation.end(call, spent, operations, conditions);
+        reservation.end(call, charge.total(), operations, conditions);
+        Charge refund =
+                Charge.estimate(Reservation.prepaid(reservation.document()).negated());
+        Key sum = UsageSums.key(call, reservation.document());
+        if (sum.equals(reservedSum)) {
+            operations.addAll(charge.plus(refund).addTo(sum));
+        } else {
+            operations.addAll(refund.addTo(reservedSum));
+            operations.addAll(charge.addTo(sum));
+        }
         return recording.propose(view, operations, conditions);
     }
 }

@@ -1,7 +1,9 @@
 package io.statehouse.node.agent.budget;
 
 import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.node.agent.session.EventKeys;
 import io.statehouse.node.limit.JsonGuard;
 import io.statehouse.node.reserved.LayerKeys;
 import io.statehouse.proto.agent.BudgetContract.BudgetPeriod;
@@ -13,14 +15,16 @@ import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonNode.JsonBoolean;
 import io.statehouse.statemachine.json.JsonNode.JsonObject;
 import io.statehouse.statemachine.json.JsonNode.JsonString;
+import io.statehouse.statemachine.view.StateView;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The places where budgets store a session's id, for its erasure. */
+/** The links between budgets and a session: the labels that select budgets, and the places that its erasure must find. */
 public final class SessionBudgets {
     private static final String SESSION = "session";
 
@@ -41,10 +45,23 @@ public final class SessionBudgets {
             reservation.with(LISTED, true);
         }
         String session = reservation.text(SESSION);
-        String agent = LayerKeys.SESSION + session;
-        return session.isEmpty() || agent.getBytes(StandardCharsets.UTF_8).length > Limits.DEFAULT.idBytesMax()
-                ? List.of()
-                : List.of(new KeyOperation.Delete(call.agent(agent).key("reservation")));
+        return canBeEventSession(session)
+                ? List.of(new KeyOperation.Delete(
+                        call.agent(LayerKeys.SESSION + session).key("reservation")))
+                : List.of();
+    }
+
+    /** Returns the labels of the event session that a reservation names; none if there is no such session. */
+    static Map<String, String> labels(MethodCall call, StateView view, @Nullable String session) {
+        DocumentBuilder document = session != null && canBeEventSession(session)
+                ? Keys.document(view, EventKeys.of(call, session).session())
+                : null;
+        return document == null ? Map.of() : document.object("labels").texts();
+    }
+
+    private static boolean canBeEventSession(String session) {
+        return !session.isEmpty()
+                && (LayerKeys.SESSION + session).getBytes(StandardCharsets.UTF_8).length <= Limits.DEFAULT.idBytesMax();
     }
 
     /** Returns whether a key of the spending agent holds a reservation. */

@@ -115,6 +115,12 @@ record UnitAmounts(Map<Unit, BigDecimal> amounts) {
         return new UnitAmounts(sums);
     }
 
+    UnitAmounts negated() {
+        Map<Unit, BigDecimal> negated = new EnumMap<>(Unit.class);
+        amounts.forEach((unit, amount) -> negated.put(unit, amount.negate()));
+        return new UnitAmounts(negated);
+    }
+
     /** Fills the missing units from {@code other}. */
     UnitAmounts orElse(UnitAmounts other) {
         Map<Unit, BigDecimal> all = new EnumMap<>(Unit.class);

@@ -92,11 +92,14 @@ final class UsageSums {
         String from = day("from", request.from());
         String to = day("to", request.to());
         return call.read(view -> {
-            Map<List<String>, UnitAmounts> sums = new TreeMap<>(
+            Map<List<String>, Charge> sums = new TreeMap<>(
                     (one, other) -> Arrays.compare(one.toArray(String[]::new), other.toArray(String[]::new)));
             sum(call, view, from == null ? "" : from, to == null ? "~" : to, (names, spent) -> {
                 List<String> group = by.stream().map(names::get).toList();
-                sums.merge(group, spent, UnitAmounts::plus);
+                // A refunded prepayment leaves a sum of zero.
+                if (!spent.isZero()) {
+                    sums.merge(group, spent, Charge::plus);
+                }
             });
             List<RawJson> rows = new ArrayList<>();
             sums.forEach((group, spent) -> {
@@ -105,7 +108,13 @@ final class UsageSums {
                     row.with(by.get(index), group.get(index));
                 }
                 for (Unit unit : Unit.values()) {
-                    row.with(unit.word(), new JsonNode.JsonNumber(UnitAmounts.text(spent.get(unit))));
+                    row.with(
+                            unit.word(),
+                            new JsonNode.JsonNumber(
+                                    UnitAmounts.text(spent.total().get(unit))));
+                }
+                if (!spent.estimated().isZero()) {
+                    row.with(Charge.ESTIMATED, spent.estimated().toNode());
                 }
                 rows.add(ContractCodec.raw(row.toNode()));
             });
@@ -121,11 +130,7 @@ final class UsageSums {
     }
 
     private static void sum(
-            MethodCall call,
-            StateView view,
-            String from,
-            String to,
-            BiConsumer<Map<String, String>, UnitAmounts> reader) {
+            MethodCall call, StateView view, String from, String to, BiConsumer<Map<String, String>, Charge> reader) {
         String after = from.isEmpty() ? null : PREFIX + from;
         int read = 0;
         do {
@@ -143,7 +148,7 @@ final class UsageSums {
                 if (sum.entry().value() != null) {
                     reader.accept(
                             named(name.substring(0, end), name.substring(end + 1)),
-                            UnitAmounts.parse(DocumentBuilder.node(sum.entry().value())));
+                            Charge.parse(DocumentBuilder.node(sum.entry().value())));
                 }
             }
             after = page.next();

@@ -162,7 +162,11 @@ final class EventReads {
     static TokenTotals tokens(DocumentBuilder totals) {
         DocumentBuilder tokens = totals.object("tokens");
         return new TokenTotals(
-                tokens.decimal("in").toBigInteger(), tokens.decimal("out").toBigInteger(), tokens.decimal("cost_usd"));
+                tokens.decimal("in").toBigInteger(),
+                tokens.decimal("out").toBigInteger(),
+                tokens.decimal("cost_usd"),
+                tokens.has(NewEvent.ESTIMATED_CALLS) ? tokens.number(NewEvent.ESTIMATED_CALLS) : null,
+                tokens.has(NewEvent.UNPRICED_CALLS) ? tokens.number(NewEvent.UNPRICED_CALLS) : null);
     }
 
     private static ReadPoint point(@Nullable String at) {

@@ -7,6 +7,7 @@ import io.statehouse.proto.agent.EventContract.EventContent;
 import io.statehouse.proto.agent.EventContract.EventInfo;
 import io.statehouse.proto.agent.EventContract.TotalsBy;
 import io.statehouse.proto.agent.RawJson;
+import io.statehouse.proto.agent.RunContract;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.json.JsonNode;
@@ -26,6 +27,9 @@ record NewEvent(String type, JsonNode payload, @Nullable JsonBytes large, Docume
     static final String TIMESTAMP = "timestamp";
 
     static final String ERROR = "error";
+
+    static final String ESTIMATED_CALLS = "estimated_calls";
+    static final String UNPRICED_CALLS = "unpriced_calls";
 
     /** Types whose tokens and cost are counted. */
     private static final List<String> LLM = List.of("llm_request", "llm_response");
@@ -99,14 +103,8 @@ record NewEvent(String type, JsonNode payload, @Nullable JsonBytes large, Docume
 
     private JsonNode amounts() {
         DocumentBuilder amounts = DocumentBuilder.empty().with("events", 1);
-        if (LLM.contains(type)) {
-            JsonNode cost = metadata.has("cost_usd") ? metadata.node("cost_usd") : new JsonNumber("0");
-            amounts.with(
-                    "tokens",
-                    DocumentBuilder.empty()
-                            .with("in", metadata.number("tokens_in"))
-                            .with("out", metadata.number("tokens_out"))
-                            .with("cost_usd", cost));
+        if (LLM.contains(type) || isBilledFailure()) {
+            amounts.with("tokens", usage());
         }
         if (type.equals("tool_called")) {
             amounts.with("tool_calls", 1);
@@ -118,5 +116,30 @@ record NewEvent(String type, JsonNode payload, @Nullable JsonBytes large, Docume
             amounts.with("duration_ms", metadata.number("duration_ms"));
         }
         return amounts.with("types", DocumentBuilder.empty().with(type, 1)).toNode();
+    }
+
+    private boolean isBilledFailure() {
+        return type.equals(ERROR)
+                && (metadata.has("cost_usd")
+                        || metadata.has("tokens_in")
+                        || !costBasis().isEmpty())
+                && payload instanceof JsonNode.JsonObject
+                && DocumentBuilder.of(payload).text("key").startsWith(RunContract.MODEL_CALL_PREFIX);
+    }
+
+    private String costBasis() {
+        return metadata.object("extra").text(RunContract.COST_BASIS);
+    }
+
+    private DocumentBuilder usage() {
+        DocumentBuilder usage = DocumentBuilder.empty()
+                .with("in", metadata.number("tokens_in"))
+                .with("out", metadata.number("tokens_out"))
+                .with("cost_usd", metadata.has("cost_usd") ? metadata.node("cost_usd") : new JsonNumber("0"));
+        return switch (costBasis()) {
+            case "estimated" -> usage.with(ESTIMATED_CALLS, 1);
+            case "unknown" -> usage.with(UNPRICED_CALLS, 1);
+            default -> usage;
+        };
     }
 }

@@ -173,6 +173,56 @@ class BudgetTest {
                 .isEqualTo("[]");
     }
 
+    private String usageByModel() {
+        return JsonWriter.text(rpc.call("budget.usage", "{\"by\":[\"model\"]}")).replace("\"", "");
+    }
+
+    @Test
+    void expiredReservationIsChargedAsAnEstimateUntilItIsSettled() {
+        set("agent:buyer", "\"money\":1");
+        JsonNode lost = reserve("\"money\":0.6,\"model\":\"m\",\"on_expiry\":\"charge\",\"ttl_ms\":1");
+
+        await().until(() -> amount("agent:buyer", "spent", "money").equals("0.6"));
+        assertThat(reserveError("\"money\":0.5")).contains("has 0.4 of 1 money left");
+        assertThat(usageByModel()).isEqualTo("[{model:m,tokens:0,money:0.6,calls:1,estimated:{money:0.6,calls:1}}]");
+
+        settle(lost, ",\"money\":0.1,\"model\":\"m-2026\"");
+        assertThat(amount("agent:buyer", "left", "money")).isEqualTo("0.9");
+        assertThat(usageByModel()).isEqualTo("[{model:m-2026,tokens:0,money:0.1,calls:1}]");
+    }
+
+    @Test
+    void reservationThatIsChargedOnExpiryCountsOnceHoweverItEnds() {
+        set("agent:buyer", "\"money\":1");
+        String quarter = "\"money\":0.25,\"model\":\"m\",\"on_expiry\":\"charge\"";
+        List<JsonNode> open = List.of(reserve(quarter), reserve(quarter), reserve(quarter), reserve(quarter));
+        assertThat(amount("agent:buyer", "spent", "money")).isEqualTo("null");
+        assertThat(amount("agent:buyer", "left", "money")).isEqualTo("0");
+
+        rpc.call("budget.release", "{\"id\":\"" + id(open.get(0)) + "\"}");
+        settle(open.get(1), ",\"money\":0.01,\"tokens\":7");
+        settle(open.get(2), ",\"money\":0.3");
+        settle(open.get(3), ",\"estimated\":true");
+
+        assertThat(amount("agent:buyer", "spent", "money")).isEqualTo("0.56");
+        assertThat(amount("agent:buyer", "left", "money")).isEqualTo("0.44");
+        assertThat(usageByModel()).isEqualTo("[{model:m,tokens:7,money:0.56,calls:3,estimated:{money:0.25,calls:1}}]");
+    }
+
+    @Test
+    void sessionLabelsSelectBudgetsUnlessTheRequestOverridesThem() {
+        set("agent:buyer", "\"money\":10");
+        set("label:customer=zed", "\"money\":1");
+        rpc.call(
+                "events.create_session",
+                "{\"id\":\"s\",\"labels\":{\"customer\":\"zed\",\"note\":\"" + "x".repeat(2_000) + "\"}}");
+
+        assertThat(reserveError("\"money\":2,\"session\":\"s\"")).contains("label:customer=zed");
+        reserve("\"money\":2,\"session\":\"s\",\"labels\":[\"customer=amy\"]");
+        reserve("\"money\":0.5,\"session\":\"s\",\"labels\":[\"customer=zed\"]");
+        assertThat(amount("label:customer=zed", "left", "money")).isEqualTo("0.5");
+    }
+
     @Test
     void budgetsAreListedAndRemoved() {
         set("agent:buyer", "\"money\":1");
