@@ -3,7 +3,8 @@ import { useKeys } from "../hooks.js";
 import { printable } from "../json.js";
 import { zone } from "../preferences.js";
 import { setQuery } from "../router.js";
-import { dollars, duration, plural, stamp } from "../time.js";
+import { callCost } from "../cost.js";
+import { duration, plural, stamp } from "../time.js";
 import { html, useLayoutEffect, useMemo, useRef } from "../vendor/preact.js";
 import { Approval } from "./approval.js";
 import { Data, Parts } from "./content.js";
@@ -27,9 +28,9 @@ const awaitsApproval = (/** @type {Step} */ step) => Boolean(step.approvalId) &&
 const awaitsOutcome = (/** @type {Step} */ step) => Boolean(step.unknownKey) && !step.status;
 
 /** @param {Step} step */
-function metrics({ model, tokensIn, tokensOut, cost, durationMs }) {
+function metrics({ model, tokensIn, tokensOut, cost, costBasis, durationMs }) {
     const tokens = (tokensIn ?? 0) + (tokensOut ?? 0);
-    return [model && printable(model), tokens > 0 && plural(tokens, "token"), cost !== undefined && dollars(cost), durationMs !== undefined && duration(durationMs)].filter(Boolean).join(" · ");
+    return [model && printable(model), tokens > 0 && plural(tokens, "token"), callCost(cost, costBasis), durationMs !== undefined && duration(durationMs)].filter(Boolean).join(" · ");
 }
 
 /** @param {{ ns: string, step: Step }} props */

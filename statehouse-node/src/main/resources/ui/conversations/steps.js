@@ -43,6 +43,7 @@ import { firstText, isObject, messagesOf, partsOf, resultParts } from "./message
  * @property {number} [tokensIn]
  * @property {number} [tokensOut]
  * @property {number} [cost]
+ * @property {string} [costBasis]
  * @property {number} [durationMs]
  */
 
@@ -86,6 +87,16 @@ export function stepsOfItems(items) {
 
 /** @param {unknown} value */
 const amount = value => (value === undefined || value === null ? undefined : Number(value));
+
+/** @param {any} metadata */
+const usageOf = metadata => ({
+    model: firstText(metadata.model),
+    tokensIn: amount(metadata.tokens_in),
+    tokensOut: amount(metadata.tokens_out),
+    cost: amount(metadata.cost_usd),
+    costBasis: metadata.extra?.cost_basis,
+    durationMs: amount(metadata.duration_ms),
+});
 
 /**
  * Returns the content of a message event, in the format of recorded runs or in the older conventions.
@@ -150,14 +161,10 @@ function describe({ type, payload, metadata }) {
                 role: "assistant",
                 parts: contentOf(payload),
                 status: payload?.duplicate === true ? "duplicate" : undefined,
-                model: firstText(metadata.model),
-                tokensIn: amount(metadata.tokens_in),
-                tokensOut: amount(metadata.tokens_out),
-                cost: amount(metadata.cost_usd),
-                durationMs: amount(metadata.duration_ms),
+                ...usageOf(metadata),
             };
         case "error":
-            return { role: "error", parts: partsOf(payload?.error ?? payload) };
+            return { role: "error", parts: partsOf(payload?.error ?? payload), ...usageOf(metadata) };
         case "gap":
             return { role: "error", parts: partsOf(`The recording has a gap here: ${Number.isInteger(payload?.dropped) ? payload.dropped : "some"} events were not stored.`) };
         default:

@@ -9,7 +9,8 @@ import { readThread, threadsAmong } from "../conversations/threads.js";
 import { useQuery, useRequest } from "../hooks.js";
 import { printable } from "../json.js";
 import { href, namespaceOf } from "../router.js";
-import { dollars, plural } from "../time.js";
+import { totalCost } from "../cost.js";
+import { plural } from "../time.js";
 import { html, useMemo, useRef, useState } from "../vendor/preact.js";
 
 /** @typedef {import("../conversations/steps.js").Step} Step */
@@ -77,9 +78,10 @@ const NotFound = ({ ns, id }) =>
 
 /** @param {{ session: any }} props */
 function Totals({ session: { summary, labels = {} } }) {
-    const { in: input, out: output, cost_usd: cost } = summary.tokens;
+    const { in: input, out: output } = summary.tokens;
+    const cost = totalCost(summary.tokens);
     const tokens = Number(input) + Number(output);
-    return html`<div class="facts">${Number(cost) > 0 && html`<b class="number">${dollars(Number(cost))}</b>`}${tokens > 0 && html`<span>${plural(tokens, "token")}</span>`}${summary.errors > 0 && html`<span class="chip minus">${plural(summary.errors, "error")}</span>`}
+    return html`<div class="facts">${cost && html`<b class="number">${cost}</b>`}${tokens > 0 && html`<span>${plural(tokens, "token")}</span>`}${summary.errors > 0 && html`<span class="chip minus">${plural(summary.errors, "error")}</span>`}
         ${Object.entries(labels).map(([name, value]) => html`<a class="chip" href=${href("", { q: `${name}=${value}`, timeline: undefined })}><span class="cut">${printable(`${name}=${value}`)}</span></a>`)}</div>`;
 }
 

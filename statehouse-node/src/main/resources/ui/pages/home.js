@@ -10,7 +10,8 @@ import { useCall, useDebounced, useKeys, useRequest } from "../hooks.js";
 import { printable } from "../json.js";
 import { zone } from "../preferences.js";
 import { href, setQuery } from "../router.js";
-import { dollars, parseTime, plural } from "../time.js";
+import { totalCost } from "../cost.js";
+import { parseTime, plural } from "../time.js";
 import { html, useRef, useState } from "../vendor/preact.js";
 
 /** @typedef {import("../conversations/catalog.js").Conversation} Conversation */
@@ -71,7 +72,7 @@ function Row({ conversation, index }) {
     return html`<li><a class="row-conversation" data-index=${index} aria-busy=${line.isStale} href=${linkTo(conversation, { timeline: undefined })}>
         <span class="name"><b>${printable(session?.name || id)}</b> <span class="faint">${printable([agent ?? thread?.layout.framework, ...tags, !thread && ns === "default" ? "" : ns].filter(Boolean).join(" · "))}</span></span>
         <span class="state">${status === "paused" && html`<span class="chip past">paused</span>`}${status === "failed" ? html`<span class="chip minus">failed</span>` : errors > 0 && html`<span class="chip minus">${plural(errors, "error")}</span>`}</span>
-        <span class="soft number cost">${Number(tokens?.cost_usd) > 0 && dollars(Number(tokens.cost_usd))}</span><span class="soft when"><${Ago} ms=${ms} /></span>
+        <span class="soft number cost">${totalCost(tokens)}</span><span class="soft when"><${Ago} ms=${ms} /></span>
         <span class="soft opening" dir="auto">${printable(line.data ?? "")}</span></a></li>`;
 }
 

@@ -8,6 +8,7 @@ import { firstSequenceOf } from "../conversations/events.js";
 import { useQuery, useRequest } from "../hooks.js";
 import { printable } from "../json.js";
 import { href, namespaceOf, setQuery } from "../router.js";
+import { totalCost } from "../cost.js";
 import { plural } from "../time.js";
 import { html, useState } from "../vendor/preact.js";
 
@@ -55,11 +56,11 @@ function Row({ ns, row, index }) {
     const { own, events, status } = row;
     // The totals change whenever the event count does.
     const totals = useRequest(Number(events) ? JSON.stringify([ns, own, events]) : "", signal => query(ns, "events.totals", { id: own }, signal)).data;
-    const cost = totals?.tokens?.cost_usd;
+    const cost = totalCost(totals?.tokens, usd => `$${String(usd)}`);
     return html`<a class="row-agent" role="listitem" data-index=${index} href=${href("session", { ns, id: row.id })}>
     <span class="cut">${printable(row.name)} ${row.agent && html`<span class="faint">${printable(row.agent)}</span>`}</span>
     <span>${status && html`<span class=${`chip ${CHIPS[/** @type {keyof typeof CHIPS} */ (status)]}`}>${status}</span>`} ${totals?.errors && html`<span class="chip minus">${plural(Number(totals.errors), "error")}</span>`}</span>
-    <span class="number soft">${events === undefined ? "" : plural(Number(events), "event")}${Number(cost) > 0 && ` · $${String(cost)}`}</span>
+    <span class="number soft">${events === undefined ? "" : plural(Number(events), "event")}${cost && ` · ${cost}`}</span>
     <span class="soft"><${Ago} ms=${row.ms} /></span></a>`;
 }
 

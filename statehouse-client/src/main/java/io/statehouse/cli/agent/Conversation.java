@@ -52,7 +52,10 @@ final class Conversation {
             case "tool_result" ->
                 line("tool result", tool + status(payload) + ": " + String.join(" ", message(payload)));
             case "error" ->
-                new Turn("error", JsonText.text(payload, "error").lines().toList());
+                new Turn(
+                        "error",
+                        Stream.concat(JsonText.text(payload, "error").lines(), usage(metadata).stream())
+                                .toList());
             case "state_read" ->
                 line(
                         "state read",
@@ -107,7 +110,8 @@ final class Conversation {
 
     private static Optional<String> usage(MetadataInfo metadata) {
         long tokens = EventTimeline.tokens(metadata);
-        String cost = metadata.costUsd() == null ? "" : ", " + SessionStats.dollars(metadata.costUsd(), 0);
+        Cost charged = Cost.of(metadata);
+        String cost = charged.equals(Cost.NONE) ? "" : ", " + charged.text(0);
         return tokens == 0 && cost.isEmpty()
                 ? Optional.empty()
                 : Optional.of("(" + Plural.of(tokens, "token") + cost + ")");

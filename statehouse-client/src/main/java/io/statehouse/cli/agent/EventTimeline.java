@@ -9,7 +9,7 @@ import io.statehouse.cli.output.ValueSummary;
 import io.statehouse.proto.agent.AgentJson;
 import io.statehouse.proto.agent.EventContract.EventInfo;
 import io.statehouse.proto.agent.EventContract.MetadataInfo;
-import java.math.BigDecimal;
+import io.statehouse.proto.agent.RunContract;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -39,7 +39,7 @@ final class EventTimeline implements EventPage {
     private long events;
     private long tokens;
     private long toolCalls;
-    private BigDecimal cost = BigDecimal.ZERO;
+    private Cost cost = Cost.NONE;
     private @Nullable Instant first;
     private @Nullable Instant last;
 
@@ -59,9 +59,11 @@ final class EventTimeline implements EventPage {
         events++;
         MetadataInfo metadata =
                 AgentJson.parse(MetadataInfo.class, event.metadata().text());
-        if (type.equals("llm_request") || type.equals("llm_response")) {
+        boolean isFailedModelCall = type.equals("error")
+                && JsonText.text(event.payload().text(), "key").startsWith(RunContract.MODEL_CALL_PREFIX);
+        if (type.equals("llm_request") || type.equals("llm_response") || isFailedModelCall) {
             tokens += tokens(metadata);
-            cost = cost.add(Objects.requireNonNullElse(metadata.costUsd(), BigDecimal.ZERO));
+            cost = cost.plus(Cost.of(metadata));
         }
         if (type.equals("tool_called")) {
             toolCalls++;
@@ -114,7 +116,7 @@ final class EventTimeline implements EventPage {
     @Override
     public void end() {
         Duration time = first == null || last == null ? Duration.ZERO : Duration.between(first, last);
-        output.line("╰─ Total: " + events + " events | " + tokens + " tokens | " + SessionStats.dollars(cost, 0) + " | "
-                + toolCalls + " tool calls | " + SessionStats.seconds(time));
+        output.line("╰─ Total: " + events + " events | " + tokens + " tokens | " + cost.text(0) + " | " + toolCalls
+                + " tool calls | " + SessionStats.seconds(time));
     }
 }

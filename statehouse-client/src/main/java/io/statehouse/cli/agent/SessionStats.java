@@ -64,7 +64,7 @@ final class SessionStats {
         rows.add(List.of("Tokens in:", "" + tokens.in()));
         rows.add(List.of("Tokens out:", "" + tokens.out()));
         rows.add(List.of("Tokens total:", "" + tokens.in().add(tokens.out())));
-        rows.add(List.of("Cost (USD):", dollars(tokens.costUsd(), CENTS_DIGITS)));
+        rows.add(List.of("Cost (USD):", Cost.of(tokens).text(CENTS_DIGITS)));
         types.forEach((type, count) -> rows.add(List.of("  " + type, "" + count)));
         return Columns.of(rows);
     }
@@ -72,7 +72,7 @@ final class SessionStats {
     JsonLine json() {
         var byType = new JsonLine();
         types.forEach(byType::json);
-        return new JsonLine()
+        JsonLine line = new JsonLine()
                 .text("id", session.id())
                 .text("name", requireNonNullElse(session.name(), ""))
                 .text("created_at", session.createdAt())
@@ -85,6 +85,10 @@ final class SessionStats {
                 .json("tokens_out", tokens.out())
                 .json("cost_usd", plain(tokens.costUsd(), 0))
                 .json("types", byType);
+        Cost cost = Cost.of(tokens);
+        return cost.estimatedCalls() + cost.unpricedCalls() == 0
+                ? line
+                : line.number("estimated_calls", cost.estimatedCalls()).number("unpriced_calls", cost.unpricedCalls());
     }
 
     static String seconds(Duration time) {

@@ -8,11 +8,14 @@ import io.statehouse.cli.output.JsonText;
 import io.statehouse.proto.agent.SessionContract;
 import io.statehouse.proto.agent.SessionContract.ListSessions;
 import io.statehouse.proto.agent.SessionContract.SessionInfo;
+import io.statehouse.proto.agent.SessionContract.SessionStatus;
+import io.statehouse.proto.agent.Word;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -20,12 +23,12 @@ import picocli.CommandLine.Option;
         name = "sessions",
         description = {
             "Lists the event sessions of the namespace, newest first.",
-            "With --status it lists user sessions (those with goals) instead."
+            "With --status it also lists user sessions (those with goals)."
         },
         footer = {
             "",
             "Examples:",
-            "  statehousectl sessions --status active",
+            "  statehousectl sessions --status paused",
             "  statehousectl sessions --label team=research",
             "  statehousectl sessions --limit 20 --offset 20 --json"
         })
@@ -58,38 +61,52 @@ public final class SessionsCommand extends CliCommand {
     @Option(
             names = "--status",
             paramLabel = "STATUS",
-            description = "User sessions with this status: active, paused, completed, failed or abandoned.")
+            description = "Event sessions that are paused, failed or ok, and user sessions that are active, paused,"
+                    + " completed, failed or abandoned.")
     String status = "";
 
     @Override
     public void run() {
         requireWithin("--limit", limit, LIMIT_MAX);
         requireWithin("--offset", offset, status.isEmpty() ? Integer.MAX_VALUE : OFFSET_MAX);
-        if (!status.isEmpty() && !labels.isEmpty()) {
-            throw new UsageError("--label selects event sessions, and --status user sessions");
+        SessionStatus ofEvents = Word.find(SessionStatus.class, status);
+        boolean hasEvents = status.isEmpty() || ofEvents != null;
+        boolean isFiltered = !(labels.isEmpty() && fromTime.isEmpty() && toTime.isEmpty());
+        if (!hasEvents && isFiltered) {
+            throw new UsageError(
+                    "--label, --from-time and --to-time select event sessions, whose --status is paused, failed or ok");
         }
-        if (!status.isEmpty() && !(fromTime.isEmpty() && toTime.isEmpty())) {
-            throw new UsageError("--from-time and --to-time select event sessions, and --status user sessions");
-        }
+        List<String> users = status.isEmpty() || ofEvents == SessionStatus.OK || isFiltered
+                ? List.of()
+                : JsonText.elements(
+                        session.query("list_sessions", Map.of("limit", limit, "offset", offset, "status", status)));
+        List<Response<SessionInfo>> events = hasEvents ? eventSessions(ofEvents) : List.of();
         String ifNone = "No sessions found in namespace '" + session.namespace() + "'";
-        if (!status.isEmpty()) {
-            String found = session.query("list_sessions", Map.of("limit", limit, "offset", offset, "status", status));
+        if (!users.isEmpty()) {
             list(
-                    JsonText.elements(found),
+                    users,
                     each -> each,
                     ifNone,
                     List.of("ID", "USER", "STATUS", "LAST ACTIVITY"),
                     SessionsCommand::rowOfUser);
-            return;
         }
+        if (users.isEmpty() || !events.isEmpty()) {
+            list(events, Response::json, ifNone, List.of("ID", "NAME", "EVENTS", "CREATED"), each -> row(each.value()));
+        }
+    }
+
+    private List<Response<SessionInfo>> eventSessions(@Nullable SessionStatus wanted) {
         var request = new ListSessions(
                 limit,
                 offset,
                 labels.isEmpty() ? null : OptionValues.labels(labels),
                 SessionCommand.Events.time("--from-time", fromTime),
-                SessionCommand.Events.time("--to-time", toTime));
-        List<Response<SessionInfo>> found = AgentCalls.of(session).list(SessionContract.LIST, request);
-        list(found, Response::json, ifNone, List.of("ID", "NAME", "EVENTS", "CREATED"), each -> row(each.value()));
+                SessionCommand.Events.time("--to-time", toTime),
+                null,
+                wanted,
+                null,
+                null);
+        return AgentCalls.of(session).list(SessionContract.LIST, request);
     }
 
     private static void requireWithin(String option, long number, long max) {

@@ -11,6 +11,7 @@ import io.statehouse.client.Folded;
 import io.statehouse.client.SessionState;
 import io.statehouse.client.StatehouseClient;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -53,6 +54,46 @@ class RunCommandsTest {
         assertThat(shell.run("runs", "list", "--status", "ready").out())
                 .isEqualTo("No ready runs in namespace 'default'\n");
         assertThat(shell.run("runs", "list", "--status", "failed").err()).contains("add --session ID");
+    }
+
+    @Test
+    void statusFindsPausedAndFailedConversations() {
+        pause();
+        recordModelEvent("error", "llm/d/0/error/0", Map.of());
+
+        assertThat(shell.run("sessions", "--status", "paused").out())
+                .contains("\nchat ")
+                .doesNotContain("billed");
+        assertThat(shell.run("sessions", "--status", "failed").out())
+                .contains("\nbilled ")
+                .doesNotContain("chat");
+        assertThat(shell.run("sessions", "--status", "ok").out()).startsWith("No sessions found");
+        assertThat(shell.run("sessions", "--status", "paused", "--label", "a=b").out())
+                .startsWith("No sessions found");
+    }
+
+    @Test
+    void failedCallsCountAndAnUnknownCostIsNotShownAsZero() {
+        recordModelEvent("llm_response", "llm/d/0/response", Map.of("tokens_in", 5, "cost_basis", "unknown"));
+        assertThat(shell.run("session", "stats", "billed").out())
+                .contains("unknown cost")
+                .doesNotContain("$0");
+
+        recordModelEvent("error", "llm/d/1/error/0", Map.of("cost_usd", 0.25, "cost_basis", "estimated"));
+        recordModelEvent("error", "application", Map.of("cost_usd", 100));
+
+        assertThat(shell.run("session", "stats", "billed", "--json").out())
+                .contains("\"cost_usd\":0.25,", "\"estimated_calls\":1,\"unpriced_calls\":1");
+        assertThat(shell.run("session", "events", "billed").out())
+                .contains("(5 tokens, unknown cost)", "| $0.25 estimated + 1 call of unknown cost |");
+        assertThat(agents.fold("billed", SessionState.REDUCER).state().costUsd())
+                .isEqualByComparingTo("0.25");
+    }
+
+    private void recordModelEvent(String type, String key, Map<String, ?> metadata) {
+        Map<String, ?> payload = Map.of("v", 1, "key", key, "agent", "support");
+        Map<String, ?> event = Map.of("key", key, "type", type, "payload", payload, "metadata", metadata);
+        agents.execute("events.record", Map.of("session_id", "billed", "create", Map.of(), "events", List.of(event)));
     }
 
     @Test

@@ -103,6 +103,7 @@ final class DashboardFiles {
             "shell.js",
             "signal.js",
             "style.css",
+            "cost.js",
             "time.js",
             "token.js",
             "vendor/hooks.module.js",
