@@ -1,17 +1,20 @@
 """Adds the programs and their Java runtime to the wheel, and tags it for their platform."""
 
+import json
 import os
 import platform
-import re
 import subprocess
 import sys
 import tempfile
+import zipfile
 from pathlib import Path
 from typing import Any
 
 from hatchling.builders.hooks.plugin.interface import BuildHookInterface
 
-GLIBC_MIN = 17
+WHEEL_BYTES_MAX = 100_000_000
+"""PyPI's default limit for one file."""
+
 MACOS_MIN = "13_0"
 """The scripts need `readlink -f`, which macOS has had since 12.3."""
 
@@ -33,12 +36,34 @@ class ServerHook(BuildHookInterface[Any]):
 
     def finalize(self, version: str, build_data: dict[str, Any], artifact_path: str) -> None:
         self._work.cleanup()
+        wheel = Path(artifact_path)
+        if (size := wheel.stat().st_size) > WHEEL_BYTES_MAX:
+            wheel.unlink()
+            raise RuntimeError(
+                f"{wheel.name} is {size:,} bytes; PyPI's limit is {WHEEL_BYTES_MAX:,}. "
+                "Point JAVA_HOME at a JDK with a smaller runtime, such as Temurin, or remove a dependency"
+            )
 
 
 def platform_tag(tree: Path) -> str:
-    """On Linux the tag names the newest glibc that any bundled library needs, which depends on who built the JDK."""
+    """Returns the wheel's platform tag. On Linux it is auditwheel's, which depends on RocksDB and on who built the JDK."""
     if sys.platform == "darwin":
         return f"macosx_{MACOS_MIN}_{platform.machine()}"
-    needed = [int(minor) for file in tree.rglob("*.so") for minor in re.findall(rb"GLIBC_2\.(\d+)", file.read_bytes())]
-    needed += map(int, re.findall(rb"GLIBC_2\.(\d+)", (tree / "runtime/bin/java").read_bytes()))
-    return f"manylinux_2_{max(GLIBC_MIN, *needed)}_{platform.machine()}"
+    with tempfile.TemporaryDirectory() as directory:
+        # auditwheel reads only wheels, and the tag is needed before the real one is written.
+        probe = Path(directory, f"probe-0-py3-none-linux_{platform.machine()}.whl")
+        with zipfile.ZipFile(probe, "w", strict_timestamps=False) as wheel:
+            for file in filter(is_elf, tree.rglob("*")):
+                wheel.write(file, file.relative_to(tree.parent))
+            wheel.writestr("probe-0.dist-info/RECORD", "".join(f"{name},,\n" for name in wheel.namelist()))
+        report = json.loads(subprocess.check_output([sys.executable, "-m", "auditwheel", "show", "--json", probe]))
+    # The launcher loads libjvm.so by its path, so auditwheel takes that bundled library for an external one.
+    is_self_contained = set(report["external_libs"]) == {"libjvm.so"} and not report["unsupported_isa"]
+    return str(report["sym_tag" if is_self_contained else "overall_tag"])
+
+
+def is_elf(file: Path) -> bool:
+    if not file.is_file():
+        return False
+    with file.open("rb") as content:
+        return content.read(4) == b"\x7fELF"

@@ -3,6 +3,7 @@
 STATEHOUSE_TEST_PACKAGES names a directory of packages that are already built. Ours are never looked up in a registry.
 """
 
+import json
 import os
 import re
 import shutil
@@ -94,6 +95,37 @@ def test_python_packages(installer, packages, project):
 
     (project / "example.py").write_text(readme_example("python") + "input()\n")
     check_example(project, environment(project, programs), ["python", "-u", "example.py"], "buyer", "order")
+
+
+@pytest.fixture(scope="module")
+def build_tools(tmp_path_factory):
+    """An environment in which hatchling and auditwheel can be imported."""
+    folder = tmp_path_factory.mktemp("build-tools")
+    install = [Path(sys.prefix, "bin/uv"), "pip", "install", "--quiet", "--python", sys.executable, "--target", folder]
+    subprocess.run([*install, "hatchling", "auditwheel"], env={**os.environ, "UV_SYSTEM_CERTS": "1"}, check=True)
+    return {**os.environ, "PYTHONPATH": str(folder)}
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="auditwheel runs only on Linux")
+def test_server_wheel_has_the_tag_that_auditwheel_finds(packages, build_tools):
+    [wheel] = packages.glob("statehouse_server-*.whl")
+    show = [sys.executable, "-m", "auditwheel", "show", "--json", wheel]
+    report = json.loads(subprocess.check_output(show, env=build_tools))
+    assert wheel.name.endswith(f"-{report['sym_tag']}.whl")
+    assert set(report["external_libs"]) <= {"libjvm.so"}
+
+
+def test_oversized_server_wheel_fails_the_build(build_tools, tmp_path):
+    programs = tmp_path / "server/runtime/bin"
+    programs.mkdir(parents=True)
+    shutil.copyfile(shutil.which("true"), programs / "java")
+    (programs / "filler").write_bytes(os.urandom(100_000_000))
+    build = [sys.executable, "-m", "hatchling", "build", "--target=wheel", f"--directory={tmp_path}"]
+    variables = build_tools | {"STATEHOUSE_SERVER_TREE": str(tmp_path / "server")}
+    built = subprocess.run(build, cwd=ROOT / "packaging/python", env=variables, capture_output=True, text=True)
+    assert built.returncode != 0
+    assert "limit is 100,000,000" in built.stderr
+    assert not list(tmp_path.glob("*.whl"))
 
 
 def test_server_wheel_is_built_from_a_git_url(project):
