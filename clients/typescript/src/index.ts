@@ -65,6 +65,7 @@ export type { KeyOfAgent, MergeOptions, NewTimeline, Timeline, TimelineChange, T
 export type { TlsFiles } from "./tls.js";
 export type { OnceOptions, ToolStatus, Tools } from "./tools.js";
 export type { Transaction } from "./transaction.js";
+export type { TransportName } from "./transport.js";
 export type {
   Activity,
   ActivitySpan,

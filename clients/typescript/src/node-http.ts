@@ -1,7 +1,7 @@
-/** Sends unary calls with Node's `http` and `https` modules, which need a fraction of the CPU time of its `fetch`. */
+/** Sends calls with Node's `http` and `https` modules, which need a fraction of the CPU time of its `fetch`. */
 
-import { builtin, hasFiles } from "./files.js";
-import { fetchPost, type Post, type Reply } from "./post.js";
+import { builtin } from "./files.js";
+import type { Fetch, Post, Reply } from "./post.js";
 
 /** The parts of `node:http` and `node:https` that are used. */
 export interface HttpModule {
@@ -14,61 +14,87 @@ export interface Agent {
   createConnection(...parameters: unknown[]): { readonly connecting: boolean; destroy(error: Error): void };
 }
 
+/** An agent and the module that it belongs to. */
+export interface Pool {
+  readonly http: HttpModule;
+  readonly agent: Agent;
+}
+
 interface Outgoing {
   on(event: "error", listener: (error: Error) => void): unknown;
   end(body: Uint8Array | string): unknown;
   destroy(error: Error): unknown;
 }
 
-/** A response whose body is still arriving. */
-export interface Incoming {
-  readonly statusCode: number;
-  readonly headers: Readonly<Record<string, string | string[]>>;
+/** A readable stream. */
+interface Body {
   setEncoding(encoding: "utf8"): unknown;
   on(event: "data", listener: (text: string) => void): unknown;
   on(event: "end" | "error", listener: (error: Error) => void): unknown;
 }
 
-interface Diagnostics {
-  hasSubscribers(channel: string): boolean;
+/** A response whose body is still arriving. */
+interface Incoming extends Body {
+  readonly statusCode: number;
+  readonly headers: Readonly<Record<string, string | string[]>>;
+}
+
+/** The parts of `node:stream` that are used. */
+interface Streams {
+  Readable: { toWeb(body: Body): ReadableStream<Uint8Array> };
+  pipeline(source: Body, decoder: Body, onEnd: () => void): Body;
 }
 
 /** The idle timeout is shorter than a node's, so that no request is sent on a connection that the node is closing. */
 export const POOLING = { keepAlive: true, timeout: 4000 };
 /** Matches the connect timeout of Node's `fetch`. */
 const CONNECT_TIMEOUT_MS = 10_000;
-const DISPATCHERS = [1, 2].map((version) => Symbol.for(`undici.globalDispatcher.${version}`));
+/** Some firewalls reject requests without a user agent. Without Accept-Encoding, a proxy may choose any encoding. */
+const HEADERS = { "user-agent": "node", "accept-encoding": "identity" };
+/** The factory in `node:zlib` for each content encoding. */
+const DECODERS = new Map([
+  ["gzip", "createGunzip"],
+  ["x-gzip", "createGunzip"],
+  ["deflate", "createInflate"],
+  ["br", "createBrotliDecompress"],
+  ["zstd", "createZstdDecompress"],
+]);
+const ENCODINGS_MAX = 5;
 
-/** The transports by module name. All clients share their connections, as they do with `fetch`. */
-const shared = new Map<string, Post>();
-const inspected = new WeakMap<object, boolean>();
-// Wrapped because browsers reject a `fetch` that is called with another object as `this`.
-const withFetch = fetchPost((url, init) => fetch(url, init));
+/** The pools by module name. All clients share their connections, as they do with `fetch`. */
+const shared = new Map<string, Pool>();
 
-/** The default transport: Node's modules where they behave like the platform's `fetch`, and otherwise that `fetch`. */
-export const platformPost: Post = (url, headers, body, onStart) => {
-  const post = isPlainNode() ? pooled(url.startsWith("https:") ? "node:https" : "node:http") : withFetch;
-  return post(url, headers, body, onStart);
-};
+/** Returns the shared pool for a URL's scheme. */
+export function sharedPool(url: string): Pool {
+  const module = url.startsWith("https:") ? "node:https" : "node:http";
+  let pool = shared.get(module);
+  if (pool === undefined) {
+    const http = builtin<HttpModule>(module);
+    pool = { http, agent: withConnectTimeout(new http.Agent(POOLING)) };
+    shared.set(module, pool);
+  }
+  return pool;
+}
 
-/** Returns a transport that sends requests through the agent's connections. */
-export function nodePost(http: HttpModule, agent: () => Agent): Post {
+/** Returns a transport that sends requests through the pool for their URL. */
+export function nodePost(poolFor: (url: string) => Pool): Post {
   return (url, headers, body, onStart) => {
     let request: Outgoing | undefined;
     const reply = new Promise<Reply>((resolve, reject) => {
-      // Some firewalls reject requests without a user agent.
-      const options = { method: "POST", headers: { ...headers, "user-agent": "node" }, agent: agent() };
+      const { http, agent } = poolFor(url);
+      const options = { method: "POST", headers: { ...headers, ...HEADERS }, agent };
       request = http.request(url, options, (incoming) => {
         onStart();
         const status = incoming.statusCode;
         const header = (name: string): string | undefined => incoming.headers[name]?.toString();
         let text = "";
-        incoming.setEncoding("utf8");
-        incoming.on("data", (more) => {
+        const content = decoded(incoming);
+        content.setEncoding("utf8");
+        content.on("data", (more) => {
           text += more;
         });
-        incoming.on("end", () => resolve({ ok: status >= 200 && status < 300, status, text, header }));
-        incoming.on("error", reject);
+        content.on("end", () => resolve({ ok: status >= 200 && status < 300, status, text, header }));
+        content.on("error", reject);
       });
       request.on("error", reject);
       request.end(body);
@@ -77,15 +103,32 @@ export function nodePost(http: HttpModule, agent: () => Agent): Post {
   };
 }
 
-function pooled(module: string): Post {
-  let post = shared.get(module);
-  if (post === undefined) {
-    const http = builtin<HttpModule>(module);
-    const agent = withConnectTimeout(new http.Agent(POOLING));
-    post = nodePost(http, () => agent);
-    shared.set(module, post);
-  }
-  return post;
+/** Returns a `fetch` for streaming calls that uses the pool for their URL. It follows no redirects. */
+export function nodeFetch(poolFor: (url: string) => Pool): Fetch {
+  return async (url, init) => {
+    const body = new Uint8Array(await new Response(init.body).arrayBuffer());
+    const { http, agent } = poolFor(url);
+    const options = { method: init.method, headers: { ...init.headers, ...HEADERS }, signal: init.signal, agent };
+    const incoming = await new Promise<Incoming>((resolve, reject) => {
+      const request = http.request(url, options, resolve);
+      request.on("error", reject);
+      request.end(body);
+    });
+    return new Response(builtin<Streams>("node:stream").Readable.toWeb(decoded(incoming)), {
+      status: incoming.statusCode,
+      headers: Object.entries(incoming.headers).map(([name, value]): [string, string] => [name, String(value)]),
+    });
+  };
+}
+
+/** Decompresses a response, since some proxies ignore Accept-Encoding. Like `fetch`, it ignores unknown encodings. */
+function decoded(incoming: Incoming): Body {
+  const encodings = incoming.headers["content-encoding"]?.toString().toLowerCase().split(",", ENCODINGS_MAX) ?? [];
+  return encodings.reduceRight<Body>((body, encoding) => {
+    const decoder = builtin<Record<string, () => Body>>("node:zlib")[DECODERS.get(encoding.trim()) ?? ""]?.();
+    // The pipeline passes a failure on to the decoder, where the reader sees it.
+    return decoder ? builtin<Streams>("node:stream").pipeline(body, decoder, () => undefined) : body;
+  }, incoming);
 }
 
 function withConnectTimeout(agent: Agent): Agent {
@@ -97,41 +140,4 @@ function withConnectTimeout(agent: Agent): Agent {
     return socket;
   };
   return agent;
-}
-
-/**
- * Returns whether this is Node with unmodified networking. Applications install proxies, CAs, mocks and tracing by
- * replacing or observing the global `fetch`, at any time, and those must apply to the client's requests.
- */
-function isPlainNode(): boolean {
-  const scope = globalThis as { fetch?: object } & Record<symbol, object | undefined>;
-  return (
-    scope.fetch !== undefined &&
-    inspect(scope.fetch, (one) => /internal\/deps\/undici|lazyUndici/.test(String(one)) && hasFiles()) &&
-    DISPATCHERS.every((name) => scope[name] === undefined || inspect(scope[name], isDefaultDispatcher)) &&
-    inspect(builtin<HttpModule>("node:http").request, (one) => String(one).includes("new ClientRequest(")) &&
-    !builtin<Diagnostics>("node:diagnostics_channel").hasSubscribers("undici:request:create")
-  );
-}
-
-function isDefaultDispatcher(dispatcher: object): boolean {
-  const fields = dispatcher as Record<string | symbol, object | undefined>;
-  const name = Object.getOwnPropertySymbols(dispatcher).find(({ description }) => description === "options");
-  const options = name && fields[name];
-  return (
-    dispatcher.constructor.name === "Agent" &&
-    fields.dispatch === Object.getPrototypeOf(dispatcher).dispatch &&
-    options !== undefined &&
-    Object.values(options).every((value) => value === undefined || value === Number.POSITIVE_INFINITY)
-  );
-}
-
-/** Evaluates `test` once per object. */
-function inspect(subject: object, test: (subject: object) => boolean): boolean {
-  let result = inspected.get(subject);
-  if (result === undefined) {
-    result = test(subject);
-    inspected.set(subject, result);
-  }
-  return result;
 }

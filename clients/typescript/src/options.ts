@@ -5,10 +5,10 @@ import { Nodes, type Retry } from "./attempts.js";
 import { durationMs } from "./duration.js";
 import { hasFiles, readText, reloading } from "./files.js";
 import { LeaderSearch } from "./leader.js";
-import { platformPost } from "./node-http.js";
 import { MAIN } from "./placing.js";
 import { type Fetch, fetchPost, type Post } from "./post.js";
 import { defaultAuthorities, type TlsFiles, tlsTransport } from "./tls.js";
+import { plainTransport, type Transport, type TransportName } from "./transport.js";
 
 /** Client options. Omitted options are read from the environment, if there is one, or take their defaults. */
 export interface StatehouseOptions {
@@ -42,8 +42,13 @@ export interface StatehouseOptions {
   /** The actor name recorded with each commit. */
   actor?: string | undefined;
   retry?: { [Name in keyof Retry]?: Retry[Name] | undefined } | undefined;
-  /** Sends the requests. Default: the platform's `fetch`; in Node, its `http` module unless `fetch` has been customized. */
+  /** Sends the requests, in place of `transport`. */
   fetch?: Fetch | undefined;
+  /**
+   * `fetch` sends all requests with the global `fetch`, and `node` with Node's `http` and `https` modules, which need less CPU.
+   * Default: `auto`, which prefers those modules unless it detects that `fetch` has been customized.
+   */
+  transport?: TransportName | undefined;
 }
 
 /** The resolved configuration of a client. */
@@ -176,24 +181,24 @@ export function parsed(text: string): URL | undefined {
   }
 }
 
-function transport(given: StatehouseOptions, addresses: readonly URL[]): Pick<Options, "fetch" | "post"> {
+function transport(given: StatehouseOptions, addresses: readonly URL[]): Transport {
   if (given.fetch) {
     return { fetch: given.fetch, post: fetchPost(given.fetch) };
   }
+  const chosen = given.transport ?? "auto";
   if (given.tls !== undefined) {
     const plain = addresses.find((url) => url.protocol !== "https:");
     if (plain !== undefined) {
       throw new TypeError(`tls is given, but ${plain.origin} is not encrypted; use https://${plain.host}`);
     }
-    return tlsTransport(given.tls, []);
+    return tlsTransport(given.tls, [], chosen);
   }
   const [ca, certificate, key] = ["CA", "CERT", "KEY"].map((name) => variable(`STATEHOUSE_TLS_${name}`) || undefined);
   if ((ca ?? certificate) !== undefined && hasFiles() && addresses.some((url) => url.protocol === "https:")) {
     // The variable may be meant for gRPC clients, while HTTP goes through a proxy with a public certificate.
-    return tlsTransport({ ca, certificate, key }, defaultAuthorities(variable("NODE_EXTRA_CA_CERTS")));
+    return tlsTransport({ ca, certificate, key }, defaultAuthorities(variable("NODE_EXTRA_CA_CERTS")), chosen);
   }
-  // Wrapped because browsers reject a `fetch` that is called with another object as `this`.
-  return { fetch: (input, init) => fetch(input, init), post: platformPost };
+  return plainTransport(chosen);
 }
 
 /** Returns the source of the authorization header. Options override variables, and a token overrides a token file. */

@@ -1,8 +1,10 @@
 /** Transports that take their CA and client certificate from files. Node reads `NODE_EXTRA_CA_CERTS` only at startup. */
 
 import { builtin, readText, reloading } from "./files.js";
-import { type HttpModule, type Incoming, nodePost, POOLING, platformPost } from "./node-http.js";
-import type { Fetch, Post } from "./post.js";
+import { isPlainNode, secureDispatcher } from "./global-fetch.js";
+import { type HttpModule, nodeFetch, nodePost, POOLING } from "./node-http.js";
+import { type Fetch, fetchPost } from "./post.js";
+import { plainTransport, type Transport, type TransportName } from "./transport.js";
 
 /** Paths of PEM files, which are reloaded when they change. */
 export interface TlsFiles {
@@ -14,15 +16,15 @@ export interface TlsFiles {
   key?: string | undefined;
 }
 
-/** The parts of `node:stream` and `node:tls` that are used. */
-interface Streams {
-  Readable: { toWeb(incoming: Incoming): ReadableStream<Uint8Array> };
-}
-
+/** The parts of `node:tls` that are used. */
 interface Tls {
   readonly rootCertificates: readonly string[];
   createSecureContext(options: object): object;
 }
+
+const BYPASSED =
+  "statehouse: the global fetch cannot use the client's TLS files, so the client connects directly. Configure TLS in that " +
+  "fetch or its dispatcher and set transport: 'fetch', or set transport: 'node' to silence this warning.";
 
 /** Returns the CAs that Node's own `fetch` trusts, given the value of `NODE_EXTRA_CA_CERTS`. */
 export function defaultAuthorities(extraFile: string): string[] {
@@ -40,39 +42,68 @@ export function defaultAuthorities(extraFile: string): string[] {
  *
  * @param alsoTrusted PEM certificates to trust in addition to those in `ca`
  */
-export function tlsTransport({ ca, certificate, key }: TlsFiles, alsoTrusted: readonly string[]): { fetch: Fetch; post: Post } {
+export function tlsTransport(
+  { ca, certificate, key }: TlsFiles,
+  alsoTrusted: readonly string[],
+  name: TransportName,
+): Transport {
   if ((certificate === undefined) !== (key === undefined)) {
     throw new TypeError("a client certificate and its key must be given together");
   }
   const https = builtin<HttpModule>("node:https");
   const paths = [ca, certificate, key].filter((path) => path !== undefined);
   // Requests in flight finish on the previous agent, whose connections then time out.
-  const agent = reloading(paths, () => {
+  const current = reloading(paths, () => {
     const secureContext = builtin<Tls>("node:tls").createSecureContext({
       ca: ca && [pem(ca), ...alsoTrusted],
       cert: certificate && pem(certificate),
       key: key && pem(key),
     });
-    return new https.Agent({ ...POOLING, secureContext });
+    return { http: https, agent: new https.Agent({ ...POOLING, secureContext }), dispatcher: secureDispatcher(secureContext) };
   });
-  const streaming: Fetch = async (url, init) => {
-    if (!url.startsWith("https:")) {
-      return fetch(url, init);
+  const plain = plainTransport(name);
+  const direct = { fetch: nodeFetch(current), post: nodePost(current) };
+  // A dispatcher without the files would omit the client certificate, or trust CAs that `ca` excludes.
+  const needsFiles = certificate !== undefined || (ca !== undefined && alsoTrusted.length === 0);
+  // In Deno and Bun, `fetch` has no dispatcher.
+  let isDirect = name === "node" || "Deno" in globalThis || "Bun" in globalThis;
+
+  const bypass: Fetch = async (url, init) => {
+    const response = await direct.fetch(url, init);
+    if (!isDirect) {
+      isDirect = true;
+      console.warn(BYPASSED);
     }
-    const body = new Uint8Array(await new Response(init.body).arrayBuffer());
-    const options = { method: init.method, headers: init.headers, signal: init.signal, agent: agent() };
-    const incoming = await new Promise<Incoming>((resolve, reject) => {
-      const request = https.request(url, options, resolve);
-      request.on("error", reject);
-      request.end(body);
-    });
-    return new Response(builtin<Streams>("node:stream").Readable.toWeb(incoming), {
-      status: incoming.statusCode,
-      headers: Object.entries(incoming.headers).map(([name, value]): [string, string] => [name, String(value)]),
-    });
+    return response;
   };
-  const secure = nodePost(https, agent);
-  return { fetch: streaming, post: (url, ...rest) => (url.startsWith("https:") ? secure : platformPost)(url, ...rest) };
+  const withFiles: Fetch = async (url, init) => {
+    const dispatcher = current().dispatcher();
+    if (name === "auto" && dispatcher === undefined && needsFiles) {
+      return bypass(url, init);
+    }
+    try {
+      return await fetch(url, { ...init, ...(dispatcher && { dispatcher }) } as RequestInit);
+    } catch (error) {
+      if (name === "auto" && isCertificateError(error)) {
+        // The handshake failed, so the request was not sent.
+        return bypass(url, init);
+      }
+      throw error;
+    }
+  };
+  const fetched = { fetch: withFiles, post: fetchPost(withFiles) };
+  const choose = (url: string): Transport => {
+    if (!url.startsWith("https:")) {
+      return plain;
+    }
+    return name !== "fetch" && (isDirect || isPlainNode()) ? direct : fetched;
+  };
+  return { fetch: (url, init) => choose(url).fetch(url, init), post: (url, ...rest) => choose(url).post(url, ...rest) };
+}
+
+function isCertificateError(error: unknown): boolean {
+  const { code, cause } = (error ?? {}) as { code?: string; cause?: { code?: string } };
+  return /CERT|UNABLE_TO_VERIFY/.test(`${code} ${cause?.code}`);
 }
 
 function pem(path: string): string {

@@ -6,7 +6,8 @@ import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import http from "node:http";
 import { test } from "node:test";
 import { promisify } from "node:util";
-import { OutcomeUnknown, Statehouse, Unavailable } from "../src/index.js";
+import { brotliCompressSync, deflateSync, gzipSync } from "node:zlib";
+import { OutcomeUnknown, Statehouse, type StatehouseOptions, Unavailable } from "../src/index.js";
 import { address } from "./common.js";
 import { PATIENT } from "./nodes.js";
 import { server } from "./servers.js";
@@ -14,11 +15,11 @@ import { server } from "./servers.js";
 const DISPATCHER = Symbol.for("undici.globalDispatcher.1");
 
 /** Returns a client whose `health` reports how the request was sent. Only `fetch` sends Sec-Fetch-Mode. */
-async function reporting(): Promise<Statehouse> {
+async function reporting(options: StatehouseOptions = {}): Promise<Statehouse> {
   const addresses = await server(({ headers }, response) => {
     response.end(JSON.stringify({ status: "sec-fetch-mode" in headers ? "fetch" : "http" }));
   });
-  return new Statehouse({ addresses, ...PATIENT });
+  return new Statehouse({ addresses, ...PATIENT, ...options });
 }
 
 test("a replaced or traced fetch, a custom dispatcher and a patched http module are respected", async (t) => {
@@ -45,6 +46,48 @@ test("a replaced or traced fetch, a custom dispatcher and a patched http module 
   assert.equal(await db.health(), "fetch");
   patched.mock.restore();
   assert.equal(await db.health(), "http");
+});
+
+test("an explicit transport overrides the detection", async (t) => {
+  assert.equal(await (await reporting({ transport: "fetch" })).health(), "fetch");
+  t.mock.method(globalThis, "fetch", () => assert.fail("fetch was called"));
+  assert.equal(await (await reporting({ transport: "node" })).health(), "http");
+  assert.throws(() => new Statehouse({ transport: "http" as "node" }), /must be 'auto', 'fetch' or 'node'/);
+});
+
+test("calls and streams work through a proxy that always compresses", async () => {
+  const node = await address();
+  const twice = (body: Buffer): Buffer => brotliCompressSync(gzipSync(body));
+  const encoders = { gzip: gzipSync, deflate: deflateSync, br: brotliCompressSync, "GZIP, br": twice };
+  const accepted = new Set<string | undefined>();
+  for (const [encoding, encode] of Object.entries(encoders)) {
+    const addresses = await server((request, response) => {
+      accepted.add(request.headers["accept-encoding"]);
+      const forwarded = http.request(
+        `http://${node}${request.url}`,
+        { method: "POST", headers: request.headers },
+        async (reply) => {
+          response.writeHead(reply.statusCode ?? 500, { "content-encoding": encoding });
+          response.end(encode(Buffer.concat(await reply.toArray())));
+        },
+      );
+      request.pipe(forwarded);
+    });
+    const db = new Statehouse({ addresses, namespace: `test-${crypto.randomUUID()}`, transport: "node", ...PATIENT });
+    const { commitTs } = await db.put("ada", "plan", 1);
+    await assert.rejects(db.put("ada", "plan", 2, { ifVersion: 0 }), { code: "CONFLICT" });
+    const replayed = [];
+    for await (const event of db.replay("ada")) {
+      replayed.push(event.commitTs);
+    }
+    assert.deepEqual(replayed, [commitTs]);
+  }
+  assert.deepEqual([...accepted], ["identity"]);
+});
+
+test("a write whose compressed response is corrupt has an unknown outcome", async () => {
+  const addresses = await server((_, response) => response.writeHead(200, { "content-encoding": "gzip" }).end("{}"));
+  await assert.rejects(new Statehouse({ addresses, timeoutMs: 300 }).put("ada", "plan", 1), OutcomeUnknown);
 });
 
 test("clients share connections, and decode characters that span chunks", async () => {
