@@ -6,7 +6,9 @@ import sys
 import pytest
 
 PROGRAM = """
-import asyncio, multiprocessing, sys
+import asyncio, multiprocessing, os, sys
+if "no hooks" in sys.argv[3]:
+    os.register_at_fork = lambda **hooks: None
 from statehouse import AsyncClient
 
 db = AsyncClient(sys.argv[1], namespace=sys.argv[2])
@@ -14,7 +16,7 @@ db = AsyncClient(sys.argv[1], namespace=sys.argv[2])
 def work():
     print("worker read", asyncio.run(db.get("ada", "plan")).exists, flush=True)
 
-if sys.argv[3] == "warm":
+if "warm" in sys.argv[3]:
     asyncio.run(db.get("ada", "plan"))
 worker = multiprocessing.get_context("fork").Process(target=work)
 worker.start()
@@ -23,7 +25,14 @@ worker.kill()
 """
 
 
-@pytest.mark.parametrize(("parent", "expected"), [("cold", "worker read False"), ("warm", "first call after the fork")])
+@pytest.mark.parametrize(
+    ("parent", "expected"),
+    [
+        ("cold", "worker read False"),
+        ("warm", "first call after the fork"),
+        ("warm, no hooks", "first call after the fork"),
+    ],
+)
 def test_a_forked_asyncio_worker_works_or_names_the_remedy(
     address: str, namespace: str, parent: str, expected: str
 ) -> None:

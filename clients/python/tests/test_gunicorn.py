@@ -1,4 +1,4 @@
-"""Real gunicorn with --preload: the client is created in the master and used in forked workers."""
+"""Real gunicorn and gevent: the client is created before the workers are forked or monkey patched."""
 
 import os
 import subprocess
@@ -40,7 +40,43 @@ async def asgi(scope, receive, send):
         await send({"type": "http.response.body", "body": b"counted"})
 """
 
-WORKERS = {"sync": ["shop:wsgi"], "uvicorn": ["--worker-class=uvicorn_worker.UvicornWorker", "shop:asgi"]}
+PATCHED_LATE = """
+import sys
+from statehouse import Client, Retry, _wire
+from wire import open_stream, wait_for
+
+# A wait that blocks all greenlets outlasts the test.
+db = Client(sys.argv[1], namespace=sys.argv[2], timeout=3600, retry=Retry(try_timeout=3600))
+if sys.argv[3] == "warm":
+    open_stream(db)
+
+import gevent.monkey
+gevent.monkey.patch_all()
+
+def together(work):
+    gevent.joinall([gevent.spawn(work, f"k{number}") for number in range(8)], raise_error=True)
+
+streams = [open_stream(db), open_stream(db, _wire.READ_STREAM)]
+together(lambda key: db.put("ada", key, 1))
+with db.transaction() as transaction:
+    together(lambda key: transaction.get("ada", key))
+assert all(stream.is_ready for stream in streams)
+
+held = db.leases("a").acquire("printer")
+waiting = gevent.spawn(db.leases("b").acquire, "printer", wait=3600)
+wait_for(lambda: db.query("lease.get", {"resource": "printer"})["waiting"])
+db.leases("a").release(held)
+assert waiting.get()
+
+assert len(list(db.replay("ada"))) == 8
+db.close()
+"""
+
+WORKERS = {
+    "sync": ["shop:wsgi"],
+    "gevent": ["--worker-class=gevent", "shop:wsgi"],
+    "uvicorn": ["--worker-class=uvicorn_worker.UvicornWorker", "shop:asgi"],
+}
 REQUESTS = 20
 
 
@@ -50,7 +86,9 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     folder = tmp_path_factory.mktemp("gunicorn")
     install = ["uv", "pip", "install", "--quiet", f"--python={sys.executable}", f"--target={folder}"]
     environment = {**os.environ, "UV_SYSTEM_CERTS": "1"}
-    subprocess.run([sys.executable, "-m", *install, "gunicorn", "uvicorn-worker"], env=environment, check=True)
+    subprocess.run(
+        [sys.executable, "-m", *install, "gunicorn", "uvicorn-worker", "gevent"], env=environment, check=True
+    )
     (folder / "shop.py").write_text(APPLICATION)
     return folder
 
@@ -88,6 +126,13 @@ def test_preloaded_workers_commit(folder: Path, db: Client, address: str, worker
     with gunicorn(folder, worker, **variables) as url, ThreadPoolExecutor(4) as pool:
         assert list(pool.map(fetch, [url] * REQUESTS)) == [b"counted"] * REQUESTS
     assert db.get("shop", "hits").value == REQUESTS
+
+
+@pytest.mark.parametrize("state", ["cold", "warm"])
+def test_client_created_before_the_monkey_patch_yields(folder: Path, address: str, namespace: str, state: str) -> None:
+    command = [sys.executable, "-c", PATCHED_LATE, address, namespace, state]
+    environment = {**os.environ, "PYTHONPATH": str(Path(__file__).parent)}
+    subprocess.run(command, cwd=folder, env=environment, check=True, timeout=180)
 
 
 def test_an_asyncio_call_in_the_master_fails_with_the_remedy(folder: Path, address: str) -> None:

@@ -8,7 +8,7 @@ import grpc
 import pytest
 from relay import Relay
 
-from statehouse import Client, Unavailable
+from statehouse import Client, Unavailable, _wire
 
 
 @pytest.fixture(autouse=True)
@@ -55,6 +55,27 @@ def test_members_are_asked_for_again_sooner_only_after_a_failure_that_may_pass(
         first = db.put("ada", "plan", 1)
         relay.close()
         assert db.put("ada", "plan", 2).commit_ts > first.commit_ts
+
+
+@pytest.mark.parametrize("follow_leader", [True, False])
+@pytest.mark.parametrize(("drops", "leaves"), [(5, False), (1000, True)])
+def test_proxy_is_bypassed_only_if_it_keeps_dropping_a_call(
+    address: str, namespace: str, monkeypatch: pytest.MonkeyPatch, follow_leader: bool, drops: int, leaves: bool
+) -> None:
+    monkeypatch.setattr("statehouse.sync._calls.pause", lambda _: None)
+    with Relay(address) as relay, Client(relay.address, namespace=namespace, follow_leader=follow_leader) as db:
+        db.put("ada", "plan", 1)
+        call, dialed = db._calls.connections.call, []
+
+        def dropping(target: str, method: _wire.Method, request: Any, timeout: float) -> Any:
+            dialed.append(target)
+            if target == relay.address and len(dialed) <= drops:
+                raise grpc.aio.AioRpcError(grpc.StatusCode.UNAVAILABLE, (), (), "GOAWAY received")
+            return call(target, method, request, timeout)
+
+        monkeypatch.setattr(db._calls.connections, "call", dropping)
+        assert db.put("ada", "plan", 2).versions == (2,)
+        assert (set(dialed) != {relay.address}) == leaves
 
 
 def test_a_watch_alone_learns_of_another_address(address: str, namespace: str) -> None:

@@ -144,12 +144,14 @@ def test_no_stream_is_opened_before_a_unary_call_has_succeeded(db, monkeypatch):
         assert streams.exchange(db.options.addresses[0], _wire.GET_STATE, _wire.GET_STATE.request(), 1) is None
 
 
-def test_commit_whose_response_is_lost_is_applied_once(db, monkeypatch):
+def test_commit_whose_response_is_lost_is_applied_once(db, monkeypatch, caplog):
     open_stream(db)
     # The stream fails on receiving the response.
     monkeypatch.setattr(_http2.Call, "_complete_messages", lambda call: 1 / 0 if call._messages else [])
     assert db.put("ada", "plan", 1).replayed
     assert db.get("ada", "plan").version == 1
+    [logged] = [record for record in caplog.records if record.name == "statehouse.transport"]
+    assert (logged.levelname, logged.exc_info[0]) == ("WARNING", ZeroDivisionError)
 
 
 def test_proxy_without_streams_gets_unary_calls(address, namespace, streamed):
@@ -197,6 +199,8 @@ def test_stream_follows_the_token_file_and_reports_revocation(guarded, namespace
 
 FORKING = """
 import os, sys
+if sys.argv[3] == "no hooks":
+    os.register_at_fork = lambda **hooks: None
 from statehouse import Client
 from wire import open_stream
 
@@ -208,12 +212,17 @@ if os.fork() == 0:
     db.close()
     os._exit(0)
 assert os.wait()[1] == 0
-assert open_stream(db) is inherited and db.put("ada", "parent", 1)
+if os.fork() == 0:
+    db.close()
+    os._exit(0)
+assert os.wait()[1] == 0
+assert db.put("ada", "parent", 1) and open_stream(db) is inherited
 """
 
 
-def test_forked_child_opens_its_own_stream(db):
-    command = [sys.executable, "-c", FORKING, db.options.addresses[0], db.options.namespace]
+@pytest.mark.parametrize("hooks", ["hooks", "no hooks"])
+def test_forked_child_opens_its_own_stream(db, hooks):
+    command = [sys.executable, "-c", FORKING, db.options.addresses[0], db.options.namespace, hooks]
     subprocess.run(command, cwd=Path(__file__).parent, check=True, timeout=300)
     assert list(db.keys("ada")) == ["child", "parent"]
 

@@ -15,6 +15,9 @@ from .options import Retry
 
 _DEFAULT_ADDRESSES = ("localhost:50051", "127.0.0.1:50051")
 
+_RECONNECT_SECONDS = 2.0
+"""The total backoff after which an address that keeps dropping a call counts as down."""
+
 
 class Nodes:
     """The node addresses that a client's calls share.
@@ -102,10 +105,18 @@ class Attempts:
         self._round: list[str] = []
         self._rounds = 0
         self._wait = 0.0
+        self._backed_off = 0.0
+        self._is_dropped_at: dict[str, bool] = {}
         self._attempts = 0
         self._last = ""
         self.is_in_doubt: bool = False
         self._end: StatehouseError | None = None
+
+    @property
+    def needs_other_nodes(self) -> bool:
+        """Whether to try addresses that were not configured. A dropped call is routine, and no reason to bypass a proxy."""
+        limit = min(_RECONNECT_SECONDS, self._call.timeout / 4)
+        return not any(self._is_dropped_at.values()) or self._backed_off >= limit
 
     def left(self, now: float) -> float:
         """Returns the seconds that remain until the call's deadline."""
@@ -127,6 +138,7 @@ class Attempts:
             return Raise(self._end)
         if self._wait > 0:
             seconds, self._wait = min(self._wait, left), 0.0
+            self._backed_off += seconds
             return Wait(seconds)
         self._round = self._round or self._nodes.in_order()
         return Send(self._round[0], min(self._call.try_timeout, left))
@@ -138,6 +150,7 @@ class Attempts:
     def failed(self, address: str, verdict: Verdict) -> None:
         """Records an attempt that got an error or no response."""
         self._attempts += 1
+        self._is_dropped_at[address] = verdict.is_dropped
         if not (verdict.is_vague and self._last):
             # A vague failure, such as an attempt cut short by the deadline, must not hide an earlier cause.
             self._last = f"{address}: {verdict.message}"

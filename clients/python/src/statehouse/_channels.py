@@ -1,9 +1,9 @@
 """Channel options and TLS credentials, shared by the blocking and the asyncio client."""
 
+import logging
 import os
 import re
 import ssl
-from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -11,6 +11,8 @@ import grpc
 
 from . import _addresses, _text
 from .options import File, Tls
+
+_log = logging.getLogger("statehouse.transport")
 
 _RESPONSE_BYTES_MAX = 64 << 20
 
@@ -61,9 +63,11 @@ class Credentials:
         """Returns the same object until the files change; None for plaintext connections."""
         stamps = self._stamp()
         if stamps != self._stamps:
-            # During a rotation a file may be missing or empty.
-            with suppress(OSError, ValueError):
+            try:
                 self._loaded, self._stamps = self._load(), stamps
+            except (OSError, ValueError) as error:
+                # During a rotation a file may be missing or empty.
+                _log.debug("cannot reload the TLS files; keeping the previous ones: %s", error)
         return self._loaded
 
     def _stamp(self) -> list[_text.Stamp]:

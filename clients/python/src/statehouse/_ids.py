@@ -5,7 +5,8 @@ import threading
 import time
 
 _COUNTER_BITS = 12
-_lock = threading.Lock()
+# Reentrant, because a signal handler may call the client.
+_lock = threading.RLock()
 _last = 0
 
 

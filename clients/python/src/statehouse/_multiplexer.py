@@ -4,6 +4,8 @@ Callers write to the socket themselves, and a daemon thread connects and reads. 
 costs several times as much CPU.
 """
 
+import logging
+import os
 import selectors
 import socket
 import ssl
@@ -14,9 +16,12 @@ from contextlib import suppress
 from typing import Any
 
 from . import _channels, _http2
+from ._locks import call_locked
 from ._tokens import Metadata
 from ._wire import Method
 from .options import Tls
+
+_log = logging.getLogger("statehouse.transport")
 
 Deliver = Callable[[Any | None], None]
 """Receives the response on the reader thread, or None if the stream ended first. Must not block."""
@@ -29,9 +34,6 @@ _FLUSH_SECONDS = 1.0
 _BATCH_MAX = 32
 _RECEIVE_BYTES = 1 << 16
 _WOULD_BLOCK = (BlockingIOError, ssl.SSLWantReadError, ssl.SSLWantWriteError)
-
-# Unlike epoll and kqueue, these have no descriptor that a forked child would share.
-_Selector = getattr(selectors, "PollSelector", selectors.SelectSelector)
 
 
 class Multiplexer:
@@ -49,7 +51,11 @@ class Multiplexer:
         self._method = method
         self._can_batch = "batch" in method.request.DESCRIPTOR.fields_by_name
         self._call = _http2.Call("https" if tls else "http", address, method.path, metadata)
-        self._lock = threading.Lock()
+        self._address = address
+        self._pid = os.getpid()
+        self._lock = threading.RLock()
+        # SSLSocket.shutdown would turn off encryption for a concurrent write, and gevent may replace the class later.
+        self._shutdown = socket.socket.shutdown
         self._socket: socket.socket | None = None
         self._queued: dict[int, Any] = {}
         self._waiting: dict[int, Deliver] = {}
@@ -66,37 +72,14 @@ class Multiplexer:
 
     def enqueue(self, request: Any, deliver: Deliver) -> bool:
         """Numbers a request and queues it for `flush`. Returns False if the stream cannot take it."""
-        if threading.get_ident() == self._reader.ident or not self._lock.acquire(timeout=_ENQUEUE_SECONDS):
+        if threading.get_ident() == self._reader.ident:
             return False
-        try:
-            if not self.is_ready:
-                return False
-            request.number = self._number = self._number + 1
-            self._waiting[request.number] = deliver
-            self._queued[request.number] = request
-            return True
-        finally:
-            self._lock.release()
+        return call_locked(self._lock, _ENQUEUE_SECONDS, lambda: self._enqueue(request, deliver), self._on_busy)
 
     def flush(self, due: Any) -> None:
         """If `due` is still queued, sends all queued requests with one write. Never blocks on the network."""
-        if due.number not in self._queued or not self._lock.acquire(timeout=_FLUSH_SECONDS):
-            return
-        try:
-            queued, self._queued = list(self._queued.values()), {}
-            if len(queued) > 1 and self._can_batch and self.has_extensions:
-                starts = range(0, len(queued), _BATCH_MAX)
-                queued = [self._method.request(batch=queued[start : start + _BATCH_MAX]) for start in starts]
-            for request in queued:
-                self._call.send(request.SerializeToString())
-            self._write()
-        except BaseException as error:
-            # After an interruption, too, it is unknown which bytes were written.
-            self.close()
-            if not isinstance(error, OSError):
-                raise
-        finally:
-            self._lock.release()
+        if due.number in self._queued:
+            call_locked(self._lock, _FLUSH_SECONDS, self._flush, self._on_busy)
 
     def abandon(self, request: Any) -> None:
         """Stops waiting for a response. The request may have been sent."""
@@ -108,36 +91,77 @@ class Multiplexer:
         self._is_retired = True
 
     def close(self) -> None:
-        """Ends the stream, which fails the requests in flight."""
+        """Ends the stream, which fails the requests in flight. In a forked child, the parent's stream stays open."""
         self._is_retired = True
-        if self._socket is not None:
-            # This wakes the reader. SSLSocket.shutdown would also turn off encryption for a concurrent write.
-            with suppress(OSError):
-                socket.socket.shutdown(self._socket, socket.SHUT_RDWR)
+        if self._socket is None:
+            return
+        # The reader may have closed the socket already.
+        with suppress(OSError):
+            if os.getpid() == self._pid:
+                # This wakes the reader.
+                self._shutdown(self._socket, socket.SHUT_RDWR)
+            else:
+                self.is_closed = True
+                self._socket.close()
 
-    def release_after_fork(self) -> None:
-        """Closes the child's copy of the socket, which leaves the parent's connection open."""
-        if self._socket is not None:
-            self._socket.close()
+    def _enqueue(self, request: Any, deliver: Deliver) -> bool:
+        if not self.is_ready:
+            return False
+        request.number = self._number = self._number + 1
+        self._waiting[request.number] = deliver
+        self._queued[request.number] = request
+        return True
+
+    def _on_busy(self) -> bool:
+        """Retires the stream, so that later calls do not wait for the lock too."""
+        self.retire()
+        _log.debug("the stream to %s is blocked and will be replaced", self._address)
+        return False
+
+    def _flush(self) -> None:
+        try:
+            queued, self._queued = list(self._queued.values()), {}
+            if len(queued) > 1 and self._can_batch and self.has_extensions:
+                starts = range(0, len(queued), _BATCH_MAX)
+                queued = [self._method.request(batch=queued[start : start + _BATCH_MAX]) for start in starts]
+            for request in queued:
+                self._call.send(request.SerializeToString())
+            self._write()
+        except BaseException as error:
+            # After an interruption, too, it is unknown which bytes were written.
+            self.close()
+            # A signal handler's TimeoutError is an OSError as well, but has no error number.
+            if not isinstance(error, OSError) or error.errno is None:
+                raise
+            self._report(error)
 
     def _write(self) -> None:
         """Writes what the socket accepts. The reader writes the rest when it next wakes."""
         output = self._call.output
         try:
-            while output and self._socket is not None:
-                del output[: self._socket.send(output)]
+            # gevent's TLS socket returns 0 when it would block.
+            while output and self._socket is not None and (sent := self._socket.send(output)):
+                del output[:sent]
         except _WOULD_BLOCK:
             pass
 
+    def _report(self, error: Exception) -> None:
+        """Logs a failure of the stream. Network errors are routine, and unary calls report those that persist."""
+        is_routine = isinstance(error, OSError) and not isinstance(error, ssl.SSLCertVerificationError)
+        level = logging.DEBUG if is_routine else logging.WARNING
+        _log.log(level, "the stream to %s failed; falling back to unary calls", self._address, exc_info=error)
+
     def _run(self, address: str, tls: Tls | None) -> None:
         try:
-            # Whatever the failure is, unary calls will report it.
-            with suppress(Exception):
-                self._socket = _connect(address, tls)
-                with self._lock:
-                    self._call.send(b"")
-                    self._write()
-                self._read(self._socket)
+            self._socket = _connect(address, tls)
+            with self._lock:
+                self._call.send(b"")
+                self._write()
+            self._read(self._socket)
+        except Exception as error:
+            # Closing a stream ends its reader with an OSError.
+            if self._waiting or not (self._is_retired and isinstance(error, OSError)):
+                self._report(error)
         finally:
             with self._lock:
                 self._is_retired = self.is_closed = True
@@ -148,7 +172,8 @@ class Multiplexer:
                 deliver(None)
 
     def _read(self, connection: socket.socket) -> None:
-        with _Selector() as selector:
+        # Unlike epoll and kqueue, these have no descriptor that a forked child would share.
+        with getattr(selectors, "PollSelector", selectors.SelectSelector)() as selector:
             selector.register(connection, selectors.EVENT_READ)
             while not self._is_finished():
                 # TLS may hold decrypted bytes that the selector cannot see.
@@ -192,9 +217,11 @@ class Multiplexer:
                     answered.append((deliver, response))
         if self._call.is_draining or self._call.is_over:
             self.retire()
-        # The next read fails too, and the responses so far are still valid.
-        with suppress(OSError):
+        try:
             self._write()
+        except OSError as error:
+            # The next read fails too, and the responses so far are still valid.
+            self._report(error)
         return answered
 
 

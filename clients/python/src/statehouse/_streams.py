@@ -3,6 +3,7 @@
 A stream is only an optimization. Calls are unary until it is ready, and whenever it cannot serve them.
 """
 
+import logging
 import os
 import threading
 import time
@@ -13,12 +14,15 @@ from typing import Any
 
 import grpc
 
-from . import _channels, _verdict, _wire
+from . import _channels, _fork, _verdict, _wire
+from ._locks import call_locked
 from ._multiplexer import Multiplexer
 from ._tokens import Bearer
 from ._verdict import Kind, Verdict
 from ._wire import Method
 from .options import Options
+
+_log = logging.getLogger("statehouse.transport")
 
 _CALLS_BEFORE_OPENING = 4
 """A client that makes only a few calls does not pay for a second connection."""
@@ -110,7 +114,8 @@ class Streams:
         self._is_enabled = options.follow_leader
         self._tls = options.tls
         self._bearer = bearer
-        self._lock = threading.Lock()
+        self._epoch = _fork.epoch()
+        self._lock = threading.RLock()
         self._slots: dict[tuple[str, str], _Slot] = {}
         self._opened: list[Multiplexer] = []
         weakref.finalize(self, _close, self._opened)
@@ -121,16 +126,13 @@ class Streams:
         form = _FORMS.get(method.path)
         if form is None or not self._is_enabled or not _is_streamable(method, request):
             return None
+        if self._epoch != _fork.epoch():
+            self.reset()
         kind, field = form
         slot = self._slots.get((address, kind.path)) or self._slots.setdefault((address, kind.path), _Slot())
         stream = slot.stream
         if stream is None or not stream.is_ready or stream.metadata != self._bearer.metadata():
-            # Never waits, because a signal handler may have interrupted the holder.
-            if self._lock.acquire(blocking=False):
-                try:
-                    self._prepare(address, kind, slot)
-                finally:
-                    self._lock.release()
+            call_locked(self._lock, 0, lambda: self._prepare(address, kind, slot), lambda: None)
             return None
         if method is _wire.GET_STATES and not stream.has_extensions:
             return None
@@ -155,7 +157,8 @@ class Streams:
         try:
             slot.stream = Multiplexer(address, kind, self._tls, metadata)
         except RuntimeError:
-            # No thread can be started, for example while the interpreter exits.
+            # This happens, for example, while the interpreter exits.
+            _log.debug("cannot start the reader of a stream to %s; calls stay unary", address, exc_info=True)
             slot.paused_until = now + _PAUSE_SECONDS
             return
         self._opened[:] = [*(one for one in self._opened if not one.is_closed), slot.stream]
@@ -167,12 +170,11 @@ class Streams:
         self._is_enabled = False
         _close(self._opened)
 
-    def reset_after_fork(self) -> None:
-        """Forgets the parent's streams, whose reader threads the child does not have."""
-        for stream in self._opened:
-            stream.release_after_fork()
-        self._opened.clear()
-        self._lock, self._slots = threading.Lock(), {}
+    def reset(self) -> None:
+        """Drops the streams of an earlier epoch, whose readers are gone or cannot wake the callers."""
+        _close(self._opened)
+        self._lock, self._slots = threading.RLock(), {}
+        self._epoch = _fork.epoch()
 
 
 def _is_streamable(method: Method, request: Any) -> bool:
@@ -193,8 +195,9 @@ _instances: weakref.WeakSet[Streams] = weakref.WeakSet()
 
 
 def _after_fork() -> None:
+    """Releases the inherited sockets even if the child makes no call."""
     for streams in _instances:
-        streams.reset_after_fork()
+        streams.reset()
 
 
 if hasattr(os, "register_at_fork"):

@@ -1,8 +1,11 @@
 """The access token of a client, reloaded when its file changes."""
 
+import logging
 import re
 
 from . import _text
+
+_log = logging.getLogger("statehouse.transport")
 
 _JSON = re.compile(r'^\{.*"token"\s*:\s*"([^"]+)".*\}$', re.DOTALL)
 """The output of `statehousectl token create --json`."""
@@ -33,7 +36,8 @@ class Bearer:
             return metadata
         try:
             token = bare(_text.read(self._file))
-        except (OSError, ValueError):
+        except (OSError, ValueError) as error:
+            _log.debug("cannot reload %s; keeping the previous token: %s", self._file, error)
             return metadata
         if re.fullmatch("[!-~]+", token):
             metadata = _metadata(token)

@@ -50,6 +50,11 @@ class Verdict:
         """
         return self.is_silence or self.message == _CAUSES["Connection refused"]
 
+    @property
+    def is_dropped(self) -> bool:
+        """Whether an established connection ended the call, as happens when a proxy recycles it with GOAWAY."""
+        return self.kind is Kind.DOUBT and self.code in ("UNAVAILABLE", "CANCELLED", "INTERNAL")
+
     def refusal(self) -> Refused:
         """Returns the exception to raise to the caller."""
         return _CLASSES.get(self.code, Refused)(self.message, self.code, self.details)

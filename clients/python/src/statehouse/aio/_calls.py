@@ -1,5 +1,6 @@
 """Sends requests, with retries and failover, within each call's timeout."""
 
+import logging
 import math
 import time
 from collections.abc import Awaitable, Callable, Iterable
@@ -20,6 +21,8 @@ from ..values import Entry
 from ._io import Connections, Interrupted, RpcError, is_wanted, pause
 from ._leader import AsyncLeaderSearch
 from ._members import AsyncMembers
+
+_log = logging.getLogger("statehouse.transport")
 
 # The client allows this multiple of a server-side wait, because the node stops waiting when a tenth of the timeout
 # is left.
@@ -182,6 +185,7 @@ class AsyncCalls:
                 response = await self.connections.call(address, method, request, limit)
             except RpcError as failure:
                 verdict = _verdict.of_failure(failure)
+                _log.debug("%s failed at %s with %s: %s", method.name, address, verdict.code, verdict.message)
                 attempts.failed(address, verdict)
                 if recover is not None and verdict.kind is _verdict.Kind.REFUSED:
                     await self._recover(attempts, recover, verdict.refusal())
@@ -290,7 +294,8 @@ class AsyncCalls:
                 case Send(address, timeout):
                     return address, timeout
                 case Wait(seconds):
-                    await self._members.search(attempts.left(time.monotonic()) - seconds)
+                    if attempts.needs_other_nodes:
+                        await self._members.search(attempts.left(time.monotonic()) - seconds)
                     await pause(seconds)
                 case Raise(error):
                     raise error

@@ -4,6 +4,7 @@
 """
 
 import asyncio
+import logging
 import time
 from collections.abc import Awaitable, Callable, Coroutine, Iterable
 from contextlib import asynccontextmanager
@@ -26,6 +27,8 @@ from ..options import Options
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator
+
+_log = logging.getLogger("statehouse.transport")
 
 RpcError = grpc.RpcError
 
@@ -149,7 +152,7 @@ async def _streamed(exchange: Exchange, timeout: float) -> Any | None:
     loop = asyncio.get_running_loop()
     woken = loop.create_future()
     responses: list[Any] = []
-    timer: asyncio.Handle
+    timer: asyncio.Handle | None = None
 
     def wake() -> None:
         if not woken.done():
@@ -160,26 +163,26 @@ async def _streamed(exchange: Exchange, timeout: float) -> Any | None:
         try:
             loop.call_soon_threadsafe(wake)
         except RuntimeError:
-            # The loop was closed while the request was in flight.
-            pass
+            _log.debug("dropped a response because its event loop is closed")
 
     def send() -> None:
         nonlocal timer
-        exchange.flush()
         # The timeout starts only now, because the application may have blocked the loop since the request was queued.
         timer = loop.call_later(timeout - exchange.linger, wake)
+        exchange.flush()
 
-    if not exchange.stream.enqueue(exchange.request, deliver):
-        return None
-    # The requests of all tasks that run in this iteration of the loop are sent together.
-    timer = loop.call_later(exchange.linger, send) if exchange.linger else loop.call_soon(send)
     try:
+        if not exchange.stream.enqueue(exchange.request, deliver):
+            return None
+        # The requests of all tasks that run in this iteration of the loop are sent together.
+        timer = loop.call_later(exchange.linger, send) if exchange.linger else loop.call_soon(send)
         await woken
-    except asyncio.CancelledError:
+    except BaseException:
         exchange.stream.abandon(exchange.request)
         raise
     finally:
-        timer.cancel()
+        if timer is not None:
+            timer.cancel()
     if not responses:
         raise exchange.timed_out()
     return exchange.result(responses[0])
@@ -271,7 +274,7 @@ async def _proceed(doing: "asyncio.Future[T]", undo: Callable[[T], Awaitable[obj
             await undo(done)
     except StatehouseError:
         # No caller is left to report to; a grant that cannot be undone expires.
-        pass
+        _log.debug("cannot complete or undo the operation of a canceled task", exc_info=True)
 
 
 async def result_of(effect: Callable[[], Any]) -> Any:

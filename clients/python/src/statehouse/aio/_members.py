@@ -1,5 +1,6 @@
 """Discovers the other cluster members, for failover when none of the configured addresses responds."""
 
+import logging
 import time
 from typing import Any
 
@@ -7,6 +8,8 @@ from .. import _addresses, _wire
 from .._attempts import Nodes
 from ..options import Options
 from ._io import Connections, RpcError
+
+_log = logging.getLogger("statehouse.transport")
 
 _LEARN_SECONDS = 60.0
 _RETRY_FIRST_SECONDS = 1.0
@@ -39,6 +42,7 @@ class AsyncMembers:
         try:
             status = await self._status(address)
         except RpcError as error:
+            _log.debug("cannot get the member list from %s: %s", address, error)
             if error.code().name in _TRANSIENT:
                 self._due = time.monotonic() + self._retry
                 self._retry = min(2 * self._retry, _LEARN_SECONDS)
@@ -62,9 +66,11 @@ class AsyncMembers:
             try:
                 status = await self._status(address, seconds)
                 is_member = (status.cluster_id, status.node_id) == (self._cluster, name)
-            except RpcError:
+            except RpcError as error:
+                _log.debug("cannot reach member %s at %s: %s", name, address, error)
                 is_member = False
             if is_member:
+                _log.info("failing over to member %s at its advertised address %s", name, address)
                 self._nodes.add(address)
             else:
                 self._spare.append((name, address))

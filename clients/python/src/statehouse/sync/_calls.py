@@ -1,6 +1,7 @@
 # Made from aio/_calls.py by tools/make_sync.py; change that one.
 """Sends requests, with retries and failover, within each call's timeout."""
 
+import logging
 import math
 import time
 from collections.abc import Callable, Iterable
@@ -21,6 +22,8 @@ from ..values import Entry
 from ._io import Connections, Interrupted, RpcError, is_wanted, pause
 from ._leader import LeaderSearch
 from ._members import Members
+
+_log = logging.getLogger("statehouse.transport")
 
 # The client allows this multiple of a server-side wait, because the node stops waiting when a tenth of the timeout
 # is left.
@@ -183,6 +186,7 @@ class Calls:
                 response = self.connections.call(address, method, request, limit)
             except RpcError as failure:
                 verdict = _verdict.of_failure(failure)
+                _log.debug("%s failed at %s with %s: %s", method.name, address, verdict.code, verdict.message)
                 attempts.failed(address, verdict)
                 if recover is not None and verdict.kind is _verdict.Kind.REFUSED:
                     self._recover(attempts, recover, verdict.refusal())
@@ -291,7 +295,8 @@ class Calls:
                 case Send(address, timeout):
                     return address, timeout
                 case Wait(seconds):
-                    self._members.search(attempts.left(time.monotonic()) - seconds)
+                    if attempts.needs_other_nodes:
+                        self._members.search(attempts.left(time.monotonic()) - seconds)
                     pause(seconds)
                 case Raise(error):
                     raise error

@@ -3,19 +3,22 @@
 `aio/_io.py` is the asyncio counterpart.
 """
 
+import sys
 import threading
 import time
 from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor, wait
-from contextlib import contextmanager, suppress
-from functools import partial
+from contextlib import AbstractContextManager, contextmanager
+from functools import cache, partial
+from importlib import import_module
 from inspect import iscoroutine
-from queue import Empty, SimpleQueue
-from typing import Any, Generic, TypeVar
+from typing import Any, Generic, NoReturn, TypeVar
 
 import grpc
 
+from .. import _fork
 from .._channels import Credentials, channel_options, is_connect_failure, is_denied
+from .._locks import call_locked
 from .._streams import Exchange, Streams
 from .._tokens import Bearer, Metadata
 from .._wire import Method
@@ -31,8 +34,9 @@ class Silence(Exception):
     """Raised when a stream read times out."""
 
 
-Lock = threading.Lock
-"""The mutex type of this client."""
+def Lock() -> AbstractContextManager[object]:
+    """Returns a mutex of this client. The type is looked up late, because gevent may replace it after the import."""
+    return threading.Lock()
 
 
 class Connections:
@@ -47,7 +51,8 @@ class Connections:
         self._try_timeout = options.retry.try_timeout
         self._bearer = Bearer(options.token, options.token_file)
         self.streams: Streams = Streams(options, self._bearer)
-        self._lock = threading.Lock()
+        # Reentrant, because a signal handler may call the client.
+        self._lock = threading.RLock()
         self._channels: dict[str, grpc.Channel] = {}
         self._calls: dict[tuple[str, str], Any] = {}
         self._opened_with: dict[str, grpc.ChannelCredentials | None] = {}
@@ -82,6 +87,8 @@ class Connections:
             method.path, method.request.SerializeToString, method.response.FromString
         )
         metadata = self._bearer.metadata()
+        if self._watchdog.epoch != _fork.epoch():
+            self._watchdog = _Watchdog()
         return Stream(
             opened(request, metadata=metadata), self._watchdog, partial(self._stream_failed, address, metadata)
         )
@@ -103,6 +110,7 @@ class Connections:
                 self._calls = {}
 
     def _channel(self, address: str) -> grpc.Channel:
+        _cooperate_with_gevent(_fork.epoch())
         with self._lock:
             if address not in self._channels:
                 options = channel_options(address, self._try_timeout)
@@ -122,23 +130,37 @@ class Connections:
             channel.close()
 
 
+@cache
+def _cooperate_with_gevent(epoch: object) -> None:
+    """Enables gRPC's gevent support, once per epoch. Without it, a call blocks all greenlets and a replay never returns."""
+    monkey = sys.modules.get("gevent.monkey")
+    if monkey is not None and monkey.is_module_patched("threading"):
+        import_module("grpc.experimental.gevent").init_gevent()
+
+
 def _streamed(exchange: Exchange, timeout: float) -> Any | None:
     """Returns the response, or None if the attempt should continue as a unary call."""
-    responses: SimpleQueue[Any] = SimpleQueue()
-    if not exchange.stream.enqueue(exchange.request, responses.put):
-        return None
+    responses: list[Any] = []
+    # Unlike a queue, a lock is patched by gevent exactly when the reader thread is.
+    arrived = threading.Lock()
+    arrived.acquire()
+
+    def deliver(response: Any) -> None:
+        responses.append(response)
+        arrived.release()
+
     try:
-        if exchange.linger:
-            with suppress(Empty):
-                return exchange.result(responses.get(timeout=exchange.linger))
-        exchange.flush()
-        response = responses.get(timeout=timeout - exchange.linger)
-    except Empty:
-        raise exchange.timed_out() from None
+        if not exchange.stream.enqueue(exchange.request, deliver):
+            return None
+        if not (exchange.linger and arrived.acquire(timeout=exchange.linger)):
+            exchange.flush()
+            arrived.acquire(timeout=timeout - exchange.linger)
     except BaseException:
         exchange.stream.abandon(exchange.request)
         raise
-    return exchange.result(response)
+    if not responses:
+        raise exchange.timed_out()
+    return exchange.result(responses[0])
 
 
 class Stream:
@@ -174,7 +196,10 @@ class _Watchdog:
     """Cancels streams whose read has timed out, because gRPC's blocking read has no timeout."""
 
     def __init__(self) -> None:
-        self._changed = threading.Condition()
+        self.epoch: object = _fork.epoch()
+        # Entered directly, because an interrupt in the methods of Condition can leak the lock.
+        self._lock = threading.RLock()
+        self._changed = threading.Condition(self._lock)
         self._waiting: dict[int, tuple[float, Any]] = {}
         self._bitten: set[int] = set()
         self._last = 0
@@ -182,7 +207,7 @@ class _Watchdog:
         self._thread: threading.Thread | None = None
 
     def expect(self, call: Any, timeout: float) -> int:
-        with self._changed:
+        with self._lock:
             self._last += 1
             end = time.monotonic() + timeout
             if self._thread is None or not self._thread.is_alive():
@@ -197,17 +222,17 @@ class _Watchdog:
             return self._last
 
     def heard(self, token: int) -> None:
-        with self._changed:
+        with self._lock:
             self._waiting.pop(token, None)
             self._bitten.discard(token)
 
     def has_bitten(self, token: int) -> bool:
-        with self._changed:
+        with self._lock:
             return token in self._bitten
 
     def _watch(self) -> None:
         """Cancels overdue reads, and exits at the first check that finds no pending read."""
-        with self._changed:
+        with self._lock:
             while self._waiting:
                 now = time.monotonic()
                 for token, (end, call) in list(self._waiting.items()):
@@ -254,7 +279,7 @@ class Reading(Generic[T]):
 
     def __init__(self, deed: Callable[[], T]) -> None:
         self._deed = deed
-        self._turn = Lock()
+        self._turn = threading.RLock()
         self._doing: Future[T] | None = None
 
     def next(self, timeout: float | None = None) -> T:
@@ -263,9 +288,8 @@ class Reading(Generic[T]):
         Raises `Silence` on timeout.
         """
         began = time.monotonic()
-        if not self._turn.acquire(timeout=-1 if timeout is None else timeout):
-            raise Silence
-        try:
+
+        def take() -> T:
             if self._doing is None and timeout is None:
                 return self._deed()
             doing = self._doing = self._doing or self._begin()
@@ -274,8 +298,11 @@ class Reading(Generic[T]):
                 raise Silence
             self._doing = None
             return doing.result()
-        finally:
-            self._turn.release()
+
+        def time_out() -> NoReturn:
+            raise Silence
+
+        return call_locked(self._turn, -1 if timeout is None else timeout, take, time_out)
 
     def _begin(self) -> "Future[T]":
         doing: Future[T] = Future()

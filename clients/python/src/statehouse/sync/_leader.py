@@ -1,6 +1,7 @@
 # Made from aio/_leader.py by tools/make_sync.py; change that one.
 """Finds the leader among the client's addresses, so that requests are not forwarded."""
 
+import logging
 import time
 from typing import Any
 
@@ -8,6 +9,8 @@ from .. import _wire
 from .._attempts import Nodes
 from ..options import Options
 from ._io import Connections, RpcError
+
+_log = logging.getLogger("statehouse.transport")
 
 _REFRESH_SECONDS = 60.0
 _RETRY_FIRST_SECONDS = 1.0
@@ -72,5 +75,6 @@ class LeaderSearch:
         request = _wire.CLUSTER_STATUS.request()
         try:
             return self._connections.call(address, _wire.CLUSTER_STATUS, request, seconds)
-        except RpcError:
+        except RpcError as error:
+            _log.debug("cannot get the leader from %s: %s", address, error)
             return None
