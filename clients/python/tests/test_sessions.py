@@ -19,6 +19,14 @@ def test_a_session_event_may_be_a_large_value(db: Client) -> None:
     assert db.sessions.state("s").data == {"note": 1, "photo": [PHOTO]}
 
 
+def test_state_counts_estimated_and_unpriced_calls(db: Client) -> None:
+    db.sessions.create("s")
+    for basis in ("estimated", "unknown", "unknown"):
+        db.execute("events.append", {"session_id": "s", "type": "llm_response", "metadata": {"cost_basis": basis}})
+    state = db.sessions.state("s")
+    assert (state.estimated_calls, state.unpriced_calls) == (1, 2)
+
+
 def test_purge_and_prune_delete_all_keys_of_a_session(db: Client) -> None:
     for name in ("purged", "pruned"):
         created = db.sessions.create(name).created

@@ -347,6 +347,10 @@ class SessionState:
     cost_usd: Decimal
     tool_calls: int
     errors: int
+    estimated_calls: int = 0
+    """The number of model calls whose part of `cost_usd` is an estimate."""
+    unpriced_calls: int = 0
+    """The number of model calls whose cost is unknown, and so is missing from `cost_usd`."""
 
 
 @dataclass(frozen=True)

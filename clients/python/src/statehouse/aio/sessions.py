@@ -156,6 +156,8 @@ class AsyncSessions:
             Decimal(_json.decode_exact(text)["tokens"]["cost_usd"]),
             result["tool_calls"],
             result["errors"],
+            result["tokens"].get("estimated_calls", 0),
+            result["tokens"].get("unpriced_calls", 0),
         )
 
     async def totals(

@@ -157,6 +157,8 @@ class Sessions:
             Decimal(_json.decode_exact(text)["tokens"]["cost_usd"]),
             result["tool_calls"],
             result["errors"],
+            result["tokens"].get("estimated_calls", 0),
+            result["tokens"].get("unpriced_calls", 0),
         )
 
     def totals(
