@@ -3,9 +3,12 @@
 import json
 from base64 import b64decode, b64encode
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from itertools import takewhile
 from typing import Any
 
+import ormsgpack
+from langchain.agents.structured_output import AutoStrategy, ProviderStrategy, ToolStrategy
 from langchain_core.messages import (
     AIMessage,
     BaseMessage,
@@ -19,7 +22,6 @@ from langchain_core.utils.function_calling import convert_to_openai_tool
 from langgraph.checkpoint.serde.jsonplus import JsonPlusSerializer
 from langgraph.types import Command, Send
 
-from statehouse.runs import Usage
 from statehouse.runs.binding import (
     Json,
     MissingResult,
@@ -27,11 +29,16 @@ from statehouse.runs.binding import (
     ModelRequest,
     ToolResult,
     call_part,
+    has_placeholder,
     media_part,
+    or_placeholder,
+    placeholder,
     text_part,
     to_json,
     tool_message,
 )
+
+from ._usage import bill_of
 
 Mask = Callable[[Any], Any]
 
@@ -45,10 +52,9 @@ def request_of(
 ) -> ModelRequest:
     """Describes a model call. Leading system messages become its instructions."""
     system = list(takewhile(lambda message: isinstance(message, SystemMessage), messages))
-    names = (getattr(model, name, None) for name in ("model_name", "model", "model_id"))
     given = {name: getattr(model, name, None) for name in _SAMPLING} | dict(settings)
     return ModelRequest(
-        next((name for name in names if isinstance(name, str)), type(model).__name__),
+        model_name(model),
         [neutral(message) for message in messages[len(system) :]],
         "\n\n".join(message.text for message in system) if system else None,
         [definition(tool) for tool in tools],
@@ -56,8 +62,30 @@ def request_of(
     )
 
 
+def model_name(model: object) -> str:
+    names = (getattr(model, name, None) for name in ("model_name", "model", "model_id"))
+    return next((name for name in names if isinstance(name, str)), type(model).__name__)
+
+
+def output_definition(strategy: Any) -> Any:
+    """Describes a response format. A union has no single definition, and LangChain splits it into tools."""
+    if not isinstance(strategy, ToolStrategy):
+        schema = strategy.schema if isinstance(strategy, AutoStrategy | ProviderStrategy) else strategy
+        with suppress(Exception):
+            return _definition(schema)
+        strategy = ToolStrategy(schema)
+    return [spec.json_schema for spec in strategy.schema_specs]
+
+
 def definition(tool: Any) -> Json:
-    """Returns the name, description and parameters of a tool or of an output schema."""
+    """Returns the name, description and parameters of a tool."""
+    found = or_placeholder(_definition, tool)
+    return (
+        found if isinstance(found, dict) else {"name": getattr(tool, "name", type(tool).__name__), "description": found}
+    )
+
+
+def _definition(tool: Any) -> Json:
     return tool if isinstance(tool, dict) else dict(convert_to_openai_tool(tool)["function"])
 
 
@@ -68,7 +96,8 @@ def neutral(message: BaseMessage) -> Json:
     if isinstance(message.content, str) and not message.additional_kwargs:
         parts = [text_part(message.content)] if message.content else []
     else:
-        parts = [part for block in message.content_blocks if (part := _part(block))]
+        found = or_placeholder(lambda: [part for block in message.content_blocks if (part := _part(block))])
+        parts = found if isinstance(found, list) else [text_part(found)]
     if isinstance(message, AIMessage):
         parts += [call_part(call["id"] or "", call["name"], call["args"]) for call in message.tool_calls]
     return {"role": _ROLES.get(message.type, getattr(message, "role", message.type)), "parts": parts}
@@ -92,24 +121,8 @@ def _part(block: Mapping[str, Any]) -> Json | None:
 def reply_of(messages: Sequence[BaseMessage], structured: Any, mask: Mask) -> ModelReply:
     """Describes a response: the model's message, any that acknowledge structured output, and the parsed output."""
     answer = next((message for message in messages if isinstance(message, AIMessage)), AIMessage(""))
-    usage: Mapping[str, Any] = answer.usage_metadata or {}
-    sent, received = usage.get("input_token_details", {}), usage.get("output_token_details", {})
-    tokens = Usage(
-        usage.get("input_tokens", 0),
-        usage.get("output_tokens", 0),
-        _total(sent, "cache_read"),
-        # Anthropic's cache writes are reported either as a total or by their lifetime.
-        _total(sent, "cache_creation") or _total(sent, "_input_tokens"),
-        _total(received, "reasoning"),
-    )
-    model = answer.response_metadata.get("model_name") or answer.response_metadata.get("model") or ""
-    native = encode({"messages": list(messages), "structured": structured}, mask)
-    return ModelReply(neutral(answer), native, model, tokens)
-
-
-def _total(details: Mapping[str, int | None], suffix: str) -> int:
-    """Sums over service tiers, which prefix the names."""
-    return sum(count or 0 for name, count in details.items() if name.endswith(suffix))
+    native = or_placeholder(encode, {"messages": list(messages), "structured": structured}, mask)
+    return ModelReply(neutral(answer), native, bill=bill_of(answer))
 
 
 def result_of(output: Any, call_id: str, mask: Mask) -> ToolResult:
@@ -117,7 +130,9 @@ def result_of(output: Any, call_id: str, mask: Mask) -> ToolResult:
     message = _message_in(output, call_id)
     status = "error" if message and message.status == "error" else "ok"
     is_plain = output is message and message is not None and message.artifact is None
-    return ToolResult(message.content if message else None, status, None if is_plain else encode(output, mask))
+    return ToolResult(
+        message.content if message else None, status, None if is_plain else or_placeholder(encode, output, mask)
+    )
 
 
 def output_of(result: ToolResult, call_id: str, name: str) -> Any:
@@ -160,30 +175,58 @@ def validated(tool: BaseTool | None, arguments: Json) -> Any:
     return schema.model_validate(arguments) if hasattr(schema, "model_validate") else schema.parse_obj(arguments)
 
 
-def encode(value: Any, mask: Mask) -> Any:
+def encode(value: Any, mask: Mask, outer: tuple[int, ...] = ()) -> Any:
     """Returns JSON from which `decode` rebuilds a value. Text stays visible, so that it can be masked."""
+    if id(value) in outer:
+        return placeholder("it contains itself")
+    outer = (*outer, id(value))
     if value is None or type(value) in (str, int, float, bool):
         return value
     if type(value) is list:
-        return [encode(part, mask) for part in value]
+        return [encode(part, mask, outer) for part in value]
     if type(value) is dict and all(isinstance(name, str) for name in value):
-        fields = {name: encode(part, mask) for name, part in value.items()}
+        fields = {name: encode(part, mask, outer) for name, part in value.items()}
+        # A mask that goes by a field's name and type would not recognize the encoded value.
+        for name in [name for name, part in fields.items() if _has_encoded(part)]:
+            if mask(member := {name: to_json(value[name])}) != member:
+                fields |= member
         return {"@dict": fields} if any(name.startswith("@") for name in value) else fields
     if isinstance(value, BaseMessage):
-        stored = message_to_dict(value)
-        return {"@message": stored["type"], "data": encode(stored["data"] | _artifact(value), mask)}
+        stored = message_to_dict(value.model_copy(update=dict.fromkeys(_artifact(value))))
+        return {"@message": stored["type"], "data": encode(stored["data"] | _artifact(value), mask, outer)}
     if isinstance(value, Command):
-        return {"@command": {name: encode(getattr(value, name), mask) for name in ("graph", "update", "goto")}}
+        return {"@command": {name: encode(getattr(value, name), mask, outer) for name in ("graph", "update", "goto")}}
     if isinstance(value, Send):
-        return {"@send": [value.node, encode(value.arg, mask)]}
+        return {"@send": [value.node, encode(value.arg, mask, outer)]}
     plain = to_json(value)
-    if mask(plain) != plain:
+    if has_placeholder(plain) or mask(plain) != plain:
         return plain
     try:
         kind, content = JsonPlusSerializer().dumps_typed(value)
-    except TypeError:
+        # The serializer also stores what the plain form hides, such as the content of a `SecretStr`.
+        revealed = to_json(_revealed(_unpack(0, content) if kind == "msgpack" else content))
+    except Exception:
         return plain
+    if mask(revealed) != revealed:
+        return placeholder("its encoded form contains a masked value")
     return {"@serde": [kind, b64encode(content).decode()]}
+
+
+def _has_encoded(value: Any) -> bool:
+    return any(map(_has_encoded, value)) if isinstance(value, list) else isinstance(value, dict) and "@serde" in value
+
+
+def _unpack(code: int, content: bytes) -> Any:
+    """Reads MessagePack without constructing the objects that its extensions describe."""
+    return ormsgpack.unpackb(content, ext_hook=_unpack, option=ormsgpack.OPT_NON_STR_KEYS)
+
+
+def _revealed(value: Any) -> Any:
+    if isinstance(value, dict):
+        return {name: _revealed(part) for name, part in value.items()}
+    if isinstance(value, list | tuple):
+        return [_revealed(part) for part in value]
+    return value.decode(errors="replace") if isinstance(value, bytes | bytearray) else value
 
 
 def _artifact(message: BaseMessage) -> Json:

@@ -8,6 +8,7 @@ from functools import partial
 from typing import Any
 
 from langchain_core.callbacks import BaseCallbackHandler
+from langchain_core.tools import base
 from langgraph.errors import GraphBubbleUp
 from langgraph.prebuilt import ToolNode
 from langgraph.prebuilt.tool_node import ToolCallRequest
@@ -15,7 +16,7 @@ from langgraph.pregel import Pregel
 from langgraph.types import interrupt
 
 from statehouse.runs import GuardError, Pause, Recorder, current_call
-from statehouse.runs.binding import ToolResult, guarding_recorder
+from statehouse.runs.binding import ToolResult, guarding_recorder, note_tool_error
 
 from ._barrier import await_input, wait_for_input
 from ._context import agent_branch, session
@@ -130,7 +131,7 @@ def _guarded(node: ToolNode) -> ToolNode:
 
 
 class Backstop(BaseCallbackHandler):
-    """Stops a guarded tool that is invoked inside a recorded run without passing a recorder."""
+    """Stops a guarded tool that is invoked inside a recorded run without passing a recorder, and sees tools raise."""
 
     raise_error = run_inline = True
     ignore_chain = ignore_llm = ignore_chat_model = ignore_retriever = True
@@ -145,3 +146,18 @@ class Backstop(BaseCallbackHandler):
                 f"{recorder.agent} guards {name}, but this call would bypass the guard; "
                 "let an agent call the tool, or run it in house.tool_node(tools)"
             )
+
+    def on_tool_error(self, error: BaseException, **details: Any) -> None:
+        note_tool_error(error)
+
+
+def report_handled_errors() -> None:
+    """Sees the exceptions that `handle_tool_error` and `handle_validation_error` keep from callbacks. Call it once."""
+
+    def handle(original: Callable[..., Any], error: Exception, **options: Any) -> Any:
+        note_tool_error(error)
+        return original(error, **options)
+
+    for name in ("_handle_tool_error", "_handle_validation_error"):
+        if original := getattr(base, name, None):
+            setattr(base, name, partial(handle, original))

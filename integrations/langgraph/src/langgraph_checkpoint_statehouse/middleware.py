@@ -1,7 +1,7 @@
 """Records, guards, explains and reruns agents built with LangChain's `create_agent` or with plain LangGraph.
 
 Needs the extra `langgraph-checkpoint-statehouse[runs]`. Importing this module wraps `stream` and `astream` of LangGraph's
-graphs, to see where a run begins and ends.
+graphs, to see where a run begins and ends, and methods of `BaseChatModel`, to see the model calls that bypass middleware.
 """
 
 from collections.abc import Awaitable, Callable, Mapping, Sequence
@@ -19,13 +19,14 @@ from langgraph.prebuilt.tool_node import ToolCallRequest
 
 from statehouse import AsyncClient, Client
 from statehouse.runs import GuardError, Recorder
-from statehouse.runs.binding import MissingResult, ModelCall, ModelReply, RecorderOptions, resuming
+from statehouse.runs.binding import MissingResult, ModelCall, ModelReply, RecorderOptions, or_placeholder, resuming
 
+from . import _chat_models
 from ._barrier import await_input, wait_for_input
 from ._context import agent_branch, node_branch, session
-from ._conversion import decode, definition, reply_of, request_of, with_results
+from ._conversion import decode, definition, output_definition, reply_of, request_of, with_results
 from ._invocations import install
-from ._tool_calls import AsyncHandler, Handler, arun_tool, run_tool
+from ._tool_calls import AsyncHandler, Handler, arun_tool, report_handled_errors, run_tool
 
 __all__ = ["StatehouseMiddleware", "aresume", "resume"]
 
@@ -38,7 +39,7 @@ class StatehouseMiddleware(Recorder, AgentMiddleware[Any, Any, Any]):
     Put it last in the middleware list, so that it sees the final request. `options` are those of `Recorder`.
     Pass a run's `labels`, `run_id` and `context` as a dict in `config["configurable"]["statehouse"]`.
 
-    The guards also apply to subagents. To record a subagent's other steps, give it its own instance.
+    Guards and budgets also apply to subagents. To record a subagent's unguarded tools, give it its own instance.
 
     Guards are checked against the tools of the first model request. If another middleware selects tools per request, pass
     all of them as `tools`, and they are checked at once.
@@ -127,8 +128,7 @@ class StatehouseMiddleware(Recorder, AgentMiddleware[Any, Any, Any]):
             self._check_guards(request.tools)
         settings = {"tool_choice": request.tool_choice, **request.model_settings}
         if output := request.response_format:
-            specs = getattr(output, "schema_specs", None)
-            settings["output"] = [spec.json_schema for spec in specs] if specs else definition(output.schema)
+            settings["output"] = or_placeholder(output_definition, output)
         messages = [request.system_message, *request.messages] if request.system_message else request.messages
         return _Prompt(request.model, messages, request.tools, settings)
 
@@ -150,17 +150,23 @@ class _Prompt:
     ) -> None:
         self._convert = partial(request_of, model, tools=tools, settings=settings)
         self._messages, self._request = messages, self._convert(messages)
+        self._is_intercepted = _chat_models.is_intercepted(model)
         self.completed: list[Any] | None = None
 
     def call(self, recorder: Recorder, branch: str | None) -> ModelCall:
         wait_for_input()
         self._insert(recorder.missing_results(session(), self._request.messages))
-        return recorder.model_call(session(), self._request, branch=branch)
+        return self._start(recorder, branch)
 
     async def acall(self, recorder: Recorder, branch: str | None) -> ModelCall:
         await await_input()
         self._insert(await recorder.amissing_results(session(), self._request.messages))
-        return recorder.model_call(session(), self._request, branch=branch)
+        return self._start(recorder, branch)
+
+    def _start(self, recorder: Recorder, branch: str | None) -> ModelCall:
+        call = recorder.model_call(session(), self._request, branch=branch)
+        call.meter.sees_all = self._is_intercepted
+        return call
 
     def _insert(self, missing: Sequence[MissingResult]) -> None:
         if missing:
@@ -210,3 +216,5 @@ def _messages(input: LanguageModelInput) -> list[BaseMessage]:
 
 
 install()
+_chat_models.install()
+report_handled_errors()

@@ -43,7 +43,9 @@ class Copies:
         agent = getattr(agent, _ORIGINAL, agent)
         if id(agent) in self._copies:
             return self._copies[id(agent)]
-        clone = self._copies[id(agent)] = agent.clone(tools=self._tools(agent.tools))
+        # `Agent.clone` calls the constructor, which a subclass may have replaced.
+        clone = self._copies[id(agent)] = copy.copy(agent)
+        clone.tools = self._tools(agent.tools)
         if isinstance(agent.model, Model):
             clone.model = recorded_model(agent.model, self._recorder)
         clone.handoffs = [self.wrap(one) if isinstance(one, Agent) else self._handoff(one) for one in agent.handoffs]
@@ -84,15 +86,15 @@ def find_agent(root: Agent[Any], name: str | None) -> Agent[Any]:
     return next((one for one in _reachable(root, with_tools=False) if one.name == name), root)
 
 
-def check_setup(root: Agent[Any], recorder: Recorder, has_budget: bool) -> GuardCheck | None:
-    """Refuses a setup in which a guard, a budget or a rerun would not apply.
+def check_setup(root: Agent[Any], recorder: Recorder) -> GuardCheck | None:
+    """Refuses a setup in which a guard or a rerun would not apply.
 
     Returns the rest of the check if there are MCP tools, which only a run can list.
     """
     agents = list(_reachable(root, with_tools=True))
     for one in agents:
-        if not is_wrapped(one) and (recorder.guards or has_budget):
-            raise GuardError(f"guards and budgets would not apply to {one.name}; use runner.wrap(agent).as_tool(...)")
+        if not is_wrapped(one) and recorder.guards:
+            raise GuardError(f"guards would not apply to {one.name}; use runner.wrap(agent).as_tool(...)")
         _require_interceptable(one, recorder)
     names = [tool.name for one in agents for tool in one.tools if isinstance(tool, FunctionTool)]
 

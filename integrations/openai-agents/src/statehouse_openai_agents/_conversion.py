@@ -11,8 +11,7 @@ from agents._function_tool_arguments import prepare_strict_json_values
 from agents.function_schema import _build_function_schema
 from openai.types.responses import ResponseFunctionToolCall
 from pydantic import model_validator
-from statehouse.runs import Usage
-from statehouse.runs.binding import Json, ModelReply, call_part, media_part, text_part, tool_message
+from statehouse.runs.binding import Json, ModelReply, call_part, media_part, openai_bill, text_part, tool_message
 
 _VOLATILE = ("id", "status", "provider_data")
 
@@ -26,7 +25,7 @@ def neutral(items: Iterable[Mapping[str, Any]]) -> list[Json]:
     """Converts input or output items. Adjacent items from the model form one message."""
     messages: list[Json] = []
     for item in items:
-        kind = item.get("type", "message")
+        kind = item.get("type") or "message"
         if kind == "function_call_output":
             messages.append(tool_message(item["call_id"], item["output"]))
             continue
@@ -59,7 +58,7 @@ def parse_arguments(text: str) -> Any:
     """Returns the arguments of a call, or their text if the model did not write JSON."""
     try:
         return json.loads(text or "{}")
-    except ValueError:
+    except (ValueError, RecursionError):
         return text
 
 
@@ -77,23 +76,12 @@ def definitions(tools: Sequence[Tool], handoffs: Sequence[Handoff[Any, Any]]) ->
     ]
 
 
-def reply_of(output: Sequence[Any], response_id: str | None, usage: Any, model: str = "") -> ModelReply:
-    """Describes a response. `usage` is the SDK's or the API's."""
-    items = [one.model_dump(mode="json", exclude_none=True, by_alias=True) for one in output]
+def reply_of(response: Any) -> ModelReply:
+    """Describes a response of the SDK or of the API."""
+    items = [one.model_dump(mode="json", exclude_none=True, by_alias=True) for one in response.output]
     message = {"role": "assistant", "parts": [part for one in neutral(items) for part in one["parts"]]}
-    sent, received = getattr(usage, "input_tokens_details", None), getattr(usage, "output_tokens_details", None)
-    tokens = Usage(
-        _count(usage, "input_tokens"),
-        _count(usage, "output_tokens"),
-        _count(sent, "cached_tokens"),
-        _count(sent, "cache_write_tokens"),
-        _count(received, "reasoning_tokens"),
-    )
-    return ModelReply(message, {"output": items, "id": response_id}, model, tokens)
-
-
-def _count(details: object, name: str) -> int:
-    return getattr(details, name, 0) or 0
+    response_id = response.response_id if hasattr(response, "response_id") else response.id
+    return ModelReply(message, {"output": items, "id": response_id}, bill=openai_bill(response))
 
 
 def validator_of(tool: FunctionTool) -> Callable[[Any], Any]:

@@ -1,15 +1,23 @@
 """The models that a recorded agent uses in place of its own."""
 
+import copy
 from collections.abc import AsyncGenerator, AsyncIterator, Mapping, Sequence
 from contextlib import aclosing
 from functools import partial
 from inspect import signature
 from typing import Any
 
-from agents import AgentsException, Model, ModelProvider, ModelResponse, Tool, Usage
+from agents import AgentsException, Model, ModelProvider, ModelResponse, ModelSettings, Tool, Usage
 from openai.types.responses import Response, ResponseCompletedEvent
 from statehouse.runs import Recorder
-from statehouse.runs.binding import ModelCall, ModelReply, ModelRequest, enclosing_session
+from statehouse.runs.binding import (
+    Metering,
+    ModelCall,
+    ModelRequest,
+    described,
+    enclosing_session,
+    or_placeholder,
+)
 
 from ._active import ACTIVE, active_session
 from ._conversion import definitions, items_of, neutral, reply_of
@@ -53,22 +61,18 @@ class RecordedModel(Model):
         return getattr(self.inner, name)
 
     async def get_response(self, *args: Any, **kwargs: Any) -> ModelResponse:
-        def describe(response: ModelResponse) -> ModelReply:
-            return reply_of(response.output, response.response_id, response.usage)
-
-        def restore(native: Any) -> ModelResponse:
-            return ModelResponse(output=native["output"], usage=Usage(), response_id=native["id"])
-
-        given = _REQUEST.bind_partial(self, *args, **kwargs).arguments
+        given = arguments_of(args, kwargs)
         if (native := _take_answer()) is not None:
-            return restore(native)
+            return restore_response(native)
         args, kwargs = _repaired(given, args, kwargs)
-        response = await self._call(given).arun(partial(self.inner.get_response, *args, **kwargs), describe, restore)
+        response = await self._call(given).arun(
+            partial(self.inner.get_response, *args, **kwargs), reply_of, restore_response
+        )
         _note_output(given["tools"], response.output)
         return response
 
     async def stream_response(self, *args: Any, **kwargs: Any) -> AsyncIterator[Any]:
-        given = _REQUEST.bind_partial(self, *args, **kwargs).arguments
+        given = arguments_of(args, kwargs)
         async with aclosing(self._events(self._call(given), *_repaired(given, args, kwargs))) as events:
             async for event in events:
                 if isinstance(event, ResponseCompletedEvent):
@@ -79,60 +83,93 @@ class RecordedModel(Model):
         self, call: ModelCall, args: tuple[Any, ...], kwargs: dict[str, Any]
     ) -> AsyncGenerator[Any, None]:
         if (native := _take_answer() or await call.abegin()) is not None:
-            yield self._completed(native)
+            yield completed_event(self.inner, native)
             return
-        is_finished, stream = False, self.inner.stream_response(*args, **kwargs)
+        is_finished, metering, stream = False, Metering(call.meter), None
         failure: BaseException = AgentsException("the stream ended without a completed response")
         try:
-            async for event in stream:
+            with metering.active():
+                stream = aiter(self.inner.stream_response(*args, **kwargs))
+            while True:
+                with metering.active():
+                    event = await anext(stream, None)
+                if event is None:
+                    break
                 if isinstance(event, ResponseCompletedEvent) and not is_finished:
                     is_finished, response = True, event.response
-                    native = await call.afinish(reply_of(response.output, response.id, response.usage))
-                yield event if native is None else self._completed(native)
+                    native = await call.afinish(described(reply_of, response))
+                yield event if native is None else completed_event(self.inner, native)
                 native = None
         except BaseException as error:
             failure = error
             raise
         finally:
-            if not is_finished:
-                await call.afail(failure)
-            if close := getattr(stream, "aclose", None):
-                await close()
-
-    @property
-    def _name(self) -> str:
-        name = getattr(self.inner, "model", None)
-        return name if isinstance(name, str) else type(self.inner).__name__
+            try:
+                # Closing the stream reports its usage.
+                if close := getattr(stream, "aclose", None):
+                    await close()
+            finally:
+                if not is_finished:
+                    await call.afail(failure)
 
     def _call(self, given: Mapping[str, Any]) -> ModelCall:
-        run, output = ACTIVE.get(), given.get("output_schema")
-        settings = given["model_settings"].to_json_dict()
-        # Headers may hold credentials, and the SDK puts a cache key that differs per session into the extra arguments.
-        settings = {name: value for name, value in settings.items() if not name.startswith("extra_")}
-        settings |= {name: given.get(name) for name in ("previous_response_id", "conversation_id", "prompt")}
-        settings["output"] = output.json_schema() if output and not output.is_plain_text() else None
-        settings["agent"] = run.agent if run and not enclosing_session() else None
-        request = ModelRequest(
-            self._name,
-            neutral(items_of(given["input"])),
-            given["system_instructions"],
-            definitions(given["tools"], given.get("handoffs", ())),
-            {name: value for name, value in settings.items() if value is not None},
-        )
+        run = ACTIVE.get()
+        request = request_of(self.inner, given, run.agent if run and not enclosing_session() else None)
         return self._recorder.model_call(active_session(), request)
 
-    def _completed(self, native: Any) -> ResponseCompletedEvent:
-        response = Response(
-            id=native["id"] or "",
-            created_at=0,
-            model=self._name,
-            object="response",
-            output=native["output"],
-            parallel_tool_calls=True,
-            tool_choice="auto",
-            tools=[],
-        )
-        return ResponseCompletedEvent(type="response.completed", response=response, sequence_number=0)
+
+def model_name(model: Model) -> str:
+    name = getattr(model, "model", None)
+    return name if isinstance(name, str) else type(model).__name__
+
+
+def arguments_of(args: tuple[Any, ...], kwargs: dict[str, Any]) -> Mapping[str, Any]:
+    """Returns the arguments of `get_response` or `stream_response` by name."""
+    return _REQUEST.bind_partial(None, *args, **kwargs).arguments
+
+
+def request_of(model: Model, given: Mapping[str, Any], agent: str | None = None) -> ModelRequest:
+    """Describes a model call."""
+    output, settings = given.get("output_schema"), _settings_of(given["model_settings"])
+    # Headers may hold credentials, and the SDK puts a cache key that differs per session into the extra arguments.
+    settings = {name: value for name, value in settings.items() if not name.startswith("extra_")}
+    settings |= {name: given.get(name) for name in ("previous_response_id", "conversation_id", "prompt")}
+    settings["output"] = output.json_schema() if output and not output.is_plain_text() else None
+    settings["agent"] = agent
+    return ModelRequest(
+        model_name(model),
+        neutral(items_of(given["input"])),
+        given["system_instructions"],
+        definitions(given["tools"], given.get("handoffs", ())),
+        {name: value for name, value in settings.items() if value is not None},
+    )
+
+
+def restore_response(native: Any) -> ModelResponse:
+    return ModelResponse(output=native["output"], usage=Usage(), response_id=native["id"])
+
+
+def completed_event(model: Model, native: Any) -> ResponseCompletedEvent:
+    """Returns the only event of a replayed stream."""
+    response = Response(
+        id=native["id"] or "",
+        created_at=0,
+        model=model_name(model),
+        object="response",
+        output=native["output"],
+        parallel_tool_calls=True,
+        tool_choice="auto",
+        tools=[],
+    )
+    return ResponseCompletedEvent(type="response.completed", response=response, sequence_number=0)
+
+
+def _settings_of(settings: ModelSettings) -> dict[str, Any]:
+    """Serializes the settings. The extra arguments may hold objects without a JSON form, such as a timeout."""
+    plain = copy.copy(settings)
+    vars(plain).update({name: None for name in vars(plain) if name.startswith("extra_")})
+    fields = or_placeholder(plain.to_json_dict)
+    return fields if isinstance(fields, dict) else {"settings": fields}
 
 
 def _repaired(

@@ -16,7 +16,14 @@ from agents.tool import maybe_invoke_function_tool_failure_error_function, set_f
 from agents.tool_context import ToolContext
 from statehouse import QuotaExceeded, StatehouseError
 from statehouse.runs import Diverged, GuardError, Pause, Recorder, RunLost, RunPaused
-from statehouse.runs.binding import ToolCall, ToolResult, enclosing_session, guarding_recorder
+from statehouse.runs.binding import (
+    ToolCall,
+    ToolResult,
+    enclosing_session,
+    guarding_recorder,
+    note_tool_error,
+    or_placeholder,
+)
 
 from ._active import Stopped, active_session
 from ._conversion import content_of, output_of, parse_arguments, validator_of
@@ -189,12 +196,13 @@ class _Invocation:
         if self._call.guard or isinstance(error, _FATAL):
             return None
         self._is_error = True
+        note_tool_error(error)
         return await maybe_invoke_function_tool_failure_error_function(
             function_tool=self._tool, context=context, error=error
         )
 
     def _describe(self, output: Any) -> ToolResult:
-        return ToolResult(content_of(self._tool, output), "error" if self._is_error else "ok")
+        return ToolResult(or_placeholder(content_of, self._tool, output), "error" if self._is_error else "ok")
 
 
 async def _drain(calls: set["asyncio.Future[None]"] | None) -> None:

@@ -13,6 +13,7 @@ from ._active import ACTIVE, ActiveRun, unwrapping
 from ._agents import Copies, check_setup, is_wrapped
 from ._fence import Fence
 from ._models import RecordedProvider, recorded_model
+from ._providers import intercept_models
 from ._start import Start, Starter, store_open_calls, without_dangling_calls
 from ._states import StateSlot
 from ._streams import Follow, deferred_stream, error_of
@@ -21,6 +22,7 @@ from ._tools import guard_unrecorded_agents, sibling_calls
 _Result = TypeVar("_Result", RunResult, RunResultStreaming)
 
 guard_unrecorded_agents()
+intercept_models()
 
 
 class StatehouseRunner(Recorder):
@@ -104,9 +106,7 @@ class _Invocation:
         self.agent = runner.wrap(agent)
         self._runner, self._input, self._session, self._options = runner, input, session, options
         session_id = _id_of(session, session_id)
-        self._active = ActiveRun(
-            session_id, agent.name, check_setup(self.agent, runner, bool(runner._settings.reserve))
-        )
+        self._active = ActiveRun(session_id, agent.name, check_setup(self.agent, runner))
         self._scope = RunScope(
             session_id,
             runner,

@@ -1,24 +1,32 @@
 """Converts Pydantic AI's requests, responses and tool results to the form in which runs record them, and back."""
 
+import dataclasses
 import json
+from collections.abc import Iterator, Mapping
 from typing import Any
 
+from pydantic import BaseModel
 from pydantic_ai import messages as ai
 from pydantic_ai.models import ModelRequestContext
 from pydantic_core import to_jsonable_python
 from statehouse.runs import Usage
 from statehouse.runs.binding import (
+    Bill,
     Json,
     ModelReply,
     ModelRequest,
     ToolResult,
     call_part,
     media_part,
+    or_placeholder,
     text_part,
+    to_json,
     tool_message,
 )
 
 _VOLATILE = ("id", "timestamp", "provider_details", "part_kind")
+_TOKENS = ("input_tokens", "output_tokens", "cache_read_tokens", "cache_write_tokens", "output_reasoning_tokens")
+_NOT_UNITS = (*_TOKENS, "details", "cost", "unmeasured_requests")
 
 
 def request_of(context: ModelRequestContext) -> ModelRequest:
@@ -75,6 +83,8 @@ def _part(part: object) -> Json:
         case ai.FileUrl():
             return media_part(str(getattr(part, "kind", "file")).removesuffix("-url"), part.url)
     fields = _json(part)
+    if not isinstance(fields, dict):
+        return text_part(str(fields))
     kind = fields.get("part_kind") or fields.get("kind")
     return {name: value for name, value in fields.items() if name not in _VOLATILE} | {"type": kind}
 
@@ -89,12 +99,28 @@ def arguments_of(call: ai.ToolCallPart) -> Any:
 
 def reply_of(response: ai.ModelResponse) -> ModelReply:
     """Describes a response."""
-    usage = response.usage
-    reasoning = usage.details.get("reasoning_tokens", 0)
-    tokens = Usage(
-        usage.input_tokens, usage.output_tokens, usage.cache_read_tokens, usage.cache_write_tokens, reasoning
+    return ModelReply(neutral([response])[0], or_placeholder(_dump, response), bill=bill_of(response))
+
+
+def bill_of(response: ai.ModelResponse) -> Bill:
+    """Returns the usage of a response. Pydantic AI names its units as `genai-prices` does."""
+    usage, details = response.usage, response.provider_details or {}
+    counted = Usage(
+        usage.input_tokens,
+        usage.output_tokens,
+        usage.cache_read_tokens,
+        usage.cache_write_tokens,
+        usage.output_reasoning_tokens or usage.details.get("reasoning_tokens", 0),
+        provider=response.pricing_provider or response.provider_name,
+        provider_url=None if response.pricing_provider else response.provider_url,
+        service_tier=details.get("service_tier"),
+        speed=details.get("speed"),
+        units={
+            name: one for name, one in vars(usage).items() if name not in _NOT_UNITS and isinstance(one, int | float)
+        },
     )
-    return ModelReply(neutral([response])[0], _dump(response), response.model_name or "", tokens)
+    cost, is_partial = details.get("cost", usage.cost), response.state in ("incomplete", "interrupted")
+    return Bill(response.model_name or "", counted, cost, is_partial=is_partial, is_final=not is_partial)
 
 
 def response_of(native: Any) -> ai.ModelResponse:
@@ -112,7 +138,10 @@ def result_of(output: Any) -> ToolResult:
     if full is not output and not returned.files:
         return ToolResult(content)
     prompt = [ai.UserPromptPart(full.content)] if full.content else []
-    return ToolResult(content, native={"request": _dump(ai.ModelRequest([returned, *prompt])), "tools": full.tools})
+    request = or_placeholder(_dump, ai.ModelRequest([returned, *prompt]))
+    return ToolResult(
+        content, native=request if isinstance(request, str) else {"request": request, "tools": full.tools}
+    )
 
 
 def output_of(result: ToolResult) -> Any:
@@ -125,10 +154,28 @@ def output_of(result: ToolResult) -> Any:
 
 
 def _json(value: object) -> Any:
-    return to_jsonable_python(value, bytes_mode="base64", inf_nan_mode="strings", serialize_unknown=True)
+    try:
+        _refuse_iterators(value)
+        return to_jsonable_python(value, bytes_mode="base64", inf_nan_mode="strings", serialize_unknown=True)
+    except Exception:
+        return to_json(value)
+
+
+def _refuse_iterators(value: object) -> None:
+    """Pydantic consumes an iterator when it serializes one, which would leave nothing for the model."""
+    if isinstance(value, Iterator):
+        raise TypeError("the value contains an iterator")
+    if isinstance(value, BaseModel):
+        value = vars(value)
+    elif dataclasses.is_dataclass(value):
+        value = [getattr(value, one.name) for one in dataclasses.fields(value)]
+    if isinstance(value, Mapping | list | tuple):
+        for part in value.values() if isinstance(value, Mapping) else value:
+            _refuse_iterators(part)
 
 
 def _dump(message: ai.ModelMessage) -> Any:
+    _refuse_iterators(message)
     return ai.ModelMessagesTypeAdapter.dump_python([message], mode="json", fallback=str)[0]
 
 

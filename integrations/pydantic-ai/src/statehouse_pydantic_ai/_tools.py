@@ -17,12 +17,20 @@ from pydantic_ai import (
     ModelRetry,
     RunContext,
 )
-from pydantic_ai.capabilities import AbstractCapability, CapabilityOrdering
+from pydantic_ai.capabilities import AbstractCapability, CapabilityOrdering, WrapRunHandler
 from pydantic_ai.exceptions import ToolFailed, UserError
 from pydantic_ai.messages import ModelResponse
 from pydantic_ai.toolsets import AbstractToolset, ToolsetTool, WrapperToolset
 from statehouse.runs import GuardError, Pause, Recorder, RunPaused
-from statehouse.runs.binding import NotStarted, ToolResult, current_scope, enclosing_session, guarding_recorder
+from statehouse.runs.binding import (
+    Metering,
+    NotStarted,
+    ToolResult,
+    current_scope,
+    enclosing_session,
+    guarding_recorder,
+    note_tool_error,
+)
 
 from ._conversion import arguments_of, output_of, result_of
 
@@ -69,6 +77,7 @@ async def call_tool(
             # A timeout also arrives as ModelRetry, so for a guarded tool only `safe_errors` makes it a result.
             if call.guard and (isinstance(feedback, call.guard.safe_errors) or not _is_error_result(feedback, tool)):
                 raise
+            note_tool_error(feedback)
             return feedback
 
     try:
@@ -115,6 +124,11 @@ class _Nested(AbstractCapability[Any]):
 
     def get_wrapper_toolset(self, toolset: AbstractToolset[Any]) -> AbstractToolset[Any]:
         return _NestedToolset(toolset)
+
+    async def wrap_run(self, ctx: RunContext[Any], *, handler: WrapRunHandler) -> AgentRunResult[Any]:
+        """Separates the run's model calls from that of a caller whose hook has started it."""
+        with Metering().active():
+            return await handler()
 
     async def after_run(self, ctx: RunContext[Any], *, result: AgentRunResult[Any]) -> AgentRunResult[Any]:
         if enclosing_session() and isinstance(result.output, DeferredToolRequests):

@@ -30,9 +30,20 @@ from pydantic_ai.models import ModelRequestContext
 from pydantic_ai.toolsets import AbstractToolset, ToolsetTool, WrapperToolset
 from statehouse import AsyncClient, Client
 from statehouse.runs import Recorder
-from statehouse.runs.binding import RecorderOptions, RunScope, enclosing_session, locate_session_with, offload, resuming
+from statehouse.runs.binding import (
+    Metering,
+    ModelCall,
+    RecorderOptions,
+    RunScope,
+    current_metering,
+    enclosing_session,
+    locate_session_with,
+    offload,
+    resuming,
+)
 
 from ._conversion import reply_of, request_of, response_of
+from ._models import intercept_models
 from ._start import Starter, not_paused, open_calls, paused_run, stamp
 from ._tools import MARK, RECORDED_RUN, call_tool, guard_nested_agents
 
@@ -45,6 +56,8 @@ class _Invocation:
     is_resume: bool
     unchanged: list[ModelMessage] | None = None
     """The conversation, if the run only repeats an answer that is already in it."""
+    call: ModelCall | None = None
+    """The latest model call."""
 
 
 _invocation: ContextVar[_Invocation | None] = ContextVar("statehouse_invocation", default=None)
@@ -52,6 +65,7 @@ _resumed: ContextVar[str | None] = ContextVar("statehouse_resumed_conversation",
 
 locate_session_with(lambda: invocation.scope.session_id if (invocation := _invocation.get()) else None)
 guard_nested_agents()
+intercept_models()
 
 
 class StatehouseCapability(Recorder, AbstractCapability[Any]):
@@ -125,7 +139,9 @@ class StatehouseCapability(Recorder, AbstractCapability[Any]):
         tokens = _invocation.set(invocation), RECORDED_RUN.set(ctx.run_id)
         try:
             async with scope:
-                result = await handler()
+                # The task that consumes a stream opens it, so the run's tasks share one object.
+                with Metering().active():
+                    result = await handler()
                 if isinstance(result.output, DeferredToolRequests):
                     scope.interrupt()
                 if invocation.unchanged is not None:
@@ -155,10 +171,26 @@ class StatehouseCapability(Recorder, AbstractCapability[Any]):
     ) -> ModelResponse:
         """Records a model call, as it is before history processors and `before_model_request` hooks."""
         call = self.model_call(_session(ctx), request_of(request_context))
-        response = await call.arun(partial(handler, request_context), reply_of, response_of)
-        if (invocation := _invocation.get()) and invocation.scope.is_outermost:
+        invocation, metering = _invocation.get(), current_metering()
+        if invocation:
+            invocation.call, call.meter.sees_all = call, True
+
+        async def invoke() -> ModelResponse:
+            with metering.active():
+                return await handler(request_context)
+
+        response = await call.arun(invoke, reply_of, response_of)
+        if invocation and invocation.scope.is_outermost:
             stamp(response, invocation.scope.info.id)
         return response
+
+    async def before_model_request(
+        self, ctx: RunContext[Any], request_context: ModelRequestContext
+    ) -> ModelRequestContext:
+        """Attributes the next requests to the model call. Earlier ones, such as a summarizer's, are recorded on their own."""
+        if (invocation := _invocation.get()) and invocation.call:
+            current_metering().meter = invocation.call.meter
+        return request_context
 
     async def _can_continue(self, conversation: Conversation) -> bool:
         """Whether a conversation without a guard's deferred request has open calls, or the answer of a run."""

@@ -8,6 +8,7 @@ from decimal import Decimal
 from typing import Any
 
 from ._digest import digest, text_of, to_json
+from ._placeholders import has_placeholder
 from .guard import GuardError
 from .messages import Json
 
@@ -129,6 +130,8 @@ def _json_object(validated: Any, convert: Callable[[Any], Any]) -> Json:
     value = to_json(dict(validated) if _fields_set(validated) is not None else validated, convert)
     if not isinstance(value, dict):
         raise ValueError("they must be a JSON object")
+    if has_placeholder(value):
+        raise GuardError("an argument cannot be compared, because it has no JSON form; use a plain type for it")
     return value
 
 

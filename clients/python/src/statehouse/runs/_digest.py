@@ -4,11 +4,17 @@ import base64
 import dataclasses
 import json
 import math
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from decimal import Decimal
 from enum import Enum
 from hashlib import sha256
 from typing import Any
+
+from ._placeholders import or_placeholder, placeholder
+
+_DEPTH_MAX = 100
+"""The server accepts 200 levels, including those of the event."""
+_INTEGER_BITS_MAX = 3000
 
 
 def text_of(value: Any) -> str:
@@ -17,28 +23,46 @@ def text_of(value: Any) -> str:
 
 
 def to_json(value: Any, convert: Callable[[Any], Any] = text_of) -> Any:
-    """Returns the nearest JSON value. Recording must not fail on a type, so `convert` turns an unknown one into text."""
-    if isinstance(value, Enum):
-        return to_json(value.value, convert)
-    if value is None or isinstance(value, str | int):
+    """Returns the nearest JSON value. `convert` turns an unknown type into text, and a part that fails becomes a placeholder."""
+    return _to_json(value, convert, ())
+
+
+def _to_json(value: Any, convert: Callable[[Any], Any], outer: tuple[int, ...]) -> Any:
+    if value is None or type(value) is str:
         return value
+    if id(value) in outer:
+        return placeholder("it contains itself")
+    if len(outer) > _DEPTH_MAX:
+        return placeholder("it is nested too deeply")
+    # The errors of another conversion are meant for its caller.
+    arguments = value, convert, (*outer, id(value))
+    return or_placeholder(_converted, *arguments) if convert is text_of else _converted(*arguments)
+
+
+def _converted(value: Any, convert: Callable[[Any], Any], outer: tuple[int, ...]) -> Any:
+    if isinstance(value, Enum):
+        return _to_json(value.value, convert, outer)
+    if isinstance(value, str | int):
+        return str(value) if isinstance(value, int) and value.bit_length() > _INTEGER_BITS_MAX else value
     if isinstance(value, float):
-        return value if math.isfinite(value) else str(value)
+        return float(value) if math.isfinite(value) else str(value)
     if isinstance(value, Mapping):
-        return {str(name): to_json(part, convert) for name, part in value.items()}
+        return {str(name): _to_json(part, convert, outer) for name, part in value.items()}
     if isinstance(value, list | tuple):
-        return [to_json(part, convert) for part in value]
+        return [_to_json(part, convert, outer) for part in value]
     if isinstance(value, set | frozenset):
-        return sorted((to_json(part, convert) for part in value), key=canonical)
+        return sorted((_to_json(part, convert, outer) for part in value), key=canonical)
     if isinstance(value, bytes | bytearray):
         return base64.b64encode(value).decode()
+    if isinstance(value, Iterator):
+        return placeholder("reading an iterator would consume it")
     if callable(value) and hasattr(value, "__qualname__"):
         # Its text would contain an address, which differs in every process.
         return value.__qualname__
     if hasattr(value, "model_dump"):
-        return to_json(value.model_dump(), convert)
+        return _to_json(value.model_dump(), convert, outer)
     if dataclasses.is_dataclass(value):
-        return {field.name: to_json(getattr(value, field.name), convert) for field in dataclasses.fields(value)}
+        return {one.name: _to_json(getattr(value, one.name), convert, outer) for one in dataclasses.fields(value)}
     return convert(value)
 
 

@@ -46,7 +46,7 @@ class Forks:
                 _create_empty(db.with_options(timeline=MAIN), name)
             view = db.with_options(timeline=name)
             self._forks[place] = _Fork(db, name, view._calls.timeline())
-            _seed(view, [one for one in seeds or () if one["namespace"] == options.namespace])
+            _seed(view, seeds or ())
         return self._forks[place].number
 
     def close(self) -> None:

@@ -17,6 +17,7 @@ from ..sync._io import repeating
 from ..sync.leases import SIGNS, sign
 from ._arguments import Arguments
 from ._digest import digest
+from ._placeholders import has_placeholder
 from ._settings import Settings
 from .guard import Guard, GuardError
 from .info import RunInfo
@@ -37,7 +38,7 @@ class Effect:
     def describe(self, run: RunInfo) -> Json:
         """Applies the guard's functions, and returns the members of `guard.begin` that depend on guard and arguments."""
         guard, visible = self.guard, self.arguments.visible
-        masked = self._settings.masked(visible)
+        masked = require_recorded(self.tool, self._settings.masked(visible))
         return {
             "tool": self.tool,
             "holder": f"{self._settings.journals.agent}@{socket.gethostname()}:{os.getpid()}",
@@ -89,11 +90,18 @@ class Effect:
             shown = MASK
             with suppress(Exception):
                 shown = str(function(self.arguments.disguised, *extra))
-        shown = self._settings.masked(shown)
+        shown = require_recorded(self.tool, self._settings.mask.shallow(shown))
         return {
             "name": f"{self.tool}/{shown}" + ("" if shown == real else f"#{digest(real)}"),
             "sha256": sha256(f"{self.tool}/{real}".encode(errors="backslashreplace")).hexdigest(),
         }
+
+
+def require_recorded(tool: str, masked: Any) -> Any:
+    """Refuses a guarded call with a placeholder, which would make it look like another call and hide it from approvers."""
+    if has_placeholder(masked):
+        raise GuardError(f"{tool} is guarded, but its arguments cannot be recorded: {masked}; check them and the mask")
+    return masked
 
 
 def _requires_two(function: Callable[..., Any]) -> bool:

@@ -8,10 +8,14 @@ from functools import cached_property
 from typing import Any
 
 from ._digest import digest
+from ._placeholders import is_placeholder
 from .messages import Json, ToolResult
 
 _EXPANDED_MAX = 16
 _BYTES_PER_VALUE = 64
+
+ASIDE = "aside"
+"""The parent of a model call that is neither in the main loop nor in a tool."""
 
 Lane = tuple[str, str | None]
 """An agent, and the tool call inside which it runs. The requests of a lane form one conversation."""
@@ -49,6 +53,10 @@ class Event:
         return self.payload.get("run")
 
     @property
+    def is_aside(self) -> bool:
+        return bool(self.payload.get("aside"))
+
+    @property
     def call_ids(self) -> list[str]:
         return [one["id"] for one in self.payload["message"]["parts"] if one["type"] == "tool_call"]
 
@@ -62,7 +70,8 @@ class Event:
     def result(self) -> ToolResult:
         """The content of a `tool_result`."""
         content = self.payload["message"]["parts"][0]["response"]
-        return ToolResult(content, self.payload["status"], self.payload.get("native"))
+        native = self.payload.get("native")
+        return ToolResult(content, self.payload["status"], None if is_placeholder(native) else native)
 
 
 def new_event(type: str, key: str, lane: Lane, fields: Json, metadata: Json = {}, *after: str | None) -> Event:
@@ -121,6 +130,8 @@ class Log:
             self._messages[name], self.carriers[name] = message, key
         if event.type == "llm_request":
             self._add_request(event)
+        elif event.is_aside:
+            self.last_nested[event.payload["parent"]] = key
         elif event.type == "llm_response":
             self._mark_late(event)
             if not payload.get("duplicate"):
@@ -133,6 +144,8 @@ class Log:
     def _add_request(self, event: Event) -> None:
         self.setups.update(event.payload.get("setups", {}))
         self.last_request[event.lane] = event.key
+        if event.is_aside:
+            return
         if event.run:
             self._last_requests[event.run] = event.position
         if not self.open_turns[event.lane]:

@@ -1,13 +1,9 @@
 """Records one model call, charges it to the budgets, and replays a recorded response in a resumed run."""
 
 import json
-import logging
-import math
-import time
 from collections.abc import Awaitable, Callable
 from contextlib import nullcontext
-from dataclasses import asdict, replace
-from decimal import Decimal
+from dataclasses import replace
 from functools import partial
 from hashlib import blake2b
 from itertools import count
@@ -16,14 +12,18 @@ from typing import TYPE_CHECKING, Any, TypeVar
 from .. import _ambient
 from .._ids import new_id
 from ..exceptions import NotFound, QuotaExceeded, Refused
+from ._bills import Bill, NotSent
+from ._charges import Charge
 from ._digest import digest, to_json
 from ._journal import Write
 from ._log import Event, delta, new_event, user_input
+from ._meter import Meter, Metering
 from ._path import repeats_runless_turn
+from ._placeholders import has_placeholder, or_placeholder
 from ._run import End, Run
 from ._scope import Membership, ends_with_user
 from ._threads import offload
-from .messages import Json, ModelReply, ModelRequest, error_text
+from .messages import Json, ModelReply, ModelRequest, error_text, text_part
 from .rerun import current_rerun
 
 if TYPE_CHECKING:
@@ -31,9 +31,8 @@ if TYPE_CHECKING:
 
 T = TypeVar("T")
 
-_log = logging.getLogger("statehouse.runs")
-
 _USER_EVENTS_MAX = 50
+_UNUSED = "UnusedResponse: the agent continued with the response of another call"
 
 
 class ModelCall:
@@ -48,20 +47,19 @@ class ModelCall:
         self._track, self._membership = (self._lane, branch), Membership(recorder, session_id)
         self._names: list[str] = []
         self._key = self._digest = ""
-        self._reservation: str | None = None
-        self._began = 0.0
+        self.meter: Meter = Meter(self._reserve_another, self._record_unused)
 
     def run(self, invoke: Callable[[], T], describe: Callable[[T], ModelReply], restore: Callable[[Any], T]) -> T:
         """Returns the response of `invoke`, or `restore` of a recorded one. Raises `QuotaExceeded` before the call."""
         if (native := self._begin()) is not None:
             return restore(native)
         try:
-            response = invoke()
-            reply = describe(response)
+            with Metering(self.meter).active():
+                response = invoke()
         except BaseException as error:
             self._fail(error)
             raise
-        return response if (native := self._finish(reply)) is None else restore(native)
+        return response if (native := self._finish(described(describe, response))) is None else restore(native)
 
     async def arun(
         self, invoke: Callable[[], Awaitable[T]], describe: Callable[[T], ModelReply], restore: Callable[[Any], T]
@@ -70,37 +68,30 @@ class ModelCall:
         if (native := await self.abegin()) is not None:
             return restore(native)
         try:
-            response = await invoke()
-            reply = describe(response)
+            with Metering(self.meter).active():
+                response = await invoke()
         except BaseException as error:
             await self.afail(error)
             raise
-        return response if (native := await self.afinish(reply)) is None else restore(native)
+        return response if (native := await self.afinish(described(describe, response))) is None else restore(native)
 
     async def abegin(self) -> Any:
         """Records the request. Returns the native form of a recorded response, or None if the model must be called."""
-        return await offload(self._begin, lambda _: self._abandon())
+        return await offload(self._begin, self._abandon)
 
     async def afinish(self, reply: ModelReply) -> Any:
         """Records the response. Returns None, or the native form of another worker's response to use instead."""
         return await offload(partial(self._finish, reply))
 
     async def afail(self, error: BaseException) -> None:
-        """Records that the call failed, and releases its reservation."""
+        """Records that the call failed, and charges it unless the provider certainly did no work."""
         await offload(partial(self._fail, error))
 
     def _begin(self) -> Any:
         request, journal = self._request, self._journal
-        setup = self._settings.masked(
-            {
-                "model": request.model,
-                "system_instructions": request.instructions,
-                "tool_definitions": request.tools,
-                "settings": request.settings,
-            }
-        )
+        setup = self._setup()
         if self._rerun:
-            return self._rerun._model(self._lane, setup | {"messages": self._settings.masked(request.messages)})
+            return self._rerun._model(self._lane, self._whole(setup), self._settings.mask)
         is_new_turn = ends_with_user(request.messages)
         run = self._run = self._membership.join(is_new_turn)
         try:
@@ -118,20 +109,35 @@ class ModelCall:
             self._membership.leave("failed", error)
             raise
         run.close_pauses(track=self._track)
-        self._began = time.monotonic()
         if recorded is None:
             return None
         self._membership.leave(None if recorded.call_digests else "completed")
         return to_json(recorded.payload["native"])
 
+    def _setup(self) -> Json:
+        request = self._request
+        setup = {
+            "model": request.model,
+            "system_instructions": request.instructions,
+            "tool_definitions": request.tools,
+            "settings": request.settings,
+        }
+        masked = self._settings.masked(setup)
+        if isinstance(masked, dict):
+            return masked
+        return setup | {"system_instructions": masked, "tool_definitions": [], "settings": {}}
+
+    def _whole(self, setup: Json) -> Json:
+        return setup | {"messages": [*map(self._settings.mask.message, self._request.messages)]}
+
     def _message_digests(self, message: Json) -> tuple[str, str]:
         """Masks and hashes each message once per session, although every request repeats it."""
         try:
             original = blake2b(json.dumps(message).encode(), digest_size=16).digest()
-        except (TypeError, ValueError):
-            return digest(self._settings.masked(message)), digest(to_json(message))
+        except (TypeError, ValueError, RecursionError):
+            return digest(self._settings.mask.message(message)), digest(to_json(message))
         if original not in self._journal.digests:
-            masked = self._settings.masked(message)
+            masked = self._settings.mask.message(message)
             name = digest(masked)
             self._journal.digests[original] = name, name if masked == message else digest(to_json(message))
         return self._journal.digests[original]
@@ -199,20 +205,31 @@ class ModelCall:
         is_over = f"{base}/response" in log.events or (base and log.events[base].run not in (None, self._run.info.id))
         is_new_turn = roles[-1:] == ["user"] and bool(is_over)
         pieces, literals = delta(log.digests(base), names, is_new_turn)
-        users = user_input(roles, literals)[-_USER_EVENTS_MAX:]
+        users = self._user_input(roles, literals)
         events = [self._user_event(f"{key}/user/{at}", messages[at]) for at in users]
         sent = {names[at] for at in users}
         new = {names[at]: messages[at] for at in literals if names[at] not in log.carriers and names[at] not in sent}
-        fields = {"base": base, "input": pieces, "new": self._settings.masked([*new.values()]), "setup": digest(setup)}
+        fields = {
+            "base": base,
+            "input": pieces,
+            "new": [*map(self._settings.mask.message, new.values())],
+            "setup": digest(setup),
+        }
         if fields["setup"] not in log.setups:
             fields["setups"] = {fields["setup"]: setup}
         causes = [f"{base}/response", *(log.carriers.get(names[at]) for at in literals if at not in users)]
         return [*events, self._event("llm_request", key, fields, {"model": setup["model"]}, *causes)]
 
+    def _user_input(self, roles: list[str], literals: list[int]) -> list[int]:
+        return user_input(roles, literals)[-_USER_EVENTS_MAX:]
+
     def _user_event(self, key: str, message: Json) -> Event:
-        masked = self._settings.masked(message)
+        masked = self._settings.mask.message(message)
         return self._event(
-            "user_message", key, {"message": masked} | ({} if masked == to_json(message) else {"masked": True})
+            "user_message",
+            key,
+            {"message": masked}
+            | ({} if masked == to_json(message) and not has_placeholder(masked) else {"masked": True}),
         )
 
     def _record_request(self, events: list[Event], reads: _ambient.Reads, fence: Json) -> None:
@@ -221,22 +238,35 @@ class ModelCall:
         write.forfeit = run.forfeit if run.settings.guards else None
         if events:
             journal.attach_reads(write, events[-1], reads)
-        if self._settings.reserve:
-            self._reserve(write)
-        elif events:
-            journal.append_fenced(write)
+        try:
+            self._send(write)
+        except QuotaExceeded:
+            run.is_started = True
+            raise
         run.is_started = True
 
-    def _reserve(self, write: Write) -> None:
-        params: Json = {"agent": self._lane[0], "session": self._journal.id, "model": self._request.model or None}
-        params |= {"labels": [f"{name}={value}" for name, value in (write.labels or {}).items()]}
-        params |= {**self._settings.reserve, "calls": 1}
+    def _send(self, write: Write) -> None:
+        """Records the request, and reserves for its first provider call."""
+        reservation = None
+        if self._settings.reserve:
+            try:
+                reservation = self._reserve(write, self._request.model)
+            except QuotaExceeded as refusal:
+                self._journal.append_fenced(replace(write, events=[*write.events, self._error(error_text(refusal))]))
+                raise
+        elif write.events:
+            self._journal.append_fenced(write)
+        self.meter.prepaid = Charge(self._request.model, reservation)
+
+    def _reserve_another(self, model: str) -> str | None:
+        return self._reserve(Write(()), model) if self._settings.reserve else None
+
+    def _reserve(self, write: Write, model: str) -> str:
+        params: Json = {"agent": self._lane[0], "session": self._journal.id, "model": model or None}
+        params |= {"labels": [f"{name}={value}" for name, value in self._run.labels(self._settings).items()]}
+        params |= {**self._settings.reserve, "calls": 1, "on_expiry": "charge"}
         try:
-            self._reservation = self._journal.commit(replace(write, method="budget.reserve", params=params))["id"]
-        except QuotaExceeded as refusal:
-            self._journal.append_fenced(replace(write, events=[*write.events, self._error(refusal)]))
-            self._run.is_started = True
-            raise
+            return str(self._journal.commit(replace(write, method="budget.reserve", params=params))["id"])
         except NotFound as refusal:
             remedy = f"set one, such as db.budgets.set('agent:{self._lane[0]}', 'day', money='10'), or omit reserve"
             raise NotFound(f"reserve is set, but no budget applies; {remedy}", refusal.code, refusal.details) from None
@@ -253,24 +283,11 @@ class ModelCall:
 
     def _record_response(self, reply: ModelReply) -> tuple[Event, bool]:
         """Returns the response with which the run continues, and whether that is this call's own."""
-        journal, usage, model = self._journal, reply.usage, reply.model or self._request.model
-        cost = self._cost(model, reply)
-        original = to_json({"message": reply.message, "native": reply.native})
-        content = {name: self._settings.mask(value) for name, value in original.items()}
-        fields = {"request": self._digest, **content, "masked": content != original}
-        fields["usage"] = {name: tokens for name, tokens in asdict(usage).items() if tokens}
-        if self._run.info.attempt > 1:
-            fields |= {"attempt": self._run.info.attempt, "horizon": self._run.path.horizon}
-        metadata: Json = {"model": model, "tokens_in": usage.input, "tokens_out": usage.output}
-        metadata["duration_ms"] = math.ceil(1000 * (time.monotonic() - self._began))
-        metadata |= {} if cost is None else {"cost_usd": cost}
-        key = f"{self._key}/response"
-        write = Write([self._event("llm_response", key, fields, metadata, self._key)])
+        journal, write = self._journal, self._response(reply)
         own = write.events[0]
-        if self._reservation:
-            # An unknown amount is charged as it was reserved.
-            spent = {"money": cost, "tokens": usage.input + usage.output or None, "model": model or None}
-            write.method, write.params = "budget.settle", {"id": self._reservation} | spent
+        if self._run.info.attempt > 1:
+            own.payload |= {"attempt": self._run.info.attempt, "horizon": self._run.path.horizon}
+        key, fields = own.key, {name: value for name, value in own.payload.items() if name != "key"}
         with journal.lock:
             messages = self._request.messages
             is_resent = self._run.mode == "new" and ends_with_user(messages)
@@ -284,44 +301,53 @@ class ModelCall:
             # An overtaken worker's response was recorded first. Both cost money, but only one plan may be carried out.
             is_usable = bool(stored.call_digests) and not stored.payload["masked"] and key not in journal.log.late
             fields |= {"duplicate": True} if is_usable else {"replaces": [*left, key]}
-            second = self._event("llm_response", f"{key}/{new_id()}", fields, metadata)
+            second = self._event("llm_response", f"{key}/{new_id()}", fields, own.metadata)
             journal.append(Write([second]))
             return (stored, False) if is_usable else (second, True)
 
-    def _cost(self, model: str, reply: ModelReply) -> Decimal | None:
-        if not (reply.usage.input or reply.usage.output):
-            # The provider reported no usage, which does not mean that the call was free.
-            return None
-        try:
-            cost = self._settings.price(model, reply.usage)
-            return None if cost is None else Decimal(str(cost))
-        except Exception:
-            _log.exception("the price function failed, so the cost of a call to %s is not recorded", model)
-            return None
+    def _response(self, reply: ModelReply) -> Write:
+        """Returns the commit that records a response and settles its reservation."""
+        charge = self.meter.close(self._request.model, reply.bill or Bill(reply.model, reply.usage))
+        original, mask = {"message": to_json(reply.message), "native": to_json(reply.native)}, self._settings.mask
+        content = {"message": mask.message(original["message"]), "native": mask(original["native"])}
+        is_masked = content != original or has_placeholder(content)
+        fields = {"request": self._digest, **content, "masked": is_masked, "usage": {}}
+        return charge.settlement(
+            self._settings, self._event("llm_response", f"{self._key}/response", fields, {}, self._key)
+        )
 
     def _fail(self, error: BaseException) -> None:
         self._run.path.broken.add(self._track)
         try:
-            with self._journal.lock:
-                self._release(self._error(error))
+            self._record_error(self.meter.close(self._request.model, None, error), error_text(error))
         finally:
             self._leave("failed", error)
 
-    def _abandon(self) -> None:
-        if self._reservation:
-            self._release()
-        if not self._rerun:
-            self._leave("failed")
+    def _record_unused(self, charge: Charge) -> None:
+        self._record_error(charge, _UNUSED if charge.error is None else error_text(charge.error))
+
+    def _record_error(self, charge: Charge, text: str) -> None:
+        with self._journal.lock:
+            self._journal.append(charge.settlement(self._settings, self._error(text)))
+
+    def _abandon(self, native: Any) -> None:
+        if native is None:
+            self._fail(NotSent("the run was canceled before the model was called"))
 
     def _leave(self, end: End | None, error: BaseException | None = None) -> None:
         self._run.path.in_flight.discard(self._key)
         self._membership.leave(end, error)
 
-    def _error(self, error: BaseException) -> Event:
-        key, fields = self._journal.log.error_key(self._key), {"error": self._settings.masked(error_text(error))}
+    def _error(self, text: str) -> Event:
+        key, fields = self._journal.log.error_key(self._key), {"error": self._settings.masked(text)}
         return self._event("error", key, fields, {"model": self._request.model}, self._key)
 
-    def _release(self, *events: Event) -> None:
-        reservation, self._reservation = self._reservation, None
-        with self._journal.lock:
-            self._journal.append(Write(events, "budget.release" if reservation else None, {"id": reservation}))
+
+def described(describe: Callable[[T], ModelReply], response: T) -> ModelReply:
+    """Describes a response, or returns a placeholder if that fails."""
+    reply = or_placeholder(describe, response)
+    return (
+        reply
+        if isinstance(reply, ModelReply)
+        else ModelReply({"role": "assistant", "parts": [text_part(reply)]}, reply)
+    )

@@ -26,6 +26,7 @@ class Path:
         """The user messages of the run's first request."""
         self._run_id = run_id
         self._earlier: list[Event] = []
+        self._asides: list[Event] = []
         self._unusable: set[str] = set()
         self._reached: set[str] = set()
         self._rivals: set[str] = set()
@@ -43,6 +44,8 @@ class Path:
         responses = (log.events[key] for key in [*keys, *log.responses.get(self._run_id, ())])
         self._earlier, self.horizon = sorted(responses, key=lambda one: one.position), horizon
         own = [one for one in log.events.values() if one.run == self._run_id and not one.lane[1]]
+        asides = (one for one in log.events.values() if one.is_aside and one.run == self._run_id)
+        self._asides = [one for one in asides if one.type == "llm_response" and not one.payload["masked"]]
         first = takewhile(lambda one: one.type != "llm_request", own)
         self.input = [one for one in first if one.type == "user_message"]
         # A run with its own input has superseded a turn without a run. One that has recorded nothing yet may have too.
@@ -59,6 +62,7 @@ class Path:
 
     def drop_answered(self) -> None:
         """Gives up the turns that have ended. After an orderly pause, the framework has kept their outcome."""
+        self._asides = []
         ended: set[Track] = set()
         for response in reversed(self._earlier):
             if not response.call_digests:
@@ -92,6 +96,20 @@ class Path:
                 self.replayed.add(response.key)
                 self._give(response, track)
             return response
+
+    def replay_aside(self, request: str) -> Event | None:
+        """Returns an earlier attempt's response to an identical request outside the main loop, at most once."""
+        with self._lock:
+            response = next((one for one in self._asides if one.payload["request"] == request), None)
+            if response:
+                self._asides.remove(response)
+            return response
+
+    def drop_last_asides(self, log: Log) -> None:
+        """Gives up the asides that no tool call followed, since one of them may have made the run fail."""
+        calls = (one.position for one in log.events.values() if one.type == "tool_called" and one.run == self._run_id)
+        last = max(calls, default=-1)
+        self._asides = [one for one in self._asides if one.position < last]
 
     def give(self, response: Event, track: Track) -> None:
         """Notes that the agent has received a response."""

@@ -253,6 +253,8 @@ class Run:
         with journal.lock:
             journal.catch_up(is_required=True)
             self.path.load(journal.log, journal.count, self.mode == "resume", self.previous is None)
+            if self.previous == "failed":
+                self.path.drop_last_asides(journal.log)
             if self.previous == "failed" and self.mode != "resume":
                 self.path.drop_unstarted(journal.log)
             elif self.previous in ("paused", "ready") and self.mode == "continue":
@@ -269,7 +271,7 @@ class Run:
         request = {"session_id": self.info.session_id, **self.fence, "status": end}
         try:
             if error:
-                request["error"] = self.settings.masked(error)[:_ERROR_CHARACTERS_MAX]
+                request["error"] = str(self.settings.masked(error))[:_ERROR_CHARACTERS_MAX]
             journal = self._journal()
             with journal.lock:
                 journal.append(Write((), "runs.release", request), is_urgent=False)

@@ -12,6 +12,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any, ClassVar, Literal
 
 from ._digest import digest, to_json
+from ._placeholders import is_placeholder
 from ._run import End, Mode, Run, is_idle
 from ._settings import Settings, outward, running_tool
 from ._threads import offload
@@ -103,6 +104,8 @@ class RunScope:
         """The responses that earlier attempts got outside subagents and have not replaced, oldest first."""
         run = self._main()
         events = run.path.kept if run else []
+        unrecorded = [at for at, one in enumerate(events) if is_placeholder(one.payload["native"])]
+        events = events[max(unrecorded, default=-1) + 1 :]
         return [
             RecordedResponse(*(to_json(one.payload[name]) for name in ("message", "native", "masked")))
             for one in events
@@ -228,6 +231,11 @@ class Membership:
         self._run, run.last_step = run, time.monotonic()
         return run
 
+    def enclosing(self) -> Run:
+        """Returns the run without becoming one of its steps. If that has just completed, returns one that never starts."""
+        run = self._scope._run(self._recorder) if self._scope else self._inherited
+        return run or Run(self._settings, self._session_id, None, {}, "agent", _expire)
+
     def leave(self, end: End | None = None, error: BaseException | None = None) -> None:
         """Ends the step. `end` says how it ends an inferred run, which is released once no other step is in progress."""
         run, self._run = self._run, None
@@ -313,6 +321,13 @@ def current_run() -> RunInfo:
 def current_scope() -> RunScope | None:
     """Returns the scope of the run that the calling code is part of, if any."""
     return next(_scopes(), None)
+
+
+def enclosing_recorder() -> "tuple[Recorder, str] | None":
+    """Returns the recorder and the session of the running tool, or else of the run that the calling code is part of."""
+    if (tool := running_tool()) and not (tool.run and tool.run.end == "completed"):
+        return tool.recorder, tool.info.session_id
+    return next(((one, scope.session_id) for scope in _scopes() for one in scope._recorders.copy().values()), None)
 
 
 def caller_guarding(tool: str) -> "Recorder | None":

@@ -6,9 +6,9 @@ from decimal import Decimal
 from typing import TYPE_CHECKING, Any
 
 from .._ambient import STEP, Reads
-from ._digest import to_json
 from ._journal import Journals
 from ._log import Lane, Track
+from ._masker import Masker
 from ._worker import PROCESS, Workers
 from .guard import CallInfo, Guard
 from .prices import Usage
@@ -27,7 +27,7 @@ class Settings:
     reserve: Mapping[str, Decimal | int]
     """The amounts that a model call holds, by unit; empty if budgets do not apply."""
     price: Callable[[str, Usage], Decimal | None]
-    mask: Callable[[Any], Any]
+    mask: Masker
     labels: Mapping[str, str]
     lease: float
     on_message: str
@@ -39,7 +39,7 @@ class Settings:
         return self.journals.db.options.namespace
 
     def masked(self, value: Any) -> Any:
-        return self.mask(to_json(value))
+        return self.mask(value)
 
     def lane(self) -> Lane:
         """Returns the lane of the calling code."""
@@ -60,6 +60,8 @@ class RunningTool:
     outer: "RunningTool | None"
     is_guarded: bool
     reads: Reads = field(default_factory=dict)
+    handled: BaseException | None = None
+    """An exception that the framework turns into the result."""
 
 
 def running_tool() -> RunningTool | None:
@@ -80,3 +82,9 @@ def current_call() -> CallInfo:
     if step is None:
         raise LookupError("current_call() is available only inside a tool of a recorded agent")
     return step.info
+
+
+def note_tool_error(error: BaseException) -> None:
+    """Records an exception of the running tool, if there is one, although the framework will turn it into a result."""
+    if step := running_tool():
+        step.handled = error

@@ -12,8 +12,9 @@ from ..exceptions import Refused
 from ._arguments import Arguments
 from ._digest import digest, to_json
 from ._journal import WAIT_SECONDS, Write
-from ._ledger import Effect
-from ._log import Event, Track, new_event
+from ._ledger import Effect, require_recorded
+from ._log import Event, Log, Track, new_event
+from ._placeholders import has_placeholder, or_placeholder
 from ._run import Run
 from ._scope import Membership
 from ._settings import RunningTool, running_tool
@@ -61,6 +62,8 @@ class ToolCall:
         self._track: Track = (self._lane, call.branch)
         self._shown = self._settings.masked(call.arguments)
         self._digest = digest([call.id, call.name, self._shown])
+        if self._rerun:
+            self._keep_released_digest(self._rerun._log)
         self._key = ""
         self._plan: str | None = None
         self._effect: Effect | None = None
@@ -103,6 +106,7 @@ class ToolCall:
             self._membership.leave()
 
     def _flow(self, describe: Describe) -> Flow:
+        describe = partial(_described, describe)
         if self._rerun:
             return (yield from self._replay(self._rerun, describe))
         run = self._run = self._membership.join()
@@ -124,12 +128,14 @@ class ToolCall:
             return Outcome(recorded)
         outcome = yield Invoke(self._enter())
         if outcome.error is None:
-            rerun._compare(self._key, self._call.name, self._settings.masked(describe(outcome.value).content))
+            rerun._compare(self._key, self._call.name, describe(outcome.value).content, self._settings.mask)
         return outcome
 
     def _open(self) -> ToolResult | None:
         """Identifies the call. Returns a result if the tool must not run: a recorded one, or a validation error."""
         run, call = self._run, self._call
+        if self.guard:
+            require_recorded(call.name, self._shown)
         with run.starting:
             if not run.is_started and run.mode == "new":
                 run.identify([{"role": "user"}], [digest(to_json(call_part("", call.name, call.arguments)))])
@@ -163,6 +169,7 @@ class ToolCall:
             or f"{journal.log.call_key(self._digest, plan)}/called" in journal.log.events
         ):
             journal.catch_up(is_required=self.guard is not None)
+        self._keep_released_digest(journal.log)
         self._plan = path.plan(journal.log, self._digest, self._track)
         self._key = journal.log.call_key(self._digest, self._plan)
         response = journal.log.plan_of(self._key, self._call.id)
@@ -170,6 +177,13 @@ class ToolCall:
             if not path.is_given(response.key) or response.key not in path.replayed:
                 self._track = response.track
             path.reach(self._journal.log, response)
+
+    def _keep_released_digest(self, log: Log) -> None:
+        """Release 0.2 did not mask inside strings. A call that it recorded keeps its key, and so its approval and claim."""
+        if self._digest not in log.plans:
+            released = digest([self._call.id, self._call.name, self._settings.mask.shallow(self._call.arguments)])
+            if released in log.plans or f"tool/{released}/0/called" in log.events:
+                self._digest = released
 
     def _recorded(self) -> ToolResult | None:
         """Returns the recorded outcome to reuse. A different one would change the next request, and so the run's path."""
@@ -194,6 +208,9 @@ class ToolCall:
             # A subagent's pause must reach the application even if the tool treats it as an answer.
             if pause := self._run.pause_inside(self._key):
                 return Outcome(pause)
+            handled = self._step.handled if self._step else None
+            if handled is not None and not isinstance(handled, (RunPaused, *self._call.control_flow)):
+                self._unsent.append(self._error(handled))
             self._done(describe(outcome.value))
         elif not isinstance(outcome.error, (RunPaused, *self._call.control_flow)):
             self._append([self._error(outcome.error)], has_reads=True)
@@ -331,7 +348,9 @@ class ToolCall:
         original = to_json({"content": result.content, "native": result.native})
         masked = {name: self._settings.mask(value) for name, value in original.items()}
         fields = {"message": tool_message(self._call.id, masked["content"]), "status": result.status}
-        fields |= {"masked": masked != original} | ({"ledger": self._effect.key} if self._effect else {})
+        fields |= {"masked": masked != original or has_placeholder(masked)} | (
+            {"ledger": self._effect.key} if self._effect else {}
+        )
         fields |= {} if result.native is None else {"native": masked["native"]}
         event = self._event("tool_result", "result", fields, self._journal.log.last_nested.get(self._key))
         event.metadata["duration_ms"] = math.ceil(1000 * (time.monotonic() - self._began))
@@ -339,7 +358,7 @@ class ToolCall:
         return result
 
     def _text(self, error: BaseException) -> str:
-        return str(self._settings.masked(error_text(error)))
+        return self._settings.mask.without_echoes(error_text(error), self._call.arguments)
 
     def _error(self, error: BaseException) -> Event:
         suffix = self._journal.log.error_key(self._key).removeprefix(f"{self._key}/")
@@ -379,3 +398,8 @@ class ToolCall:
             if has_reads and write.events and self._step:
                 self._journal.attach_reads(write, write.events[-1], dict(self._step.reads))
             self._journal.append(write)
+
+
+def _described(describe: Describe, output: Any) -> ToolResult:
+    result = or_placeholder(describe, output)
+    return result if isinstance(result, ToolResult) else ToolResult(result)

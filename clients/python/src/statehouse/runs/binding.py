@@ -2,42 +2,66 @@
 
 A binding extends `Recorder`, opens a `RunScope` around each invocation, converts the framework's messages, and passes each
 model call to `Recorder.model_call` and each tool call to `Recorder.tool_call`. Without a scope, runs are inferred
-from the steps.
+from the steps. Hooks on the framework's model classes pass each call to a `ProviderCall`, which charges fallbacks and
+records the calls outside the main loop.
 """
 
+from collections.abc import Callable
+from typing import Any
+
 from .._ambient import locate_session_with
+from ._bills import Bill, hosted_tool_units, member, openai_bill
 from ._dangling import MissingResult
 from ._digest import to_json
-from ._model import ModelCall
-from ._scope import RecordedResponse, RunScope, current_scope, guarding_recorder, resuming
-from ._settings import running_tool
+from ._meter import Metering, current_metering
+from ._model import ModelCall, described
+from ._placeholders import has_placeholder, or_placeholder, placeholder
+from ._provider import ProviderCall, extend_subclasses, is_intercepting
+from ._scope import RecordedResponse, RunScope, current_scope, enclosing_recorder, guarding_recorder, resuming
+from ._settings import note_tool_error, running_tool
 from ._steps import NotStarted
 from ._threads import offload
 from ._tool import ToolCall
+from .masking import mask_secrets
 from .messages import Json, ModelReply, ModelRequest, ToolResult, call_part, media_part, text_part, tool_message
 from .recorder import RecorderOptions
 from .rerun import current_rerun
 
 __all__ = [
+    "Bill",
     "Json",
+    "Metering",
     "MissingResult",
     "ModelCall",
     "ModelReply",
     "ModelRequest",
     "NotStarted",
+    "ProviderCall",
     "RecordedResponse",
     "RecorderOptions",
     "RunScope",
     "ToolCall",
     "ToolResult",
     "call_part",
+    "current_metering",
     "current_rerun",
     "current_scope",
+    "described",
+    "enclosing_mask",
     "enclosing_session",
+    "extend_subclasses",
     "guarding_recorder",
+    "has_placeholder",
+    "hosted_tool_units",
+    "is_intercepting",
     "locate_session_with",
     "media_part",
+    "member",
+    "note_tool_error",
     "offload",
+    "openai_bill",
+    "or_placeholder",
+    "placeholder",
     "resuming",
     "text_part",
     "to_json",
@@ -49,3 +73,9 @@ def enclosing_session() -> str | None:
     """Returns the session of the tool call that the calling code runs in. A subagent records into that session."""
     step = running_tool()
     return step.info.session_id if step else None
+
+
+def enclosing_mask() -> Callable[[Any], Any]:
+    """Returns the mask of the run that the calling code is part of."""
+    place = enclosing_recorder()
+    return place[0]._settings.mask if place else mask_secrets

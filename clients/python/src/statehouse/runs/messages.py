@@ -4,6 +4,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from ._bills import Bill
+from ._placeholders import or_placeholder
 from .prices import Usage
 
 Json = dict[str, Any]
@@ -29,6 +31,8 @@ class ModelReply:
     native: Any
     model: str = ""
     usage: Usage = field(default_factory=Usage)
+    bill: Bill | None = None
+    """Replaces `model` and `usage` if the binding knows more about the cost."""
 
 
 @dataclass(frozen=True)
@@ -70,4 +74,4 @@ def tool_message(call_id: str, response: Any) -> Json:
 
 def error_text(error: BaseException) -> str:
     """Returns an exception in the form in which it is recorded."""
-    return f"{type(error).__name__}: {error}"
+    return f"{type(error).__name__}: {or_placeholder(str, error)}"

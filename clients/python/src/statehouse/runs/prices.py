@@ -1,23 +1,48 @@
 """Token usage and its price."""
 
 import logging
-from dataclasses import dataclass
+from collections.abc import Mapping
+from contextlib import suppress
+from dataclasses import dataclass, field
 from decimal import Decimal
 from functools import cache
 from importlib import import_module
+from types import SimpleNamespace
 
 _log = logging.getLogger("statehouse.runs")
+
+_UNITS = {
+    "input": "input_tokens",
+    "output": "output_tokens",
+    "cache_read": "cache_read_tokens",
+    "cache_write": "cache_write_tokens",
+    "reasoning": "output_reasoning_tokens",
+}
 
 
 @dataclass(frozen=True)
 class Usage:
-    """The tokens of one model call. `input` includes cached tokens, and `output` includes reasoning tokens."""
+    """The usage of one model call. `input` includes cached tokens, and `output` includes reasoning tokens."""
 
     input: int = 0
     output: int = 0
     cache_read: int = 0
     cache_write: int = 0
     reasoning: int = 0
+    provider: str | None = None
+    """The framework's name for the provider, such as `openai` or `bedrock`."""
+    provider_url: str | None = None
+    service_tier: str | None = None
+    speed: str | None = None
+    """`fast` for Anthropic's fast mode."""
+    units: Mapping[str, float] = field(default_factory=dict, hash=False)
+    """Further units by their names in `genai-prices`, such as `input_audio_tokens` and `web_searches`."""
+
+    @property
+    def counts(self) -> dict[str, float]:
+        """The units that are not zero, as they are recorded."""
+        counts = {name: getattr(self, name) for name in _UNITS} | dict(self.units)
+        return {name: count for name, count in counts.items() if count}
 
 
 def list_price(model: str, usage: Usage) -> Decimal | None:
@@ -27,18 +52,32 @@ def list_price(model: str, usage: Usage) -> Decimal | None:
     """
     try:
         prices = import_module("genai_prices")
-        tokens = prices.Usage(
-            input_tokens=usage.input,
-            output_tokens=usage.output,
-            cache_read_tokens=usage.cache_read,
-            cache_write_tokens=usage.cache_write,
-        )
-        return Decimal(prices.calc_price(tokens, model).total_price)
     except ImportError:
-        _warn_once("costs are not recorded; install statehouse-client[prices] or pass price=")
-    except (LookupError, ValueError):
-        _warn_once(f"no list price for the model {model!r}, so its cost is not recorded; pass price=")
+        _warn_once("list prices are unavailable; install statehouse-client[prices] or pass price=")
+        return None
+    # Unlike the library's own class, this does not warn of units that it has no name for.
+    units = SimpleNamespace(**_units(usage))
+    context = {"service_tier": usage.service_tier, "speed": usage.speed}
+    # Many providers are reached through OpenAI's client, so the URL says more than the name.
+    given = {"provider_api_url": usage.provider_url, "provider_id": usage.provider}
+    for provider in [*({name: value} for name, value in given.items() if value), {}]:
+        with suppress(LookupError, ValueError):
+            price = prices.calc_price(units, model.removeprefix("models/"), price_context=context, **provider)
+            return Decimal(price.total_price)
+    _warn_once(f"no list price for the model {model!r}, so its cost is unknown; pass price=")
     return None
+
+
+def _units(usage: Usage) -> dict[str, float]:
+    """The library requires the overlap of cached and media tokens. If none is reported, text is cached first."""
+    units: dict[str, float] = {"input_tokens": 0, "output_tokens": 0}
+    units |= {_UNITS.get(name, name): count for name, count in usage.counts.items()}
+    media = {kind: units.get(f"input_{kind}_tokens", 0) for kind in ("image", "video", "audio")}
+    cached = usage.cache_read - (usage.input - sum(media.values()))
+    for kind, count in media.items():
+        if count and usage.cache_read:
+            cached -= units.setdefault(f"cache_{kind}_read_tokens", min(max(cached, 0), count))
+    return units
 
 
 @cache

@@ -17,6 +17,7 @@ from ._clients import blocking_client
 from ._dangling import MissingResult, dangling_calls, explanation, settled_result, step_of_call
 from ._journal import Journals, is_run_event
 from ._log import step_of
+from ._masker import Masker
 from ._model import ModelCall
 from ._scope import caller_guarding
 from ._settings import Settings
@@ -75,7 +76,7 @@ class Recorder:
             is set, budgets do not apply.
         reserve_tokens: The number of tokens that each model call reserves. Required if a budget limits tokens.
         labels: Labels for every run and for new sessions. Each also selects the budget `label:NAME=VALUE`.
-        price: Returns the cost in USD for a model and its usage, or None if that is unknown.
+        price: Returns the cost in USD for a model and its usage, or None to use the reported cost or the list price.
         mask: Removes secrets from a JSON value before it is stored.
         on_error: With "log", a run continues if its events cannot be stored. Guards and budgets always raise.
         lease: Seconds after its last heartbeat at which a worker loses its runs to one that resumes them.
@@ -123,7 +124,7 @@ class Recorder:
         journals = Journals(self._db, agent, labels, on_error == "raise")
         held: dict[str, Decimal | int] = {} if reserve is None else {"money": _amount(reserve)}
         held |= {} if reserve_tokens is None else {"tokens": reserve_tokens}
-        self._settings = Settings(journals, self.guards, held, price, mask, labels, lease, on_message, version)
+        self._settings = Settings(journals, self.guards, held, price, Masker(mask), labels, lease, on_message, version)
 
     @overload
     def ready(self, *, follow: Literal[False] = False) -> list[str]: ...

@@ -15,6 +15,7 @@ from ..sync.client import Client
 from ..values import EPOCH, Entry
 from ._clients import blocking_client
 from ._journal import is_run_event
+from ._masker import Masker
 from .masking import mask_secrets
 from .messages import Json
 from .rerun import Rerun
@@ -50,7 +51,11 @@ class Recording:
                 for read in event.payload.get("reads", ()):
                     if entry := entry_of(client, read):
                         place = {name: read[name] for name in ("namespace", "agent", "key", "version")}
-                        value = {"commit_ts": entry.commit_ts, "exists": entry.exists, "value": mask(entry.value)}
+                        value = {
+                            "commit_ts": entry.commit_ts,
+                            "exists": entry.exists,
+                            "value": Masker(mask)(entry.value),
+                        }
                         state.setdefault(event.payload["key"].partition("/reads/")[0], []).append(place | value)
         return cls(session_id, events, state)
 

@@ -13,7 +13,9 @@ from ..options import Options
 from ._digest import canonical, to_json
 from ._forks import Forks
 from ._log import Event, Lane, Log, step_of
+from ._masker import Masker
 from ._path import is_among
+from ._placeholders import is_placeholder
 from ._settings import running_tool
 from .guard import Pause
 from .messages import Json, ToolResult
@@ -71,8 +73,11 @@ class Rerun:
         # A resumed run that left its path recorded some steps twice. The rerun follows the path that it kept.
         self._abandoned = {key for one in self._of_type("llm_response") for key in self._left_behind(one)}
         self._abandoned |= self._log.late
-        self._pending = [one for one in self._of_type("llm_request") if not self._is_replaced(one)]
-        if not self._pending:
+        self._pending = [one for one in self._of_type("llm_request") if not (one.is_aside or self._is_replaced(one))]
+        self._asides = [one for one in self._of_type("llm_request") if one.is_aside]
+        # Release 0.2 recorded neither runs nor asides, so those call their models.
+        self._has_asides = any(one.run for one in self._of_type("llm_request")[:1])
+        if not (self._pending or self._asides):
             raise ValueError(f"session {session_id} has no recorded model call")
         self._entered: set[str | None] = {None}
         self._error: Diverged | None = None
@@ -129,16 +134,44 @@ class Rerun:
                 return self._forks.timeline(options, key, None, None)
             event = self._log.events.get(key)
             at = (event and event.payload.get("as_of")) or _time(self._times[start])
-            return self._forks.timeline(options, key, at, None if self._seeds is None else self._seeds.get(key, ()))
+            return self._forks.timeline(options, key, at, self._seeds_of(key, options.namespace))
 
-    def _model(self, lane: Lane, request: Json) -> Any:
+    def _seeds_of(self, step: str, namespace: str) -> list[Json] | None:
+        """Returns the values that a step read. A namespace that the recording lacks, such as a test's, gets them all."""
+        if self._seeds is None:
+            return None
+        is_known = any(one["namespace"] == namespace for values in self._seeds.values() for one in values)
+        return [one for one in self._seeds.get(step, ()) if one["namespace"] == namespace or not is_known]
+
+    def _aside(self, lane: Lane, request: Json) -> Any:
+        """Like `_model`, for a call outside the main loop. Those may come in any order."""
+        with self._lock:
+            self._require_no_difference()
+            expected, text = [one for one in self._asides if one.lane == lane], canonical(request)
+            if not expected:
+                self._diverge(None, f"{lane[0]} makes another model request", [], request["messages"][-1:])
+            matches = [one for one in expected if canonical(self._log.request(one.key)) == text]
+            if not matches:
+                self._diverge(
+                    expected[0].sequence, "the model request differs", self._log.request(expected[0].key), request
+                )
+            # A retry follows only the provider's own exception, so the attempt that succeeded is replayed.
+            match = next(filter(self._response, matches), matches[0])
+            self._asides.remove(match)
+            if response := self._response(match):
+                return _native(response)
+            raise self._recorded_error(match.key)
+
+    def _model(self, lane: Lane, request: Json, mask: Masker) -> Any:
         """Returns the native form of the recorded response to a request."""
         with self._lock:
             self._require_no_difference()
             expected, text = [one for one in self._pending if one.lane == lane], canonical(request)
             # Parallel branches may ask in any order, but no request may skip a turn.
             matches = (one for one in self._same_turn(expected) if canonical(self._log.request(one.key)) == text)
-            match = next(matches, None)
+            # Release 0.2 did not mask inside strings.
+            released = (one for one in expected[:1] if not one.run and mask(self._log.request(one.key)) == request)
+            match = next(matches, None) or next(released, None)
             if not expected:
                 self._diverge(None, f"{lane[0]} makes another model request", [], request["messages"][-1:])
             if match is None:
@@ -162,7 +195,7 @@ class Rerun:
         if response is None:
             raise self._recorded_error(request.key)
         self._plans.update(dict.fromkeys(response.call_digests, response.key))
-        return to_json(response.payload["native"])
+        return _native(response)
 
     def _tool(self, digest: str, call: Json, is_guarded: bool) -> tuple[str, ToolResult | Pause | Exception | None]:
         """Returns the key of a call and its recorded outcome, or None instead of the outcome if it runs live."""
@@ -189,11 +222,12 @@ class Rerun:
             place = (waits[-1].payload["id"], self._session_id, call["name"], call["arguments"])
             return key, Pause("approval" if waits[-1].type == "approval_requested" else "outcome_unknown", *place)
 
-    def _compare(self, key: str, name: str, content: Any) -> None:
+    def _compare(self, key: str, name: str, content: Any, mask: Masker) -> None:
         """Checks the result of a live tool."""
         with self._lock:
             event = self._log.events.get(f"{key}/result")
             recorded = event.result.content if event else str(self._recorded_error(key))
+            recorded, content = mask(recorded) if event and not event.run else recorded, mask(content)
             if event is None or canonical(recorded) != canonical(content):
                 sequence = (event or self._log.events[f"{key}/called"]).sequence
                 self._diverge(sequence, f"the result of {name} differs", recorded, content)
@@ -231,7 +265,7 @@ class Rerun:
 
     @property
     def _first_lane(self) -> Lane:
-        return self._of_type("llm_request")[0].lane
+        return min(self._of_type("llm_request"), key=lambda one: one.is_aside).lane
 
     def _of_type(self, *types: str) -> list[Event]:
         return [event for event in self._log.events.values() if event.type in types]
@@ -249,6 +283,12 @@ def current_rerun() -> Rerun | None:
     """Returns the rerun that the calling code is part of, if any."""
     rerun = _ambient.RERUN.get()
     return rerun if isinstance(rerun, Rerun) else None
+
+
+def _native(response: Event) -> Any:
+    if is_placeholder(native := response.payload["native"]):
+        raise RecordedError(f"the response in event {response.sequence} cannot be replayed: {native}")
+    return to_json(native)
 
 
 def _time(text: str) -> datetime:

@@ -1,0 +1,76 @@
+"""Records a model call outside the agent's main loop: by a summarizer, a tool, or a subagent without a recorder.
+
+Such a call neither starts nor identifies a run. Its response is not a plan, so the server matches the guarded calls that
+follow from it by their arguments, whether a resumed run replays the response or gets another.
+"""
+
+from typing import TYPE_CHECKING, Any
+
+from .._ids import new_id
+from ..exceptions import Refused
+from ._digest import digest, to_json
+from ._journal import Write
+from ._log import ASIDE, Event
+from ._model import ModelCall
+from ._run import End
+from .messages import Json, ModelReply, ModelRequest
+
+if TYPE_CHECKING:
+    from .recorder import Recorder
+
+
+class AsideCall(ModelCall):
+    """A model call in the lane of the running tool, or else in the lane `ASIDE`."""
+
+    def __init__(self, recorder: "Recorder", session_id: str, request: ModelRequest) -> None:
+        super().__init__(recorder, session_id, request, None)
+        self._lane = self._lane[0], self._lane[1] or ASIDE
+        self._track = self._lane, ASIDE
+
+    def _begin(self) -> Any:
+        setup, journal = self._setup(), self._journal
+        if self._rerun:
+            return self._rerun._aside(self._lane, self._whole(setup))
+        run = self._run = self._membership.enclosing()
+        with journal.lock:
+            self._names = [self._message_digests(message)[0] for message in self._request.messages]
+            self._digest = digest([*self._lane, digest(setup), self._names])
+            if recorded := run.path.replay_aside(self._digest):
+                return to_json(recorded.payload["native"])
+            if not journal.is_loaded:
+                journal.catch_up()
+            self._record(setup, run.fence if run.is_started and not run.end else None)
+        return None
+
+    def _record(self, setup: Json, fence: Json | None) -> None:
+        journal, labels = self._journal, self._run.labels(self._settings)
+        try:
+            self._send(Write(self._events(setup), labels=labels, run=fence, first_sequence=journal.first_sequence))
+        except Refused as refusal:
+            reason = refusal.details.get("reason")
+            if reason == "run_lost":
+                raise self._run.lost() from None
+            if reason not in ("session_restarted", "run_missing"):
+                raise
+            journal.reset()
+            journal.catch_up()
+            self._send(Write(self._events(setup), labels=labels))
+
+    def _next_key(self) -> str:
+        return f"llm/{self._digest}/{ASIDE}-{new_id()[-12:]}"
+
+    def _user_input(self, roles: list[str], literals: list[int]) -> list[int]:
+        return []
+
+    def _event(self, type: str, key: str, fields: Json, metadata: Json = {}, *after: str | None) -> Event:
+        event = super()._event(type, key, fields | {"aside": True}, metadata, *after)
+        event.payload.pop("branch", None)
+        return event
+
+    def _finish(self, reply: ModelReply) -> None:
+        write = self._response(reply)
+        with self._journal.lock:
+            self._journal.append(write)
+
+    def _leave(self, end: End | None, error: BaseException | None = None) -> None:
+        self._run.path.broken.discard(self._track)

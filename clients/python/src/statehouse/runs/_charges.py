@@ -1,0 +1,92 @@
+"""Turns the end of one provider call into a settlement and the cost fields of its event."""
+
+import logging
+import math
+import time
+from dataclasses import dataclass, field, replace
+from decimal import Decimal, InvalidOperation
+from typing import Any
+
+from ._bills import Bill, may_be_billed
+from ._journal import Write
+from ._log import Event
+from ._settings import Settings
+from .messages import Json
+from .prices import list_price
+
+_log = logging.getLogger("statehouse.runs")
+
+_DECIMALS_MAX = 18
+
+
+@dataclass(eq=False)
+class Charge:
+    """One provider call and its reservation. With neither a bill nor an error, it is still in flight."""
+
+    model: str
+    reservation: str | None = None
+    bill: Bill | None = None
+    error: BaseException | None = None
+    began: float = field(default_factory=time.monotonic)
+
+    @property
+    def is_ended(self) -> bool:
+        return self.bill is not None or self.error is not None
+
+    def settlement(self, settings: Settings, event: Event) -> Write:
+        """Adds the usage and the cost to an event, and returns the commit that also ends the reservation."""
+        bill = self.bill or Bill()
+        bill, usage = replace(bill, model=str(bill.model or self.model)), bill.usage
+        event.metadata |= {"model": bill.model, "duration_ms": math.ceil(1000 * (time.monotonic() - self.began))}
+        if self.bill is None and self.error is not None and not may_be_billed(self.error):
+            return self._write(event, "budget.release", {})
+        if bill.is_cached:
+            event.metadata |= {"cost_usd": Decimal(0), "cost_basis": "cached"}
+            return self._write(event, "budget.release", {})
+        if usage.counts:
+            event.payload["usage"] = usage.counts
+            event.metadata |= {"tokens_in": usage.input, "tokens_out": usage.output}
+        cost = _cost(settings, bill)
+        spent: Json = {"money": cost, "tokens": usage.input + usage.output or None}
+        if cost is not None and not bill.is_partial:
+            event.metadata["cost_usd"] = cost
+            return self._write(event, "budget.settle", spent)
+        # A unit that is left out is charged as it was reserved.
+        if bill.is_partial:
+            spent = {unit: used for unit, used in spent.items() if used and used > settings.reserve.get(unit, 0)}
+        if self.reservation and "money" in settings.reserve:
+            event.metadata |= {"cost_usd": spent.get("money") or settings.reserve["money"], "cost_basis": "estimated"}
+        else:
+            event.metadata["cost_basis"] = "unknown"
+        return self._write(event, "budget.settle", spent | {"estimated": True})
+
+    def _write(self, event: Event, method: str, params: Json) -> Write:
+        model = {"model": event.metadata["model"] or None} if method == "budget.settle" else {}
+        return Write([event], method, {"id": self.reservation} | params | model) if self.reservation else Write([event])
+
+
+def _cost(settings: Settings, bill: Bill) -> Decimal | None:
+    """Prefers the application's price to a reported cost, and that to the list price."""
+    reported = _amount(bill.cost)
+    if not bill.usage.counts:
+        # The provider reported no usage, which does not mean that the call was free.
+        return reported
+    own = [] if settings.price is list_price else [settings.price]
+    for price in own if reported is not None else [*own, list_price]:
+        try:
+            if (cost := _amount(price(bill.model, bill.usage))) is not None:
+                return cost
+        except Exception:
+            _log.exception("the price function failed for a call to %s", bill.model)
+    return reported
+
+
+def _amount(value: Any) -> Decimal | None:
+    """Returns an amount that the server accepts, or None if the value is not a cost."""
+    try:
+        amount = Decimal(str(value))
+        if not amount.is_finite() or amount < 0:
+            return None
+        return round(amount, _DECIMALS_MAX) if int(amount.as_tuple().exponent) < -_DECIMALS_MAX else amount
+    except InvalidOperation:
+        return None
