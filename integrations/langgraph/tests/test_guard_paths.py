@@ -42,6 +42,8 @@ def test_a_deep_agents_built_in_subagent_passes_the_guard(shop, is_async):
     shop.decide("A")
     assert answer(asyncio.run(aresume(graph, "s")) if is_async else resume(graph, "s")) == "Done: Done: sent 5"
     assert (say("t"), shop.payments) == ("Done: Done: sent 5", ["A 5"])
+    responses = shop.db.sessions.events("t", types=["llm_response"])
+    assert ["parent" in one.payload for one in responses] == [False, True, True, False]
 
 
 @pytest.mark.parametrize("in_thread", [False, True])

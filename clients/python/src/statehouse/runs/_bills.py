@@ -13,6 +13,8 @@ _UNSENT = frozenset(
         *("ConnectError", "ConnectTimeout", "PoolTimeout", "UnsupportedProtocol", "InvalidURL"),  # httpx
         *("ClientConnectorError", "ConnectionTimeoutError"),  # aiohttp
         *("EndpointConnectionError", "ConnectTimeoutError", "NoCredentialsError", "ParamValidationError"),  # botocore
+        "UserError",  # a setting that OpenAI Agents or Pydantic AI cannot send
+        "PydanticSerializationError",
         "NotSent",
     }
 )

@@ -23,7 +23,7 @@ def text_of(value: Any) -> str:
 
 
 def to_json(value: Any, convert: Callable[[Any], Any] = text_of) -> Any:
-    """Returns the nearest JSON value. `convert` turns an unknown type into text, and a part that fails becomes a placeholder."""
+    """Returns the nearest JSON value. `convert` turns an unknown type into text; a failing part becomes a placeholder."""
     return _to_json(value, convert, ())
 
 

@@ -102,7 +102,10 @@ class ModelCall:
             reads = {} if self._lane[1] else _ambient.take_waiting(journal.id)
             with nullcontext() if run.is_started else run.starting:
                 if not run.is_started:
-                    run.identify(request.messages, [real for _, real in digests], request.instructions)
+                    spoken = [at for at in range(len(digests)) if at not in request.summaries]
+                    run.identify(
+                        [request.messages[at] for at in spoken], [digests[at][1] for at in spoken], request.instructions
+                    )
                     self._prepare_start(is_new_turn)
                 recorded = self._replay_or_record(setup, reads)
         except BaseException as error:
@@ -221,7 +224,7 @@ class ModelCall:
         return [*events, self._event("llm_request", key, fields, {"model": setup["model"]}, *causes)]
 
     def _user_input(self, roles: list[str], literals: list[int]) -> list[int]:
-        return user_input(roles, literals)[-_USER_EVENTS_MAX:]
+        return [at for at in user_input(roles, literals) if at not in self._request.summaries][-_USER_EVENTS_MAX:]
 
     def _user_event(self, key: str, message: Json) -> Event:
         masked = self._settings.mask.message(message)
