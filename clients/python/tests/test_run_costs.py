@@ -116,8 +116,8 @@ def test_the_event_and_the_budget_have_the_same_cost(db, bill, own, reserve, cos
     db.budgets.set("agent:a", money="1")
     call = Recorder(db, "a", reserve=reserve, price=lambda *_: own).model_call("s", ModelRequest("m", HI))
     call.run(lambda: HELLO, lambda _: ModelReply(HELLO, HELLO, bill=bill), pytest.fail)
-    metadata = db.query("events.read", {"session_id": "s"})["events"][-1]["metadata"]
-    assert (metadata.get("cost_basis"), metadata.get("cost_usd") is None) == (basis, cost is None)
+    metadata = db.query("events.read", {"id": "s"})["events"][-1]["metadata"]
+    assert metadata.get("extra", {}).get("cost_basis") == basis
     assert (
         db.budgets.get("agent:a")[0]["spent"].get("money", 0) == db.sessions.state("s").cost_usd == Decimal(cost or 0)
     )

@@ -59,11 +59,7 @@ def request_of(
         "\n\n".join(message.text for message in system) if system else None,
         [definition(tool) for tool in tools],
         {name: value for name, value in given.items() if value is not None},
-        [
-            at - len(system)
-            for at, one in enumerate(messages)
-            if one.additional_kwargs.get("lc_source") == "summarization"
-        ],
+        [at - len(system) for at, one in enumerate(messages) if "lc_source" in one.additional_kwargs],
     )
 
 

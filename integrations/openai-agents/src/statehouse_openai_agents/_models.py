@@ -65,7 +65,7 @@ class RecordedModel(Model):
         if (native := _take_answer()) is not None:
             return restore_response(native)
         args, kwargs = _repaired(given, args, kwargs)
-        response = await self._call(given).arun(
+        response: ModelResponse = await self._call(given).arun(
             partial(self.inner.get_response, *args, **kwargs), reply_of, restore_response
         )
         _note_output(given["tools"], response.output)

@@ -154,7 +154,7 @@ def _handle(original: Any) -> Any:
 
 def _compact(original: Any) -> Any:
     @wraps(original)
-    async def compact(responses: AsyncResponses, **options: Any) -> Any:
+    async def compact(responses: Any, **options: Any) -> Any:
         invoke, model = partial(original, responses, **options), str(options.get("model"))
         if not is_intercepting():
             return await invoke()

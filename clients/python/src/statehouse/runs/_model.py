@@ -102,7 +102,7 @@ class ModelCall:
             reads = {} if self._lane[1] else _ambient.take_waiting(journal.id)
             with nullcontext() if run.is_started else run.starting:
                 if not run.is_started:
-                    spoken = [at for at in range(len(digests)) if at not in request.summaries]
+                    spoken = [at for at in range(len(digests)) if at not in request.injected]
                     run.identify(
                         [request.messages[at] for at in spoken], [digests[at][1] for at in spoken], request.instructions
                     )
@@ -212,7 +212,7 @@ class ModelCall:
         events = [self._user_event(f"{key}/user/{at}", messages[at]) for at in users]
         sent = {names[at] for at in users}
         new = {names[at]: messages[at] for at in literals if names[at] not in log.carriers and names[at] not in sent}
-        fields = {
+        fields: Json = {
             "base": base,
             "input": pieces,
             "new": [*map(self._settings.mask.message, new.values())],
@@ -224,7 +224,7 @@ class ModelCall:
         return [*events, self._event("llm_request", key, fields, {"model": setup["model"]}, *causes)]
 
     def _user_input(self, roles: list[str], literals: list[int]) -> list[int]:
-        return [at for at in user_input(roles, literals) if at not in self._request.summaries][-_USER_EVENTS_MAX:]
+        return [at for at in user_input(roles, literals) if at not in self._request.injected][-_USER_EVENTS_MAX:]
 
     def _user_event(self, key: str, message: Json) -> Event:
         masked = self._settings.mask.message(message)

@@ -203,8 +203,8 @@ def extend_subclasses(base: type, hooks: dict[str, Callable[[Any], Any]]) -> Non
         extend(kind)
 
     original = vars(base).get("__init_subclass__")
-    found: list[type] = base.__subclasses__()
+    found: list[Any] = base.__subclasses__()
     for kind in found:
         extend(kind)
-        found += [one for one in type.__subclasses__(kind) if one not in found]
+        found += [one for one in kind.__subclasses__() if one not in found]
     base.__init_subclass__ = classmethod(init_subclass)  # type: ignore[method-assign,assignment]

@@ -347,7 +347,7 @@ class ToolCall:
     def _done(self, result: ToolResult, finish: Json | None = None) -> ToolResult:
         original = to_json({"content": result.content, "native": result.native})
         masked = {name: self._settings.mask(value) for name, value in original.items()}
-        fields = {"message": tool_message(self._call.id, masked["content"]), "status": result.status}
+        fields: Json = {"message": tool_message(self._call.id, masked["content"]), "status": result.status}
         fields |= {"masked": masked != original or has_placeholder(masked)} | (
             {"ledger": self._effect.key} if self._effect else {}
         )

@@ -21,8 +21,8 @@ class ModelRequest:
     tools: Sequence[Json] = ()
     """The `name`, `description` and `parameters` of each tool."""
     settings: Mapping[str, Any] = field(default_factory=dict)
-    summaries: Sequence[int] = ()
-    """The positions of the user messages that a summarizer wrote. They are not the run's input."""
+    injected: Sequence[int] = ()
+    """The positions of the user messages that middleware wrote, such as a summary. They are not the run's input."""
 
 
 @dataclass(frozen=True)
