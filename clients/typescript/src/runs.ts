@@ -7,9 +7,10 @@
 
 export type { RunStatus } from "./contract.js";
 export type { CheckedArguments } from "./runs/arguments.js";
+export { type AsideCall, asideCall } from "./runs/aside-call.js";
 export { currentCall, currentSession, locateSessionWith } from "./runs/context.js";
 export type { DanglingCall } from "./runs/dangling.js";
-export { toJson } from "./runs/digest.js";
+export { toJson, toJsonWith } from "./runs/digest.js";
 export { hasEnclosingGuard, isInsideRun, refuseIfGuarded } from "./runs/enclosing.js";
 export {
   type CallInfo,
@@ -24,6 +25,7 @@ export {
 } from "./runs/guard.js";
 export { type Mask, maskSecrets } from "./runs/masking.js";
 export {
+  type Bill,
   callPart,
   isError,
   type Message,
@@ -36,9 +38,12 @@ export {
   toolMessage,
 } from "./runs/messages.js";
 export type { ModelCall } from "./runs/model-call.js";
+export { type ModelStep, replyOrPlaceholder } from "./runs/model-step.js";
 export type { RunInput } from "./runs/ownership.js";
+export { orPlaceholder } from "./runs/placeholders.js";
 export { listPrice, type Price, type Usage } from "./runs/prices.js";
 export type { Progress } from "./runs/progress.js";
+export { withProviderUsage } from "./runs/provider-usage.js";
 export { type AcquiredRun, Recorder, type RecorderOptions, type Source } from "./runs/recorder.js";
 export { Recording, type RerunInput, type RerunOptions } from "./runs/recording.js";
 export { Diverged, isRerun, RecordedError } from "./runs/rerun.js";

@@ -48,7 +48,7 @@ export interface SessionEvent extends Readonly<EventMetadata> {
   readonly time: Date;
 }
 
-/** The aggregate state of a session. Tokens and cost are summed over `llm_request` and `llm_response` events. */
+/** The aggregate state of a session. Tokens and cost are summed over its model calls. */
 export interface SessionState {
   readonly sessionId: string;
   /** The sequence number of the latest event. */
@@ -59,6 +59,10 @@ export interface SessionState {
   readonly tokensIn: number;
   readonly tokensOut: number;
   readonly costUsd: number;
+  /** The number of model calls whose part of `costUsd` is an estimate. */
+  readonly estimatedCalls?: number;
+  /** The number of model calls whose cost is unknown, and so is missing from `costUsd`. */
+  readonly unpricedCalls?: number;
   readonly toolCalls: number;
   readonly errors: number;
 }
@@ -203,6 +207,8 @@ export class Sessions {
       tokensIn: result.tokens.in,
       tokensOut: result.tokens.out,
       costUsd: result.tokens.cost_usd,
+      estimatedCalls: result.tokens.estimated_calls ?? 0,
+      unpricedCalls: result.tokens.unpriced_calls ?? 0,
       toolCalls: result.tool_calls,
       errors: result.errors,
     };

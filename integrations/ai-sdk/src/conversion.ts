@@ -6,12 +6,14 @@ import {
   type ModelReply,
   type ModelRequest,
   mediaPart,
+  orPlaceholder,
   type Part,
   textPart,
   toJson,
   toolMessage,
 } from "statehouse-client/runs";
-import type { CallOptions, Content, Generated, PromptMessage, PromptPart } from "./sdk.js";
+import type { CallOptions, Content, Generated, ModelEvent, PromptMessage, PromptPart } from "./sdk.js";
+import { type Origin, usageOf } from "./usage.js";
 
 /** Describes a model call. Leading system messages become its instructions. */
 export function requestOf(model: string, options: CallOptions): ModelRequest {
@@ -29,6 +31,15 @@ export function requestOf(model: string, options: CallOptions): ModelRequest {
   };
 }
 
+/** Describes a model call from the application's own form of its prompt. */
+export function requestOfEvent({ modelId = "", instructions = [], messages = [], tools = [] }: ModelEvent): ModelRequest {
+  const system = typeof instructions === "string" ? [{ role: "system", content: instructions }] : [instructions].flat();
+  const prompt = messages.map(({ role, content }) => {
+    return { role, content: typeof content === "string" && role !== "system" ? [{ type: "text", text: content }] : content };
+  });
+  return requestOf(modelId, { prompt: [...system, ...prompt], tools } as CallOptions);
+}
+
 function messagesOf(message: PromptMessage): Message[] {
   if (message.role === "system") {
     return [{ role: "system", parts: [textPart(message.content)] }];
@@ -38,7 +49,15 @@ function messagesOf(message: PromptMessage): Message[] {
       part.type === "tool-result" ? toolMessage(part.toolCallId, "value" in part.output ? part.output.value : part.output) : [],
     );
   }
-  return [{ role: message.role, parts: message.content.flatMap(partsOf) }];
+  return [
+    {
+      role: message.role,
+      parts: orPlaceholder(
+        () => message.content.flatMap(partsOf),
+        (text) => [textPart(text)],
+      ),
+    },
+  ];
 }
 
 function partsOf(part: PromptPart | Content): Part[] {
@@ -74,19 +93,13 @@ export function argumentsOf(input: unknown): unknown {
 }
 
 /** Describes a response. The HTTP request, headers and body are not recorded. */
-export function replyOf({ request: _request, response, warnings: _warnings, ...native }: Generated): ModelReply {
-  const { inputTokens, outputTokens } = native.usage;
+export function replyOf(generated: Generated, origin: Origin): ModelReply {
+  const { request: _request, response, warnings: _warnings, ...native } = generated;
   return {
     message: { role: "assistant", parts: native.content.flatMap(partsOf) },
     native: { ...native, response: { id: response?.id, modelId: response?.modelId } },
     model: response?.modelId,
-    usage: {
-      input: inputTokens.total ?? 0,
-      output: outputTokens.total ?? 0,
-      cacheRead: inputTokens.cacheRead,
-      cacheWrite: inputTokens.cacheWrite,
-      reasoning: outputTokens.reasoning,
-    },
+    usage: usageOf(generated, origin),
   };
 }
 

@@ -4,6 +4,7 @@ import type { LanguageModelMiddleware, ToolSet } from "ai";
 import {
   type CheckedArguments,
   GuardError,
+  isInsideRun,
   type ModelCall,
   RecordedError,
   type Recorder,
@@ -13,12 +14,15 @@ import {
   RunScope,
   type ToolCall,
 } from "statehouse-client/runs";
+import { asWrapped } from "./asides.js";
 import { generatedOf, replyOf, requestOf } from "./conversion.js";
 import { Invocation } from "./invocation.js";
 import { currentInvocation, invocationsOf, outsideCall } from "./lifecycle.js";
+import { executing, lastOf } from "./progress.js";
 import type { CallOptions } from "./sdk.js";
-import { recorded, replayed } from "./streams.js";
-import { type Execute, isStreaming, lastOf, outputOf, relay, replacing, resultOf } from "./tools.js";
+import { streamThrough } from "./streams.js";
+import { type Execute, isStreaming, outputOf, replacing, resultOf, withExecute } from "./tools.js";
+import { needsRawChunks, originOf } from "./usage.js";
 
 /** The hooks that `wrap` installs. They may serve many SDK calls, also concurrently. */
 export class Hooks {
@@ -36,22 +40,19 @@ export class Hooks {
   readonly middleware: LanguageModelMiddleware = {
     wrapGenerate: ({ doGenerate, params, model }) =>
       this.modelStep(model.modelId, params, async (call, invocation) =>
-        invocation.notePlan(await call.run(doGenerate, replyOf, generatedOf)),
+        invocation.notePlan(await call.run(doGenerate, (response) => replyOf(response, originOf(model, params)), generatedOf)),
       ),
-    wrapStream: ({ doStream, params, model }) =>
-      this.modelStep(model.modelId, params, async (call, invocation) => {
-        const native = await call.begin();
-        if (native !== undefined) {
-          return { stream: replayed(invocation.notePlan(generatedOf(native))) };
-        }
-        try {
-          const result = await doStream();
-          return { ...result, stream: recorded(result.stream, call, invocation) };
-        } catch (error) {
-          await call.fail(error);
-          throw error;
-        }
-      }),
+    wrapStream: ({ doStream, params, model }) => {
+      const hidesRaw = needsRawChunks(model, params);
+      const invoke = hidesRaw ? () => model.doStream({ ...params, includeRawChunks: true }) : doStream;
+      const how = {
+        hidesRaw,
+        origin: originOf(model, params),
+        signal: params.abortSignal,
+        hasGuards: this.recorder.guards.size > 0 || isInsideRun(),
+      };
+      return this.modelStep(model.modelId, params, (call, invocation) => streamThrough(call, invoke, { ...how, invocation }));
+    },
   };
 
   /** Returns a tool whose `execute` is recorded and guarded. */
@@ -60,10 +61,11 @@ export class Hooks {
     if (execute === undefined) {
       return tool;
     }
-    const run = (input: unknown, options: { toolCallId: string }, onProgress?: (output: unknown) => void): Promise<unknown> =>
-      this.runTool(name, input, options.toolCallId, (validated) => lastOf(execute(validated, options), onProgress));
-    const wrapped: Execute = isStreaming(tool) ? (input, options) => relay((emit) => run(input, options, emit)) : run;
-    return { ...tool, execute: replacing(name, tool, wrapped) } as ToolSet[string];
+    const wrapped: Execute = (input, options) =>
+      executing(options.toolCallId, isStreaming(tool), (emit) =>
+        this.runTool(name, input, options.toolCallId, (validated) => lastOf(execute(validated, options), emit)),
+      );
+    return withExecute(tool, replacing(name, tool, wrapped));
   }
 
   /** Returns the SDK's request for a pause while the call's approval is pending in the store. */
@@ -99,8 +101,10 @@ export class Hooks {
   ): Promise<T> {
     const invocation = this.invocation(params.abortSignal);
     try {
-      invocation.throwIfStopped(params);
-      return await invocation.enter(() => step(this.recorder.modelCall(this.session, requestOf(model, params)), invocation));
+      return await asWrapped(() => {
+        invocation.throwIfStopped(params);
+        return invocation.enter(() => step(this.recorder.modelCall(this.session, requestOf(model, params)), invocation));
+      });
     } catch (error) {
       invocation.failure = { error };
       throw error;

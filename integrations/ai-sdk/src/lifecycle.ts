@@ -3,7 +3,9 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { registerTelemetry, type Telemetry, type ToolSet } from "ai";
 import { type Ending, isInsideRun, refuseIfGuarded, type ScopeOptions } from "statehouse-client/runs";
+import { outsideModel, recordNested } from "./asides.js";
 import { Invocation } from "./invocation.js";
+import { withProgress } from "./progress.js";
 import { isIntercepted } from "./tools.js";
 
 /** The SDK reports no end for a stream that nobody reads, so the oldest calls are forgotten. */
@@ -26,8 +28,11 @@ export const statehouseTelemetry: Telemetry = {
       remember(nestedTools, event.callId, event.tools);
     }
   },
-  executeLanguageModelCall: ({ callId: id, execute }) => callId.run(id, execute),
-  executeTool({ callId: id, toolCall, execute }) {
+  executeLanguageModelCall({ callId: id, execute, ...event }) {
+    const mayBeAside = nestedTools.has(id) && !invocations.has(id);
+    return callId.run(id, mayBeAside ? ((() => recordNested(event, execute)) as typeof execute) : execute);
+  },
+  executeTool({ callId: id, toolCallId, toolCall, execute }) {
     const invocation = invocations.get(id);
     const tools = nestedTools.get(id);
     // With `recordInputs: false`, the SDK does not list the tools of a call.
@@ -35,7 +40,8 @@ export const statehouseTelemetry: Telemetry = {
     if (isKnown && toolCall !== undefined && !isIntercepted(toolCall.toolName, tools?.[toolCall.toolName])) {
       refuseIfGuarded(toolCall.toolName, "pass this agent's model and tools through wrap");
     }
-    return callId.run(id, () => (invocation ? invocation.enter(execute) : execute()));
+    const run = () => withProgress(toolCallId, execute);
+    return callId.run(id, () => (invocation ? invocation.enter(run) : run()));
   },
   async onStepEnd({ callId: id }) {
     const invocation = invocations.get(id);
@@ -74,7 +80,7 @@ export function invocationsOf(session: string): Invocation[] {
 
 /** Runs a tool's body, in which any SDK call is a new one. */
 export function outsideCall<T>(task: () => T): T {
-  return callId.run(undefined, task);
+  return callId.run(undefined, () => outsideModel(task));
 }
 
 async function end(id: string, ending: Ending): Promise<void> {

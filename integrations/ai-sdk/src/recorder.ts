@@ -2,6 +2,7 @@
 
 import { type LanguageModel, type ModelMessage, type ToolApprovalStatus, type ToolSet, wrapLanguageModel } from "ai";
 import { checkRunOptions, currentSession, GuardError, Recorder, type RunOptions } from "statehouse-client/runs";
+import { followClassOf } from "./asides.js";
 import { withResults } from "./dangling.js";
 import { Hooks } from "./hooks.js";
 import { followCalls } from "./lifecycle.js";
@@ -54,6 +55,7 @@ export class StatehouseRecorder extends Recorder {
       throw new GuardError(`${twice} has both needsApproval and a guard with an approval; keep only the guard's`);
     }
     followCalls();
+    followClassOf(model);
     for (const [name, tool] of Object.entries(tools).filter(([one]) => this.guards.has(one))) {
       protect(name, tool);
     }

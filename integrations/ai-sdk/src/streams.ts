@@ -1,9 +1,10 @@
 /** Records a streamed response, and streams a recorded one. */
 
-import type { ModelCall } from "statehouse-client/runs";
+import { type Bill, type ModelCall, type ModelStep, replyOrPlaceholder } from "statehouse-client/runs";
 import { generatedOf, replyOf } from "./conversion.js";
 import type { Invocation } from "./invocation.js";
-import type { Content, Generated, StreamPart } from "./sdk.js";
+import type { Content, Generated, Streamed, StreamPart } from "./sdk.js";
+import type { Origin } from "./usage.js";
 
 type Block = Extract<Content, { type: "text" | "reasoning" }>;
 
@@ -32,63 +33,144 @@ export function replayed({ content, usage, finishReason, providerMetadata, respo
   });
 }
 
-/**
- * Passes a stream through and records it when it finishes. Tool calls are held back until then, because a tool must not run
- * before its plan is stored.
- */
-export function recorded(
-  source: ReadableStream<StreamPart>,
-  call: ModelCall,
-  invocation: Invocation,
-): ReadableStream<StreamPart> {
+/** The circumstances of a streamed call. */
+export interface Streaming {
+  readonly origin: Origin;
+  readonly signal?: AbortSignal | undefined;
+  /** Set for a call of the main loop. */
+  readonly invocation?: Invocation;
+  /** Whether the calls may reach a guard, which needs the stored plan. */
+  readonly hasGuards?: boolean;
+  /** Whether only the recorder asked for the raw chunks. */
+  readonly hidesRaw?: boolean | undefined;
+}
+
+type Step = ModelStep & Partial<Pick<ModelCall, "setStalled">>;
+type Finish = Extract<StreamPart, { type: "finish" }>;
+
+/** Returns the stream of `invoke`, or that of a recorded response. */
+export async function streamThrough(call: Step, invoke: () => PromiseLike<Streamed>, how: Streaming): Promise<Streamed> {
+  const native = await call.begin();
+  if (native !== undefined) {
+    const response = generatedOf(native);
+    how.invocation?.notePlan(response);
+    return { stream: replayed(response) };
+  }
+  try {
+    const result = await invoke();
+    return { ...result, stream: recorded(result.stream, call, how) };
+  } catch (error) {
+    await call.fail(error);
+    throw error;
+  }
+}
+
+/** Passes a stream through, and records it when it ends. */
+export function recorded(source: ReadableStream<StreamPart>, call: Step, how: Streaming): ReadableStream<StreamPart> {
   const reader = source.getReader();
-  const assembly = new Assembly();
-  let isSettled = false;
-  const fail = async (error: unknown): Promise<void> => {
-    if (!isSettled) {
-      isSettled = true;
-      invocation.failure = { error };
-      await call.fail(error);
-    }
-  };
-  const forward = async (part: StreamPart): Promise<StreamPart[]> => {
-    if (part.type === "error") {
-      await fail(part.error);
-    }
-    if (part.type !== "finish" || isSettled) {
-      return assembly.add(part) ? [part] : [];
-    }
-    isSettled = true;
-    const own = assembly.finish(part);
-    const other = await call.finish(replyOf(own));
-    const response = other === undefined ? own : generatedOf(other);
-    invocation.notePlan(response);
-    return [...response.content.filter(isClientCall), part];
-  };
+  const tap = new Tap(call, how);
   return new ReadableStream({
     async pull(out) {
-      call.setStalled(false);
-      let parts: StreamPart[] = [];
-      while (parts.length === 0) {
+      call.setStalled?.(false);
+      let [parts, isDone] = [[] as StreamPart[], false];
+      while (parts.length === 0 && !isDone) {
         const next = await reader.read().catch(async (error: unknown) => {
-          await fail(error);
+          await tap.fail(error);
           throw error;
         });
-        if (next.done) {
-          await fail(new Error("the stream ended before the response was complete"));
-          return out.close();
-        }
-        parts = await forward(next.value);
+        isDone = next.done;
+        parts = await (next.done
+          ? tap.fail(new Error("the stream ended before the response was complete"))
+          : tap.add(next.value));
       }
-      call.setStalled(true);
+      call.setStalled?.(true);
       for (const part of parts) {
         out.enqueue(part);
       }
+      if (isDone) {
+        out.close();
+      }
     },
     async cancel(reason) {
-      await Promise.all([fail(reason ?? new Error("the stream was canceled")), reader.cancel(reason)]);
+      await Promise.all([tap.fail(reason ?? new Error("the stream was canceled")), reader.cancel(reason)]);
     },
   });
+}
+
+/** Records the parts of a stream. With guards, those from the first tool call on are held back until the plan is stored. */
+class Tap {
+  private readonly assembly = new Assembly();
+  private readonly held: StreamPart[] = [];
+  private hasPassedCall = false;
+  /** An error in the stream, which the final usage may still follow. */
+  private failure: { readonly error: unknown } | undefined;
+  private settled: Promise<unknown> | undefined;
+  /** After an abort, nobody may read the stream again. */
+  private readonly onAbort = (): void => void this.fail(this.how.signal?.reason).catch(() => undefined);
+
+  constructor(
+    private readonly call: Step,
+    private readonly how: Streaming,
+  ) {
+    how.signal?.addEventListener("abort", this.onAbort, { once: true });
+  }
+
+  /** Returns the parts to pass on. */
+  async add(part: StreamPart): Promise<StreamPart[]> {
+    if (part.type === "finish" && this.settled === undefined) {
+      return [...(await this.finish(part)), part];
+    }
+    if (part.type === "error") {
+      this.noteFailure(part.error);
+    }
+    this.assembly.add(part);
+    if (part.type === "raw" && this.how.hidesRaw) {
+      return [];
+    }
+    this.held.push(part);
+    if (this.isGuarded(this.held[0] ?? part) && this.failure === undefined) {
+      return [];
+    }
+    this.hasPassedCall ||= isClientCall(part);
+    return this.unguarded();
+  }
+
+  async fail(error: unknown, bill: Bill = { state: "partial" }): Promise<StreamPart[]> {
+    this.how.signal?.removeEventListener("abort", this.onAbort);
+    this.settled ??= this.call.fail(this.noteFailure(error), bill);
+    await this.settled;
+    return this.unguarded();
+  }
+
+  private async finish(part: Finish): Promise<StreamPart[]> {
+    const { origin, invocation, signal } = this.how;
+    const own = this.assembly.finish(part);
+    const reply = replyOrPlaceholder(() => replyOf(own, origin));
+    if (this.failure !== undefined) {
+      return this.fail(this.failure.error, { ...reply, state: part.finishReason.raw === undefined ? "partial" : undefined });
+    }
+    signal?.removeEventListener("abort", this.onAbort);
+    this.settled = this.call.finish(reply);
+    const [other, held] = [await this.settled, this.held.splice(0)];
+    // Only one worker's guarded calls may be carried out.
+    const response = other === undefined || this.hasPassedCall ? own : generatedOf(other);
+    invocation?.notePlan(response);
+    return response === own ? held : [...held.filter((one) => !isClientCall(one)), ...response.content.filter(isClientCall)];
+  }
+
+  private noteFailure(error: unknown): unknown {
+    this.failure ??= { error };
+    Object.assign(this.how.invocation ?? {}, { failure: this.failure });
+    return this.failure.error;
+  }
+
+  private unguarded(): StreamPart[] {
+    return this.held.splice(0).filter((part) => !this.isGuarded(part));
+  }
+
+  private isGuarded(part: StreamPart): boolean {
+    return isClientCall(part) && this.how.hasGuards === true;
+  }
 }
 
 function isClientCall(part: Content | StreamPart): part is Extract<Content, { type: "tool-call" }> {
@@ -101,8 +183,7 @@ class Assembly {
   private readonly blocks = new Map<string, Block>();
   private response: Generated["response"];
 
-  /** Adds a part, and returns whether it may be passed on at once. */
-  add(part: StreamPart): boolean {
+  add(part: StreamPart): void {
     switch (part.type) {
       case "text-start":
       case "reasoning-start":
@@ -113,6 +194,12 @@ class Assembly {
         const block = this.block(part.type.startsWith("text") ? "text" : "reasoning", part.id, part.type.endsWith("start"));
         block.text += "delta" in part ? part.delta : "";
         Object.assign(block, part.providerMetadata && { providerMetadata: part.providerMetadata });
+        break;
+      }
+      case "raw": {
+        const { usage, service_tier } = Object(part.rawValue);
+        const body = { ...Object(this.response?.body), ...(usage && { usage }), ...(service_tier && { service_tier }) };
+        this.response = { ...this.response, body };
         break;
       }
       case "response-metadata":
@@ -128,10 +215,9 @@ class Assembly {
         this.content.push(part);
         break;
     }
-    return !isClientCall(part);
   }
 
-  finish({ type: _type, ...end }: Extract<StreamPart, { type: "finish" }>): Generated {
+  finish({ type: _type, ...end }: Finish): Generated {
     return { ...end, content: this.content, response: this.response ?? {}, warnings: [] };
   }
 

@@ -2,6 +2,7 @@
 
 import type { ToolSet } from "ai";
 import { isError, nestedToolCall, RunPaused, type ToolOutcome, type ToolResult } from "statehouse-client/runs";
+import { type Emit, executing, lastOf } from "./progress.js";
 
 type Tool = ToolSet[string];
 
@@ -40,7 +41,11 @@ export function protect(name: string, tool: Tool): void {
   function execute(this: unknown, ...[input, options]: Parameters<Execute>): unknown {
     const call = nestedToolCall(original, { id: options?.toolCallId, name, arguments: input });
     const run = (): unknown => original.call(this, input, options);
-    return call === undefined ? run() : call.run(() => lastOf(run()), resultOf).then(outputOf);
+    if (call === undefined) {
+      return run();
+    }
+    const task = (emit?: Emit): Promise<unknown> => call.run(() => lastOf(run(), emit), resultOf).then(outputOf);
+    return executing(options?.toolCallId, isStreaming(tool), task);
   }
   Reflect.set(tool, "execute", replacing(name, tool, execute));
 }
@@ -65,28 +70,15 @@ export function outputOf(outcome: ToolOutcome<unknown>): unknown {
   return outcome.substitute.content;
 }
 
-/** Returns a tool's final output, which is the last one if it yields preliminary outputs. */
-export async function lastOf(output: unknown, onProgress?: (output: unknown) => void): Promise<unknown> {
-  if (typeof output !== "object" || output === null || !(Symbol.asyncIterator in output)) {
-    return output;
+/** Returns a copy of a tool with another `execute`. The members of its class still run on the tool itself. */
+export function withExecute(tool: Tool, execute: Execute): Tool {
+  const copy = { ...tool, execute };
+  for (let layer = tool; layer !== null && layer !== Object.prototype; layer = Object.getPrototypeOf(layer)) {
+    for (const name of Reflect.ownKeys(layer).filter((one) => !(one in copy))) {
+      const get = (value: unknown = Reflect.get(tool, name)): unknown =>
+        typeof value === "function" ? value.bind(tool) : value;
+      Object.defineProperty(copy, name, { get, configurable: true });
+    }
   }
-  let last: unknown;
-  for await (last of output as AsyncIterable<unknown>) {
-    onProgress?.(last);
-  }
-  return last;
-}
-
-/** Yields the preliminary outputs of a task, and then its result. */
-export function relay(task: (emit: (output: unknown) => void) => Promise<unknown>): AsyncIterable<unknown> {
-  return new ReadableStream({
-    start(out) {
-      task((output) => out.enqueue(output))
-        .then((result) => {
-          out.enqueue(result);
-          out.close();
-        })
-        .catch((error: unknown) => out.error(error));
-    },
-  });
+  return copy as Tool;
 }

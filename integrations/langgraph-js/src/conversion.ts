@@ -1,12 +1,13 @@
 /** Converts LangChain's requests, messages and tool results to the form in which runs record them, and back. */
 
+import type { BaseLanguageModelInput } from "@langchain/core/language_models/base";
 import {
   AIMessage,
   BaseMessage,
+  coerceMessageLikeToMessage,
   mapStoredMessageToChatMessage,
   type StoredMessage,
   ToolMessage,
-  type UsageMetadata,
 } from "@langchain/core/messages";
 import { isLangChainTool } from "@langchain/core/tools";
 import { convertToOpenAIFunction } from "@langchain/core/utils/function_calling";
@@ -18,12 +19,15 @@ import {
   type ModelReply,
   type ModelRequest,
   mediaPart,
+  orPlaceholder,
   type Part,
   type ToolResult,
   textPart,
   toJson,
+  toJsonWith,
   toolMessage,
 } from "statehouse-client/runs";
+import { billOf } from "./usage.js";
 
 type Fields = Record<string, unknown>;
 
@@ -41,17 +45,42 @@ export function requestOf(
   tools: readonly object[],
   settings: Fields,
 ): ModelRequest {
-  // A model from `initChatModel` keeps its settings apart.
-  const fields = { ...model, ...(model as { _defaultConfig?: Fields })._defaultConfig } as Fields;
   const first = messages.findIndex(({ type }) => type !== "system");
   const system = first < 0 ? messages : messages.slice(0, first);
   return {
-    model: [fields.model, fields.modelName, fields.modelId].find((name) => typeof name === "string") ?? model.constructor.name,
+    model: nameOf(model),
     instructions: system.map(({ text }) => text).join("\n\n") || undefined,
     messages: messages.slice(system.length).map(neutral),
-    tools: tools.map((tool) => (isLangChainTool(tool) ? convertToOpenAIFunction(tool) : tool)),
-    settings: { ...pick(fields, SAMPLING), ...settings },
+    summaries: messages
+      .slice(system.length)
+      .flatMap((one, at) => (one.additional_kwargs?.lc_source === "summarization" ? at : [])),
+    tools: tools.map((tool) =>
+      isLangChainTool(tool)
+        ? orPlaceholder<object>(
+            () => convertToOpenAIFunction(tool),
+            (parameters) => ({ name: tool.name, parameters }),
+          )
+        : tool,
+    ),
+    settings: { ...pick(fieldsOf(model), SAMPLING), ...settings },
   };
+}
+
+export function nameOf(model: object): string {
+  const fields = fieldsOf(model);
+  return [fields.model, fields.modelName, fields.modelId].find((name) => typeof name === "string") ?? model.constructor.name;
+}
+
+/** A model from `initChatModel` keeps its settings apart. */
+function fieldsOf(model: object): Fields {
+  return { ...model, ...(model as { _defaultConfig?: Fields })._defaultConfig };
+}
+
+export function messagesOf(input: BaseLanguageModelInput): BaseMessage[] {
+  if (typeof input === "string" || Array.isArray(input)) {
+    return [input].flat().map(coerceMessageLikeToMessage);
+  }
+  return input.toChatMessages();
 }
 
 function neutral(message: BaseMessage): Message {
@@ -61,7 +90,13 @@ function neutral(message: BaseMessage): Message {
   const calls = (AIMessage.isInstance(message) && message.tool_calls) || [];
   return {
     role: ROLES[message.type] ?? (message as { role?: string }).role ?? message.type,
-    parts: [...message.contentBlocks.flatMap(partsOf), ...calls.map(({ id = "", name, args }) => callPart(id, name, args))],
+    parts: [
+      ...orPlaceholder(
+        () => message.contentBlocks.flatMap(partsOf),
+        (text) => [textPart(text)],
+      ),
+      ...calls.map(({ id = "", name, args }) => callPart(id, name, args)),
+    ],
   };
 }
 
@@ -83,22 +118,9 @@ function partsOf(block: { type: string }): Part[] {
 }
 
 /** Describes a response: the model's message, or its structured output with the messages that acknowledge it. */
-export function replyOf(response: unknown): ModelReply {
+export function replyOf(response: unknown, model?: object): ModelReply {
   const answer = messagesIn(response).find((message) => AIMessage.isInstance(message)) ?? new AIMessage("");
-  const usage = answer.usage_metadata as UsageMetadata | undefined;
-  const about = answer.response_metadata as Fields;
-  return {
-    message: neutral(answer),
-    native: encode(response),
-    model: [about.model_name, about.model].find((name) => typeof name === "string"),
-    usage: {
-      input: usage?.input_tokens ?? 0,
-      output: usage?.output_tokens ?? 0,
-      cacheRead: usage?.input_token_details?.cache_read,
-      cacheWrite: usage?.input_token_details?.cache_creation,
-      reasoning: usage?.output_token_details?.reasoning,
-    },
-  };
+  return { message: neutral(answer), native: encode(response), ...billOf(answer, model) };
 }
 
 /** Describes what a tool returned. */
@@ -126,30 +148,36 @@ export function outputOf(result: ToolResult, callId: string, name: string): Tool
   });
 }
 
-function messagesIn(value: unknown): BaseMessage[] {
+function messagesIn(value: unknown, seen = new Set<unknown>()): BaseMessage[] {
   if (BaseMessage.isInstance(value)) {
     return [value];
   }
   const inner = isCommand(value) ? value.update : value;
-  return Array.isArray(inner) || isPlainObject(inner) ? Object.values(inner).flatMap(messagesIn) : [];
+  const isNew = (Array.isArray(inner) || isPlainObject(inner)) && !seen.has(inner);
+  seen.add(inner);
+  return isNew ? Object.values(inner).flatMap((member) => messagesIn(member, seen)) : [];
 }
 
 /** Returns a value from which `decode` rebuilds messages and commands. Text stays visible, so that it can be masked. */
-function encode(value: unknown): unknown {
-  if (BaseMessage.isInstance(value)) {
-    return { "@message": value.type, data: encode(pick(value as unknown as Fields, MESSAGE_FIELDS)) };
-  }
-  if (isCommand(value)) {
-    return { "@command": encode({ graph: value.graph, update: value.update, goto: value.goto }) };
-  }
-  if (value instanceof Send) {
-    return { "@send": [value.node, encode(value.args)] };
-  }
-  if (!isPlainObject(value)) {
-    return Array.isArray(value) ? value.map(encode) : value;
-  }
-  const fields = mapValues(value, encode);
-  return Object.keys(value).some((name) => name.startsWith("@")) ? { "@object": fields } : fields;
+function encode(root: unknown): unknown {
+  const escaped = new WeakSet<object>();
+  return toJsonWith(root, (value) => {
+    if (BaseMessage.isInstance(value)) {
+      return { "@message": value.type, data: pick(value as unknown as Fields, MESSAGE_FIELDS) };
+    }
+    if (isCommand(value)) {
+      return { "@command": { graph: value.graph, update: value.update, goto: value.goto } };
+    }
+    if (value instanceof Send) {
+      return { "@send": [value.node, value.args] };
+    }
+    if (escaped.has(value) || !isPlainObject(value) || !Object.keys(value).some((name) => name.startsWith("@"))) {
+      return value;
+    }
+    const fields = { ...value };
+    escaped.add(fields);
+    return { "@object": fields };
+  });
 }
 
 /** Reverses `encode`. */

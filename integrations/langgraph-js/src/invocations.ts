@@ -11,11 +11,14 @@ import { type BaseMessage, type BaseMessageLike, coerceMessageLikeToMessage } fr
 import type { RunnableConfig } from "@langchain/core/runnables";
 import { AsyncLocalStorageProviderSingleton } from "@langchain/core/singletons";
 import { GraphCallbackHandler, isCommand, isGraphInterrupt, isParentCommand } from "@langchain/langgraph";
+import { StatehouseError } from "statehouse-client";
 import {
+  type AsideCall,
   checkRunOptions,
   currentSession,
   type Ending,
   isInsideRun,
+  type ModelRequest,
   type Recorder,
   RunLost,
   type RunOptions,
@@ -26,13 +29,14 @@ import { requestOf } from "./conversion.js";
 import { FENCE, Fence, TAKE_OVER } from "./fence.js";
 import { type Graph, recordersOf } from "./graphs.js";
 import { storedTurn } from "./stored-turn.js";
+import { catchToolErrors } from "./tool-errors.js";
 
 type Chunks = AsyncGenerator<unknown, void, undefined>;
 type StreamIterator = (this: Graph, input: unknown, options?: RunnableConfig) => Chunks;
 
 const wrapped = new WeakSet<object>();
 /** Set inside a wrapped invocation. */
-const isFollowed = new AsyncLocalStorage<true>();
+export const currentInvocation = new AsyncLocalStorage<Invocation>();
 /** Set by `resume`: the recorder that acquires the run if the graph shows none. */
 export const resumingWith = new AsyncLocalStorage<Recorder | undefined>();
 
@@ -52,7 +56,7 @@ export function followInvocations(graph: object | null): void {
 /** Runs a step. If the graph comes from another copy of LangGraph, the step's run is inferred. */
 export function inInvocation<T>(step: () => T): T {
   const options = runOptions(configurable().statehouse);
-  return isFollowed.getStore() ? step() : new RunScope({ ...options, isInferred: true }).enter(step);
+  return currentInvocation.getStore() ? step() : new RunScope({ ...options, isInferred: true }).enter(step);
 }
 
 /** Returns the `configurable` values of the running node. */
@@ -94,6 +98,9 @@ class Invocation {
   private readonly scope: RunScope;
   private readonly session: string | undefined;
   private readonly isContinuation: boolean;
+  private readonly outer = currentInvocation.getStore();
+  private readonly recorders: Recorder[];
+  private readonly stop = new AbortController();
   private readonly source: Chunks;
   private readonly listener = new InterruptListener();
   /** Set if the invocation is known to be a recorded run before it starts. */
@@ -118,6 +125,10 @@ class Invocation {
       signal: config.signal,
       onRun: () => void this.readAhead(),
     });
+    this.recorders = recordersOf(graph);
+    if (this.recorders.length > 0) {
+      catchToolErrors(graph);
+    }
     this.source = this.run(original);
   }
 
@@ -131,12 +142,25 @@ class Invocation {
     }
   }
 
+  /** Starts a model call that precedes the run's first step. Returns undefined if the graph shows no recorder. */
+  asideCall(describe: () => ModelRequest): AsideCall | undefined {
+    const { scope, session, recorders, outer } = this;
+    return (session ? recorders[0]?.asideCall(scope, session, describe()) : undefined) ?? outer?.asideCall(describe);
+  }
+
+  /** Aborts the graph if the error is one of Statehouse's own. */
+  stopIfRefused(error: unknown): void {
+    if (error instanceof StatehouseError) {
+      this.stop.abort(error);
+    }
+  }
+
   private take(): Promise<IteratorResult<unknown>> {
     return this.ahead.shift() ?? this.read();
   }
 
   private read(): Promise<IteratorResult<unknown>> {
-    return isFollowed.run(true, () => this.scope.enter(() => this.source.next()));
+    return currentInvocation.run(this, () => this.scope.enter(() => this.source.next()));
   }
 
   /** A graph keeps running if its stream is dropped, so its end must not depend on the consumer. */
@@ -155,10 +179,17 @@ class Invocation {
 
   private async *run(original: StreamIterator): Chunks {
     const isOutermost = configurable().__pregel_read === undefined;
-    const config =
-      isOutermost && this.session
-        ? { ...this.config, callbacks: withHandler(this.config.callbacks, this.listener) }
-        : this.config;
+    const { signal, callbacks } = this.config;
+    const config = {
+      ...this.config,
+      ...(isOutermost && this.session && { callbacks: withHandler(callbacks, this.listener) }),
+      ...((this.recorders.length > 0 || isInsideRun()) && { signal: this.stop.signal }),
+    };
+    const abort = (): void => this.stop.abort(signal?.reason);
+    signal?.addEventListener("abort", abort);
+    if (signal?.aborted) {
+      abort();
+    }
     let ending: Ending = { error: new Error("the stream was closed before the graph ended") };
     try {
       const start = isOutermost ? await this.acquire() : { input: this.input };
@@ -169,10 +200,12 @@ class Invocation {
         yield start.values;
       }
       ending = { isInterrupted: this.listener.isInterrupted };
-    } catch (error) {
+    } catch (thrown) {
+      const error = this.stop.signal.reason instanceof StatehouseError ? this.stop.signal.reason : thrown;
       ending = isGraphInterrupt(error) || isParentCommand(error) ? { isInterrupted: isGraphInterrupt(error) } : { error };
       throw error;
     } finally {
+      signal?.removeEventListener("abort", abort);
       await this.scope.end(ending);
     }
   }
@@ -182,11 +215,10 @@ class Invocation {
    * Returns the graph's input, or the final state of a run that the thread has moved past.
    */
   private async acquire(): Promise<{ input: unknown } | { values: object }> {
-    const { graph, input, session, isContinuation } = this;
+    const { graph, input, session, isContinuation, recorders } = this;
     if (!session || isInsideRun()) {
       return { input };
     }
-    const recorders = recordersOf(graph);
     const isNamed = this.scope.options.runId !== undefined;
     const recorder =
       isContinuation || isNamed

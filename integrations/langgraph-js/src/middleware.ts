@@ -2,13 +2,7 @@
 
 import type { BaseLanguageModelInput } from "@langchain/core/language_models/base";
 import type { BaseChatModel } from "@langchain/core/language_models/chat_models";
-import {
-  type AIMessage,
-  type BaseMessage,
-  coerceMessageLikeToMessage,
-  type ToolCall,
-  ToolMessage,
-} from "@langchain/core/messages";
+import { type AIMessage, type BaseMessage, type ToolCall, ToolMessage } from "@langchain/core/messages";
 import { type Runnable, type RunnableConfig, RunnableLambda } from "@langchain/core/runnables";
 import { isLangChainTool, StructuredTool, type StructuredToolInterface } from "@langchain/core/tools";
 import { ToolNode, type ToolNodeOptions } from "@langchain/langgraph/prebuilt";
@@ -25,13 +19,15 @@ import {
   type RecorderOptions,
   resuming,
 } from "statehouse-client/runs";
-import { decode, outputOf, replyOf, requestOf } from "./conversion.js";
+import { messagesOf, outputOf, requestOf } from "./conversion.js";
 import { mark, register, soleRecorder } from "./graphs.js";
 import { stored } from "./in-flight.js";
 import { configurable, currentBranch, followInvocations, inInvocation, resumingWith } from "./invocations.js";
+import { followModels, runMainCall } from "./models.js";
 import { protectTools } from "./nested-tools.js";
 import { Place } from "./places.js";
 import { interceptTool, isControlFlow, type ToolOutput } from "./tool-calls.js";
+import { throwOrShow } from "./tool-errors.js";
 
 /** Options of the middleware. */
 export interface StatehouseMiddlewareOptions extends RecorderOptions {
@@ -42,8 +38,9 @@ export interface StatehouseMiddlewareOptions extends RecorderOptions {
    */
   tools?: readonly object[] | undefined;
   /**
-   * How an unguarded tool's error is handled. "message", the default, shows it to the model, as an agent without
-   * middleware does. "throw" passes it to the other middleware, such as one that retries tools.
+   * How an unguarded tool's error is handled. By default it passes through the earlier middleware, such as one that
+   * retries tools, and the model sees it if none handles it. "message" shows it to the model at once. With "throw", an
+   * error that no middleware handles ends the run.
    */
   toolErrors?: "message" | "throw" | undefined;
 }
@@ -52,23 +49,24 @@ export interface StatehouseMiddlewareOptions extends RecorderOptions {
  * Records each thread as the session with its `thread_id`, and applies guards and budgets.
  *
  * Put it last in the middleware list, so that it sees the final request. A subagent with its own instance records into
- * the caller's session; one without is not recorded, but its tools pass this instance's guards. Each outermost graph
+ * the caller's session; one without is charged to this instance, and passes its guards. Each outermost graph
  * invocation is one run, whose options are in `configurable.statehouse`.
  */
 export class StatehouseMiddleware extends Recorder {
   readonly name = "StatehouseMiddleware";
   /** Changes no event. It marks the compiled graph, whose run may have to be acquired before any hook is called. */
   readonly streamTransformers = [mark(() => ({ init: () => ({}), process: () => true }), this)];
-  private readonly toolErrors: "message" | "throw";
+  private readonly toolErrors: "message" | "throw" | undefined;
   private areGuardsChecked = false;
   private hasToolNode = false;
 
-  constructor(db: Statehouse, agent: string, { tools, toolErrors = "message", ...options }: StatehouseMiddlewareOptions = {}) {
+  constructor(db: Statehouse, agent: string, { tools, toolErrors, ...options }: StatehouseMiddlewareOptions = {}) {
     super(db, agent, options);
     this.toolErrors = toolErrors;
     locateSessionWith(threadId);
     register(this);
     followInvocations(Pregel.prototype);
+    followModels();
     protectTools(StructuredTool.prototype);
     if (tools !== undefined) {
       this.checkGuards(tools);
@@ -81,7 +79,9 @@ export class StatehouseMiddleware extends Recorder {
     this.checkGuards(tools);
     const describe = (all: BaseMessage[]): ModelRequest =>
       requestOf(model, [systemMessage, ...all], tools, { toolChoice, ...modelSettings });
-    return this.callModel(messages, describe, (all) => handler(all === messages ? request : { ...request, messages: all }));
+    return this.callModel(model, messages, describe, (all) =>
+      handler(all === messages ? request : { ...request, messages: all }),
+    );
   };
 
   /** The hook for tool calls of `createAgent`. */
@@ -108,7 +108,8 @@ export class StatehouseMiddleware extends Recorder {
         throw error;
       }
       const shown = error instanceof RecordedError && error.thrown !== undefined ? error.thrown : error;
-      return errorMessage(toolCall, `${shown}\n Please fix your mistakes.`);
+      const message = errorMessage(toolCall, `${shown}\n Please fix your mistakes.`);
+      return this.toolErrors === "message" ? message : throwOrShow(error, message);
     }
   };
 
@@ -131,7 +132,7 @@ export class StatehouseMiddleware extends Recorder {
       }
       const messages = messagesOf(input);
       const describe = (all: BaseMessage[]): ModelRequest => requestOf(llm, all, tools, settings);
-      return this.callModel(messages, describe, (all) => bound.invoke(all === messages ? input : all, config));
+      return this.callModel(llm, messages, describe, (all) => bound.invoke(all === messages ? input : all, config));
     });
   }
 
@@ -144,6 +145,7 @@ export class StatehouseMiddleware extends Recorder {
 
   /** Records a model call. A provider refuses a tool call without a result, so each gets one in the request. */
   private async callModel(
+    model: object,
     messages: BaseMessage[],
     describe: (messages: BaseMessage[]) => ModelRequest,
     invoke: (messages: BaseMessage[]) => PromiseLike<AIMessage> | AIMessage,
@@ -165,7 +167,7 @@ export class StatehouseMiddleware extends Recorder {
     ];
     const all = dangling.length > 0 ? messages.flatMap(withResults) : messages;
     const request = { ...(all === messages ? asGiven : describe(all)), branch: currentBranch() };
-    return inInvocation(() => this.modelCall(id, request).run(() => invoke(all), replyOf, restore));
+    return inInvocation(() => runMainCall(this.modelCall(id, request), model, () => invoke(all)));
   }
 
   private checkGuards(tools: readonly object[]): void {
@@ -211,17 +213,6 @@ class RecordedToolNode extends ToolNode {
     };
     return inInvocation(() => interceptTool(this.recorder, session(), call, registered, run));
   }
-}
-
-function messagesOf(input: BaseLanguageModelInput): BaseMessage[] {
-  if (typeof input === "string" || Array.isArray(input)) {
-    return [input].flat().map(coerceMessageLikeToMessage);
-  }
-  return input.toChatMessages();
-}
-
-function restore(native: unknown): AIMessage {
-  return decode(native) as AIMessage;
 }
 
 function errorMessage({ id = "", name }: ToolCall, content: string): ToolMessage {

@@ -24,8 +24,17 @@ export async function interceptTool(
 ): Promise<ToolOutput> {
   const validate = (): Promise<unknown> => validated(tool, args);
   const call = recorder.toolCall(session, { id, name, arguments: args, validate, isControlFlow, branch: currentBranch() });
+  const noting = (inner: Tool): Tool =>
+    withInvoke(inner, async (input, config) => {
+      try {
+        return await inner.invoke(input, config);
+      } catch (error) {
+        call.noteError(error);
+        throw error;
+      }
+    });
   const execute = async (checked?: CheckedArguments): Promise<ToolOutput> =>
-    tool && call.guard ? once(tool, args, checked, handler) : handler(tool && withoutBatching(tool));
+    tool && call.guard ? once(tool, args, checked, handler) : handler(tool && noting(withoutBatching(tool)));
   const outcome = await call.run(execute, (output) => resultOf(output, id));
   if ("pause" in outcome) {
     pauseGraph(outcome.pause);

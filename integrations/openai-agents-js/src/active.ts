@@ -2,12 +2,14 @@
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import { type RunContext, ToolCallError } from "@openai/agents";
-import { currentCall, GuardError } from "statehouse-client/runs";
+import { type AsideCall, currentCall, GuardError, type ModelRequest } from "statehouse-client/runs";
 import type { NativeResponse } from "./conversion.js";
 
 /** The state of one runner call, shared by its recorded models and tools. */
 export interface ActiveRun {
   readonly sessionId: string;
+  /** Starts a model call that may precede the run's first step, such as that of an input guardrail. */
+  asideCall(request: ModelRequest): AsideCall;
   /** The name of the agent whose turn it is. */
   agent: string;
   /** The pending check of the guards against tools that only a run can list. */

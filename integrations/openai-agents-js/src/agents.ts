@@ -3,9 +3,11 @@
 import { Agent, Handoff, type RunContext, type Tool } from "@openai/agents";
 import { GuardError, hasEnclosingGuard, isRerun, type Recorder, refuseIfGuarded } from "statehouse-client/runs";
 import { type ActiveRun, activeRun, outermostRun } from "./active.js";
+import { followModel, followModels } from "./asides.js";
 import { observeServers } from "./failures.js";
 import { recordedModel } from "./models.js";
 import { isAgentTool, isIntercepted, nestedTool, recordedTool } from "./tools.js";
+import { viewOf } from "./views.js";
 
 // biome-ignore lint/suspicious/noExplicitAny: the SDK's own runner takes agents with any context and output
 export type AnyAgent = Agent<any, any>;
@@ -30,21 +32,30 @@ export class Copies {
     if (known !== undefined) {
       return known;
     }
-    // Unlike `clone`, this keeps the agent's class and its event listeners.
-    const copy: AnyAgent = Object.assign(Object.create(Object.getPrototypeOf(original)), original);
+    const copy = viewOf(original);
     this.copies.set(original, copy);
     wrapped.set(copy, { original, recorder: this.recorder });
     copy.model = typeof original.model === "string" ? original.model : recordedModel(original.model, this.recorder);
     copy.tools = original.tools.map((tool) => this.tool(tool));
     copy.handoffs = original.handoffs.map((one) => (one instanceof Handoff ? this.handoff(one) : this.wrap(one)));
-    // The SDK calls this at the start of each of the agent's turns.
-    copy.getMcpTools = async (context, ...rest) => {
-      await beginTurn(copy, context);
-      observeServers(copy.mcpServers);
-      return (await original.getMcpTools.call(copy, context, ...rest)).map((tool) => this.tool(tool));
-    };
+    this.interceptLists(copy);
     copy.asTool = ((options: AsToolOptions) => subagentTool(copy, options)) as AnyAgent["asTool"];
     return copy;
+  }
+
+  /** A subclass's own methods list the tools and handoffs of the original, so their results are wrapped instead. */
+  private interceptLists(copy: AnyAgent): void {
+    const method = Object.hasOwn(copy, "getAllTools") ? "getAllTools" : "getMcpTools";
+    const [listTools, listHandoffs] = [copy[method], copy.getEnabledHandoffs];
+    // The SDK calls this at the start of each of the agent's turns.
+    copy[method] = async (context, ...rest) => {
+      await beginTurn(copy, context);
+      observeServers(copy.mcpServers);
+      return (await listTools.call(copy, context, ...rest)).map((tool) => this.tool(tool));
+    };
+    if (Object.hasOwn(copy, "getEnabledHandoffs")) {
+      copy.getEnabledHandoffs = async (context) => (await listHandoffs(context)).map((one) => this.handoff(one));
+    }
   }
 
   private tool(tool: Tool): Tool {
@@ -78,14 +89,14 @@ export function findAgent(root: AnyAgent, name: string | undefined): AnyAgent {
 }
 
 /**
- * Refuses a setup in which a guard, a budget or a rerun would not apply. Returns the rest of the check if there are MCP
+ * Refuses a setup in which a guard or a rerun would not apply. Returns the rest of the check if there are MCP
  * tools, which only a run can list.
  */
-export function checkSetup(root: AnyAgent, recorder: Recorder, hasBudget: boolean): ActiveRun["checkGuards"] {
+export function checkSetup(root: AnyAgent, recorder: Recorder): ActiveRun["checkGuards"] {
   const agents = reachable(root, true);
   for (const agent of agents) {
     for (const tool of agent.tools) {
-      requireInterceptable(agent, tool, recorder, hasBudget);
+      requireInterceptable(agent, tool, recorder);
     }
   }
   const names = agents.flatMap(({ tools }) => tools.flatMap((tool) => (tool.type === "function" ? tool.name : [])));
@@ -101,7 +112,7 @@ export function checkSetup(root: AnyAgent, recorder: Recorder, hasBudget: boolea
 }
 
 /**
- * Applies the guards of a recorded run to the agents that its tools and hooks pass to the SDK's own `run`.
+ * Applies the guards and budgets of a recorded run to the agents that its tools and hooks pass to the SDK's own `run`.
  *
  * The SDK has no hook that such a run inherits, so this extends the method that lists an agent's tools. It changes nothing
  * outside recorded runs.
@@ -111,8 +122,10 @@ export function guardUnrecordedAgents(): void {
     return;
   }
   areUnrecordedGuarded = true;
+  followModels();
   const listTools = Agent.prototype.getAllTools;
   Agent.prototype.getAllTools = async function (this: AnyAgent, ...args) {
+    followModel(this.model);
     return (await listTools.apply(this, args)).map((tool) => {
       if (tool.type !== "function") {
         refuseIfGuarded(tool.name, "only function tools can be guarded");
@@ -149,10 +162,10 @@ async function beginTurn(agent: AnyAgent, context: RunContext): Promise<void> {
   await check?.(context);
 }
 
-function requireInterceptable(agent: AnyAgent, tool: Tool, recorder: Recorder, hasBudget: boolean): void {
+function requireInterceptable(agent: AnyAgent, tool: Tool, recorder: Recorder): void {
   const isGuarded = recorder.guards.has(tool.name);
-  if (isAgentTool(tool) && !subagents.has(tool) && (recorder.guards.size > 0 || hasBudget)) {
-    throw new GuardError(`guards and budgets would not apply to ${tool.name}; use runner.wrap(agent).asTool(...)`);
+  if (isAgentTool(tool) && !subagents.has(tool) && recorder.guards.size > 0) {
+    throw new GuardError(`guards cannot be checked against the tools of ${tool.name}; use runner.wrap(agent).asTool(...)`);
   }
   if (isGuarded && !wrapped.get(agent)?.recorder.guards.has(tool.name)) {
     throw new GuardError(`${agent.name} was wrapped by a runner that has no guard for ${tool.name}`);

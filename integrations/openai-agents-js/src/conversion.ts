@@ -1,6 +1,5 @@
 /** Converts the SDK's requests, responses and tool outputs to the form in which runs record them, and back. */
 
-import { Buffer } from "node:buffer";
 import { type AgentInputItem, type AgentOutputItem, type ModelRequest, type ModelResponse, Usage } from "@openai/agents";
 import { toSmartString } from "@openai/agents/utils";
 import {
@@ -11,19 +10,11 @@ import {
   type Part,
   type ModelRequest as RecordedRequest,
   textPart,
+  toJson,
   toolMessage,
 } from "statehouse-client/runs";
 
 type Fields = Readonly<Record<string, unknown>>;
-type Counts = Readonly<Record<string, number>>;
-
-/** The usage of a whole response or of a streamed one. */
-interface Tokens {
-  readonly inputTokens: number;
-  readonly outputTokens: number;
-  readonly inputTokensDetails?: Counts | readonly Counts[] | undefined;
-  readonly outputTokensDetails?: Counts | readonly Counts[] | undefined;
-}
 
 /** The form in which a response is stored. */
 export interface NativeResponse {
@@ -58,15 +49,15 @@ export function neutral(items: readonly AgentInputItem[]): Message[] {
 
 /** Describes a model call. `agent` is the name of the agent whose turn it is. */
 export function requestOf(model: string, request: ModelRequest, agent: string | undefined): RecordedRequest {
-  const { modelSettings, previousResponseId, conversationId, prompt, outputType } = request;
+  const { modelSettings = {}, previousResponseId, conversationId, prompt, outputType = "text" } = request;
   // Provider data may hold headers with credentials, and the retry policy is a function.
   const { providerData: _data, retry: _retry, ...settings } = modelSettings;
-  const tools = request.tools.map((tool) =>
+  const tools = (request.tools ?? []).map((tool) =>
     tool.type === "function"
       ? { name: tool.name, description: tool.description, parameters: tool.parameters }
       : { name: tool.name },
   );
-  const handoffs = request.handoffs.map((one) => ({
+  const handoffs = (request.handoffs ?? []).map((one) => ({
     name: one.toolName,
     description: one.toolDescription,
     parameters: one.inputJsonSchema,
@@ -88,18 +79,8 @@ export function requestOf(model: string, request: ModelRequest, agent: string | 
 }
 
 /** Describes a response. */
-export function replyOf(native: NativeResponse, usage: Tokens): ModelReply {
-  return {
-    message: { role: "assistant", parts: neutral(native.output).flatMap(({ parts }) => parts) },
-    native,
-    usage: {
-      input: usage.inputTokens,
-      output: usage.outputTokens,
-      cacheRead: count(usage.inputTokensDetails, "cached_tokens"),
-      cacheWrite: count(usage.inputTokensDetails, "cache_write_tokens"),
-      reasoning: count(usage.outputTokensDetails, "reasoning_tokens"),
-    },
-  };
+export function replyOf(native: NativeResponse): Pick<ModelReply, "message" | "native"> {
+  return { message: { role: "assistant", parts: neutral(native.output).flatMap(({ parts }) => parts) }, native };
 }
 
 /** Reverses `replyOf`. A reused response consumes no tokens. */
@@ -126,7 +107,7 @@ export function isObject(value: unknown): value is Fields {
 export function storedOutput(output: unknown, hasSchema: boolean): unknown {
   const parts = Array.isArray(output) ? output : [output];
   const isStructured = parts.length > 0 && parts.every((one) => isObject(one) && STRUCTURED_OUTPUTS.includes(String(one.type)));
-  return hasSchema || isStructured ? withoutBytes(output) : toSmartString(output);
+  return hasSchema || isStructured ? toJson(output) : toSmartString(output);
 }
 
 /** Returns the result of a call that the SDK did not finish. */
@@ -136,7 +117,7 @@ export function resultItem(call: { name: string; callId: string }, content: unkn
 }
 
 function contentOf(output: unknown): unknown {
-  return isObject(output) && output.type === "text" ? output.text : withoutBytes(output);
+  return isObject(output) && output.type === "text" ? output.text : toJson(output);
 }
 
 function partsOf(item: Fields): Part[] {
@@ -159,20 +140,4 @@ function partsOf(item: Fields): Part[] {
     return [mediaPart("image", item.image)];
   }
   return [Object.fromEntries(Object.entries(item).filter(([name]) => !VOLATILE.includes(name))) as Part];
-}
-
-/** Replaces binary data with base64, which the SDK accepts in its place. */
-function withoutBytes(value: unknown): unknown {
-  if (value instanceof Uint8Array) {
-    return Buffer.from(value).toString("base64");
-  }
-  if (Array.isArray(value)) {
-    return value.map(withoutBytes);
-  }
-  const isPlain = isObject(value) && Object.getPrototypeOf(value) === Object.prototype;
-  return isPlain ? Object.fromEntries(Object.entries(value).map(([name, one]) => [name, withoutBytes(one)])) : value;
-}
-
-function count(details: Counts | readonly Counts[] | undefined, name: string): number {
-  return [details ?? []].flat().reduce((sum, one) => sum + (one[name] ?? 0), 0);
 }

@@ -20,8 +20,6 @@ import {
   GuardError,
   isInsideRun,
   isRerun,
-  type Mask,
-  maskSecrets,
   Recorder,
   type RecorderOptions,
   type RunOptions,
@@ -64,8 +62,6 @@ type Result = RunResult<unknown, AnyAgent> | StreamedRunResult<unknown, AnyAgent
  */
 export class StatehouseRunner extends Recorder {
   readonly #db: Statehouse;
-  readonly #mask: Mask;
-  readonly #hasBudget: boolean;
 
   /**
    * @param db the client whose namespace holds the sessions, approvals, budgets and tool results
@@ -74,8 +70,6 @@ export class StatehouseRunner extends Recorder {
   constructor(db: Statehouse, agent: string, options: RecorderOptions = {}) {
     super(db, agent, options);
     this.#db = db.with({ role: "recorder" });
-    this.#mask = options.mask ?? maskSecrets;
-    this.#hasBudget = (options.reserve ?? options.reserveTokens) !== undefined;
     guardUnrecordedAgents();
     observeServers([]);
   }
@@ -134,14 +128,20 @@ export class StatehouseRunner extends Recorder {
       throw new GuardError("the state's agents are not recorded; load it with runner.wrap(agent)");
     }
     const agent = this.wrap(original);
-    const active: ActiveRun = { sessionId, agent: agent.name, checkGuards: checkSetup(agent, this, this.#hasBudget) };
+    const checkGuards = checkSetup(agent, this);
     const isOwner = !(isRerun() || (isInsideRun() && currentRun().sessionId === sessionId));
     const isContinuation = input === undefined || input instanceof RunState ? true : undefined;
     const scope = new RunScope({ ...checkRunOptions(statehouse), session: sessionId, isContinuation, signal: options.signal });
+    const active: ActiveRun = {
+      sessionId,
+      agent: agent.name,
+      checkGuards,
+      asideCall: (request) => this.asideCall(scope, sessionId, request),
+    };
     const fence = new Fence(this, this.#db, scope);
     const session = isOwner && unfenced ? fence.protect(unfenced) : unfenced;
     const slot = new StateSlot(this.#db, sessionId, fence);
-    const place = { recorder: this, db: this.#db, mask: this.#mask, scope, fence, slot, agent, sessionId, session };
+    const place = { recorder: this, db: this.#db, scope, fence, slot, agent, sessionId, session };
 
     const begin = async (): Promise<Start> => {
       const starter = new Starter({ ...place, context: options.context });

@@ -8,7 +8,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { type AgentInputItem, RunContext, RunState, type Session } from "@openai/agents";
 import { type Statehouse, Unavailable } from "statehouse-client";
-import { type AcquiredRun, type Mask, type Recorder, type RunScope, RunSuperseded } from "statehouse-client/runs";
+import { type AcquiredRun, type Recorder, type RunScope, RunSuperseded } from "statehouse-client/runs";
 import { type AnyAgent, findAgent } from "./agents.js";
 import { argumentsOf, itemsOf, type NativeResponse, neutral, resultItem } from "./conversion.js";
 import { type Fence, takeOver } from "./fence.js";
@@ -38,7 +38,6 @@ export interface Start {
 export interface Place {
   readonly recorder: Recorder;
   readonly db: Statehouse;
-  readonly mask: Mask;
   readonly scope: RunScope;
   readonly fence: Fence;
   readonly slot: StateSlot;
@@ -62,13 +61,13 @@ export class Starter {
 
   /** Starts a turn, unless the input repeats that of a run that can be continued. */
   async withInput(input: Input): Promise<Start> {
-    const { recorder, scope, slot, agent, session, mask } = this.place;
+    const { recorder, scope, slot, agent, session } = this.place;
     const [tail, given] = [await this.items(TAIL_ITEMS), itemsOf(input)];
     // The SDK may store the input only at the end of the turn, so `resume` takes it from the recording if it can.
-    const mustKeep = recorder.guards.size > 0 && !(typeof input === "string" && mask(input) === input);
+    const mustKeep = recorder.guards.size > 0 && !(typeof input === "string" && recorder.masked(input) === input);
     const isAtRest = (tail.length === 0 || isAnswered(tail)) && unanswered(given).length === 0;
     // After an ordinary turn, the run starts in the commit of its first request.
-    if (isAtRest && !mustKeep && scope.options.runId === undefined && !(await this.hasUnfinishedRun())) {
+    if (isAtRest && scope.options.runId === undefined && (mustKeep ? await this.isDown() : !(await this.hasUnfinishedRun()))) {
       return { agent, input, session };
     }
     const items = await this.items();
@@ -248,7 +247,10 @@ export class Starter {
         for (const key of payload.replaces ?? []) {
           found.delete(key);
         }
-        found.set(String(payload.key), payload);
+        // A placeholder has no output.
+        if (Array.isArray(payload.native?.output)) {
+          found.set(String(payload.key), payload);
+        }
       }
     }
     return [...found.values()];
@@ -270,7 +272,12 @@ export class Starter {
   }
 
   private masked(items: Items, { masked }: Recorded): Items {
-    return masked ? (this.place.mask(JSON.parse(JSON.stringify(items))) as unknown as Items) : items;
+    const shown = masked ? this.place.recorder.masked(items) : items;
+    return Array.isArray(shown) ? (shown as Items) : [];
+  }
+
+  private async isDown(): Promise<boolean> {
+    return (await orNothing(this.place.slot.load().then(() => false))) ?? true;
   }
 
   private async stored(): Promise<StoredState | undefined> {

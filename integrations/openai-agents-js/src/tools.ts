@@ -34,6 +34,7 @@ type Begin = (request: ToolRequest) => ToolCall | undefined;
 /** The errors that end the run instead of reaching the model. */
 const FATAL = [RunPaused, RunLost, GuardError, QuotaExceeded, Diverged];
 
+const nestedOriginals = new WeakMap<object, AnyFunctionTool>();
 const recordedInvokers = new WeakSet<object>();
 /** The guarded calls in progress beside the calling code, apart from those of enclosing and nested agents. */
 const siblings = new AsyncLocalStorage<Set<Promise<unknown>>>();
@@ -42,7 +43,8 @@ const siblings = new AsyncLocalStorage<Set<Promise<unknown>>>();
 class Interrupted extends Error {}
 
 /** Returns a copy of a tool whose calls are recorded and guarded. */
-export function recordedTool(tool: AnyFunctionTool, recorder: Recorder): AnyFunctionTool {
+export function recordedTool(given: AnyFunctionTool, recorder: Recorder): AnyFunctionTool {
+  const tool = nestedOriginals.get(given) ?? given;
   const guard = recorder.guards.get(tool.name);
   const begin = (request: ToolRequest): ToolCall => recorder.toolCall(activeSession(), request);
   const outer = intercepted(tool, begin, guard !== undefined);
@@ -63,7 +65,9 @@ export function recordedTool(tool: AnyFunctionTool, recorder: Recorder): AnyFunc
 
 /** Returns a copy of an unrecorded agent's tool that passes the guard of an enclosing run. */
 export function nestedTool(tool: AnyFunctionTool): AnyFunctionTool {
-  return intercepted(tool, (request) => nestedToolCall(tool.invoke, request), true);
+  const nested = intercepted(tool, (request) => nestedToolCall(tool.invoke, request), true);
+  nestedOriginals.set(nested, tool);
+  return nested;
 }
 
 /** Returns whether a tool's calls reach a recorder. */
@@ -199,6 +203,9 @@ class ToolRun {
     const error = innermost(invocation.thrown?.error);
     if (invocation.thrown && (call.guard || isFatal(error))) {
       throw error;
+    }
+    if (invocation.thrown) {
+      call.noteError(error);
     }
     if (isAgentTool(tool) && invocation.output === "") {
       throw new Interrupted("a subagent waits for the application's approval");

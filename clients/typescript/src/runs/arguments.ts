@@ -3,6 +3,7 @@
 import type { Json } from "../json.js";
 import { digest, isSame, toJson } from "./digest.js";
 import { GuardError } from "./guard.js";
+import { hasPlaceholder } from "./placeholders.js";
 import type { Default } from "./protocol.js";
 import type { Settings } from "./settings.js";
 
@@ -34,6 +35,8 @@ export class Arguments {
   ) {
     this.real = toJson(validated) as Record<string, Json>;
     const shown = masked<Record<string, Json>>(this.real);
+    requireRecordable(shown);
+    requireRecordable(this.real);
     this.input = isSame(shown, this.real) ? shown : { ...shown, "@digest": digest(this.real) };
     const { added, renamed } = compare(sent, this.real, []);
     this.defaults = added.filter(({ path, value }) => isSame(at(shown, path), value));
@@ -57,6 +60,13 @@ export class Arguments {
       throw new GuardError(`the approved default of ${lost.path.join(".")} cannot be restored; generate it as JSON or a Date`);
     }
     return new Arguments(this.masked, this.sent, revised);
+  }
+}
+
+/** Throws `GuardError` for arguments with a placeholder, which hides them from approvers and could merge two calls. */
+export function requireRecordable(args: unknown): void {
+  if (hasPlaceholder(args)) {
+    throw new GuardError("the arguments of a guarded tool cannot be recorded; they must be JSON that the mask accepts");
   }
 }
 

@@ -3,6 +3,7 @@
 import { digest, isSame } from "./digest.js";
 import { callDigests, callIds, type RunEvent, resultOf } from "./events.js";
 import type { Log } from "./log.js";
+import { maskMessage } from "./masker.js";
 import { type Message, type Part, type ToolResult, toolMessage } from "./messages.js";
 import { currentRerun } from "./rerun.js";
 import type { Settings } from "./settings.js";
@@ -45,7 +46,7 @@ export async function danglingCalls(
     const plans = log.plansOf(named).filter(({ payload }) => !log.isReplaced(payload.key));
     const [planner, other] = log.plannersOf(id);
     const plan = plans.at(-1 - later.length) ?? plans[0] ?? (other ? undefined : planner);
-    const wasSent = (content: unknown): boolean => log.hasMessage(settings.masked<Message>(toolMessage(id, content)), plan);
+    const wasSent = (content: unknown): boolean => log.hasMessage(maskMessage(settings.masked, toolMessage(id, content)), plan);
     const earlier = [WAITED, UNKNOWN, NOT_STARTED].find(wasSent);
     const result = earlier === undefined ? outcome(log, plan, id) : ({ content: earlier, status: "error" } as const);
     // Version 0.2 sent such a call without a result, and a rerun must repeat its request.

@@ -2,13 +2,42 @@
 
 import { createHash } from "node:crypto";
 import type { Json } from "../json.js";
+import { CIRCULAR, orPlaceholder, placeholder } from "./placeholders.js";
 
-/** Returns the nearest JSON value. Recording must not fail on a type, so one that JSON lacks becomes text. */
+/** Leaves room for the event around a value, within the depth that the server accepts. */
+const DEPTH_MAX = 100;
+/** An object graph with shared members can have exponentially many paths. */
+const REVISITS_MAX = 100_000;
+
+/** Returns the nearest JSON value. It never throws: a type that JSON lacks becomes text, and a failure a placeholder. */
 export function toJson(value: unknown): Json {
-  return convert(value, new Set());
+  return toJsonWith(value, (same) => same);
 }
 
-function convert(value: unknown, ancestors: Set<object>): Json {
+/** For bindings: like `toJson`, but converts the result of `replace` in place of each object. */
+export function toJsonWith(root: unknown, replace: (value: object) => object): Json {
+  const [ancestors, seen] = [new Set<object>(), new Set<object>()];
+  let revisits = 0;
+  const convert = (value: unknown): Json => {
+    if (typeof value !== "object" || value === null) {
+      return convertPrimitive(value);
+    }
+    if (ancestors.has(value)) {
+      return CIRCULAR;
+    }
+    if (ancestors.size >= DEPTH_MAX || (seen.has(value) && ++revisits > REVISITS_MAX)) {
+      return placeholder("it is nested too deeply");
+    }
+    ancestors.add(value);
+    seen.add(value);
+    const converted = orPlaceholder(() => convertObject(replace(value), convert), String);
+    ancestors.delete(value);
+    return converted;
+  };
+  return convert(root);
+}
+
+function convertPrimitive(value: unknown): Json {
   switch (typeof value) {
     case "string":
     case "boolean":
@@ -20,35 +49,27 @@ function convert(value: unknown, ancestors: Set<object>): Json {
       return value.name;
     case "symbol":
       return value.toString();
-    case "object": {
-      if (value === null || ancestors.has(value)) {
-        return value && "[circular]";
-      }
-      const converted = convertObject(value, ancestors.add(value));
-      ancestors.delete(value);
-      return converted;
-    }
     default:
       return null;
   }
 }
 
-function convertObject(value: object, ancestors: Set<object>): Json {
+function convertObject(value: object, convert: (value: unknown) => Json): Json {
   if (value instanceof Uint8Array) {
     return Buffer.from(value).toString("base64");
   }
   if (Array.isArray(value) || value instanceof Set) {
-    return Array.from(value, (item) => convert(item, ancestors));
+    return Array.from(value, convert);
   }
   if ("toJSON" in value && typeof value.toJSON === "function") {
-    return convert(value.toJSON(), ancestors);
+    return convert(value.toJSON());
   }
   if (value instanceof Error) {
     return String(value);
   }
   const members: [unknown, unknown][] = value instanceof Map ? [...value] : Object.entries(value);
   return Object.fromEntries(
-    members.filter(([, member]) => member !== undefined).map(([name, member]) => [String(name), convert(member, ancestors)]),
+    members.filter(([, member]) => member !== undefined).map(([name, member]) => [String(name), convert(member)]),
   );
 }
 

@@ -11,6 +11,7 @@ import type { Arguments } from "./arguments.js";
 import { digest } from "./digest.js";
 import { type Guard, GuardError, UNKNOWN } from "./guard.js";
 import { errorText } from "./messages.js";
+import { isPlaceholder } from "./placeholders.js";
 import type { RunInfo } from "./run-info.js";
 import type { Settings } from "./settings.js";
 import { warn } from "./warn.js";
@@ -110,7 +111,10 @@ export class Effect {
   }
 
   private keyNames(key: string): { name: string; sha256: string } {
-    const shown = this.settings.masked<string>(key);
+    const shown = this.settings.maskedAsReleased<string>(key);
+    if (isPlaceholder(shown) && shown !== key) {
+      throw new GuardError(`the mask failed on the key of ${this.tool}; it must accept any JSON value`);
+    }
     return {
       name: `${this.tool}/${shown}${shown === key ? "" : `#${digest(key)}`}`,
       sha256: createHash("sha256").update(`${this.tool}/${key}`).digest("hex"),

@@ -37,6 +37,8 @@ export interface Fields {
   attempt?: number;
   /** The sequence number up to which that attempt had read the run's responses when it began. */
   horizon?: number;
+  /** Set on the events of a model call outside the agent's main loop. */
+  aside?: boolean;
   /** The value that a tool threw, if it was not an `Error`. */
   thrown?: Json | undefined;
   message?: Message;

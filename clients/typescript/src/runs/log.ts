@@ -64,7 +64,7 @@ export class Log {
       known.sequence = event.sequence ?? known.sequence;
       return;
     }
-    this.lastOfRun = payload.run === undefined ? this.lastOfRun : this.events.size;
+    this.lastOfRun = payload.run === undefined || payload.aside ? this.lastOfRun : this.events.size;
     this.positions.set(key, this.events.size);
     this.events.set(key, event);
     this.size += sizeOf(payload);
@@ -72,6 +72,10 @@ export class Log {
       const name = digest(message);
       this.messages.set(name, message);
       this.carriers.set(name, key);
+    }
+    if (type === "llm_response" && this.events.get(stepOf(key))?.payload.aside) {
+      this.lastNested.set(payload.parent ?? "", key);
+      return;
     }
     if (type === "llm_response") {
       this.markLate(event);

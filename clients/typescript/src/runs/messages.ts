@@ -1,5 +1,6 @@
 /** Framework-neutral messages, in the shape of OpenTelemetry's conventions for generative AI. */
 
+import { orPlaceholder } from "./placeholders.js";
 import type { Usage } from "./prices.js";
 
 /** A part of a message, such as `text`, `reasoning`, `tool_call` or `blob`. */
@@ -19,6 +20,8 @@ export interface ModelRequest {
   readonly model: string;
   readonly messages: readonly Message[];
   readonly instructions?: string | undefined;
+  /** The positions of the messages that have the user's role, but that a summarizer wrote. */
+  readonly summaries?: readonly number[] | undefined;
   /** The `name`, `description` and `parameters` of each tool. */
   readonly tools?: readonly object[] | undefined;
   readonly settings?: Readonly<Record<string, unknown>> | undefined;
@@ -26,8 +29,20 @@ export interface ModelRequest {
   readonly branch?: string | undefined;
 }
 
+/** The facts that determine the cost of a provider call. */
+export interface Bill {
+  /** The model that responded. */
+  readonly model?: string | undefined;
+  readonly usage?: Usage | undefined;
+  /**
+   * Undefined if the usage is final. `partial`: the provider began to respond, so the usage is a lower bound. `cached`: a
+   * local cache answered. `unsent`: the provider did no work.
+   */
+  readonly state?: "partial" | "cached" | "unsent" | undefined;
+}
+
 /** A model's response. `native` is JSON from which the binding can rebuild the framework's own object. */
-export interface ModelReply {
+export interface ModelReply extends Bill {
   readonly message: Message;
   readonly native: unknown;
   readonly model?: string | undefined;
@@ -76,5 +91,8 @@ export function toolMessage(callId: string, response: unknown): Message {
 
 /** Returns an error in the form in which it is recorded. */
 export function errorText(error: unknown): string {
-  return error instanceof Error ? `${error.name}: ${error.message}` : `Error: ${String(error)}`;
+  return orPlaceholder(
+    () => (error instanceof Error ? `${error.name}: ${error.message}` : `Error: ${String(error)}`),
+    (text) => `Error: ${text}`,
+  );
 }

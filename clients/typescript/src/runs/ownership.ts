@@ -29,13 +29,13 @@ export interface OwnershipOptions extends RunOptions {
 }
 
 /** The part of a model request by which the server recognizes a repeated invocation. */
-export type RunInput = Pick<ModelRequest, "messages" | "instructions">;
+export type RunInput = Pick<ModelRequest, "messages" | "instructions" | "summaries">;
 
 type InputDigests = Pick<RunStart, "input" | "history" | "instructions">;
 
 /** Returns the digests of a run's input, from the real values. */
-export function inputDigests({ messages, instructions }: RunInput): InputDigests {
-  const spoken = messages.filter(({ role }) => role !== "system");
+export function inputDigests({ messages, instructions, summaries }: RunInput): InputDigests {
+  const spoken = messages.filter(({ role }, at) => role !== "system" && !summaries?.includes(at));
   const history = spoken.slice(0, spoken.findLastIndex(({ role }) => role === "user") + 1);
   const input = history.slice(history.findLastIndex(({ role }) => role !== "user") + 1);
   const names = history.map((message) => digest(toJson(message)));
@@ -177,7 +177,7 @@ export class Ownership {
       return;
     }
     const { journal, worker } = this;
-    const text = status === "failed" ? this.settings.masked<string>(errorText(error)).slice(0, ERROR_CHARS_MAX) : undefined;
+    const text = status === "failed" ? String(this.settings.masked(errorText(error))).slice(0, ERROR_CHARS_MAX) : undefined;
     const call = { method: "runs.release", params: { session_id: journal.id, ...this.fence, status, error: text } };
     [this.isOwned, this.invocation] = [false, newId()];
     const released = journal.locked(() => journal.append({ events: [], call, canWait: true }));

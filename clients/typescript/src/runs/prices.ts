@@ -10,18 +10,38 @@ export interface Usage {
   readonly cacheRead?: number | undefined;
   readonly cacheWrite?: number | undefined;
   readonly reasoning?: number | undefined;
+  /** Further counts under the names of genai-prices, such as `input_audio_tokens` or `web_searches`. */
+  readonly units?: Readonly<Record<string, number | undefined>> | undefined;
+  /** The framework's name for the provider, such as `openai` or `amazon-bedrock`. */
+  readonly provider?: string | undefined;
+  /** The base URL of the provider's API. */
+  readonly providerUrl?: string | undefined;
+  readonly serviceTier?: string | undefined;
+  /** The cost in USD, if the provider or the framework reports it. */
+  readonly reportedCost?: Money | undefined;
 }
 
-/** Returns the cost of a model call in USD, or undefined if it is unknown. */
+/** Returns the cost of a model call in USD, or undefined to use the reported cost or the list price. */
 export type Price = (model: string, usage: Usage) => Money | undefined | Promise<Money | undefined>;
 
 interface PriceTables {
-  calcPrice(usage: Readonly<Record<string, number>>, model: string): { total_price: number } | null;
+  calcPrice(
+    usage: Readonly<Record<string, number | undefined>>,
+    model: string,
+    options: object,
+  ): { total_price: number } | null;
 }
 
 const PACKAGE = "@pydantic/genai-prices";
 /** The tables compute with binary fractions; this many decimals remove their rounding error. */
 const DECIMALS = 12;
+
+/** The providers for which frameworks have other names than the tables. */
+const PROVIDERS = new Map([
+  ["togetherai", "together"],
+  ["azure_openai", "azure"],
+  ["azure-openai", "azure"],
+]);
 
 let tables: Promise<PriceTables | undefined> | undefined;
 const unpriced = new Set<string>();
@@ -30,15 +50,29 @@ const unpriced = new Set<string>();
 export async function listPrice(model: string, usage: Usage): Promise<Money | undefined> {
   tables ??= import(PACKAGE).catch(() => warn(`costs are not recorded; install ${PACKAGE} or set the option price`));
   const tokens = {
+    // The tables require the overlap of two priced units, which providers omit if there is none.
+    cache_audio_read_tokens: 0,
+    cache_image_read_tokens: 0,
+    ...usage.units,
+    output_reasoning_tokens: Math.min(usage.reasoning ?? 0, usage.output),
     input_tokens: usage.input,
     output_tokens: usage.output,
     cache_read_tokens: usage.cacheRead ?? 0,
     cache_write_tokens: usage.cacheWrite ?? 0,
   };
-  const price = (await tables)?.calcPrice(tokens, model);
+  const [loaded, provider] = [await tables, usage.provider?.toLowerCase()];
+  const priceContext = usage.serviceTier ? { service_tier: usage.serviceTier } : undefined;
+  const at = (place: object, name = model) => loaded?.calcPrice(tokens, name, { ...place, priceContext });
+  // Gateways name a model after its maker, as in `openai/gpt-5`.
+  const [, maker, name] = /^([^/]+)\/(.+)$/.exec(model) ?? [];
+  const price =
+    (usage.providerUrl && at({ providerApiUrl: usage.providerUrl })) ||
+    (provider && at({ providerId: PROVIDERS.get(provider) ?? provider })) ||
+    (maker && at({ providerId: maker }, name)) ||
+    at({});
   if (price === null && !unpriced.has(model)) {
     unpriced.add(model);
-    warn(`no list price for the model '${model}', so its cost is not recorded; set the option price`);
+    warn(`no list price for the model '${model}'; set the option price`);
   }
   return price ? Number(price.total_price.toFixed(DECIMALS)) : undefined;
 }

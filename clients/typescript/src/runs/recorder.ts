@@ -6,20 +6,22 @@ import type { PausePage, RunPage, RunStatus } from "../contract.js";
 import { NotFound } from "../errors.js";
 import type { Json } from "../json.js";
 import { exact, type Money } from "../sessions.js";
+import { AsideCall, asideCall } from "./aside-call.js";
 import { namedSession, observeReads } from "./context.js";
 import { type DanglingCall, danglingCalls } from "./dangling.js";
-import { toJson } from "./digest.js";
 import { stepOf } from "./events.js";
 import { checkGuard, type Guard, GuardError } from "./guard.js";
 import { Journals } from "./journals.js";
+import { masker, maskMessages } from "./masker.js";
 import { type Mask, maskSecrets } from "./masking.js";
 import type { Message, ModelRequest } from "./messages.js";
 import { ModelCall } from "./model-call.js";
 import type { RunInput } from "./ownership.js";
-import { listPrice, type Price } from "./prices.js";
+import type { Price } from "./prices.js";
 import { isInputMasked, type Progress, progressOf } from "./progress.js";
 import { entryOf, runEvents } from "./recording.js";
 import { currentRerun } from "./rerun.js";
+import { Run } from "./run.js";
 import { checkLabels, type RunInfo, runInfo } from "./run-info.js";
 import { isSameStore, type RunScope } from "./scope.js";
 import type { Settings } from "./settings.js";
@@ -43,7 +45,7 @@ export interface RecorderOptions {
   reserveTokens?: number | undefined;
   /** Labels for every run and for new sessions. Each also selects the budget `label:NAME=VALUE`. */
   labels?: Readonly<Record<string, string>> | undefined;
-  /** Default: `listPrice`. */
+  /** Takes precedence over a cost that the provider reports, and over `listPrice`. */
   price?: Price | undefined;
   /** Default: `maskSecrets`. */
   mask?: Mask | undefined;
@@ -102,7 +104,7 @@ export class Recorder {
       reserve,
       reserveTokens,
       labels = {},
-      price = listPrice,
+      price,
       mask = maskSecrets,
       onError = "warn",
       leaseMs = LEASE_MS,
@@ -142,6 +144,7 @@ export class Recorder {
       checkGuard(tool, guard);
     }
     this.db = db.with({ role: "recorder" });
+    const [masked, maskedAsReleased] = [masker(mask), masker(mask, false)];
     this.settings = {
       journals: new Journals(callsOf(this.db), agent, { ...labels }, onError === "throw"),
       guards: this.guards,
@@ -150,7 +153,8 @@ export class Recorder {
       leaseMs: Math.ceil(leaseMs),
       onMessage,
       version,
-      masked: <T>(value: unknown) => mask(toJson(value)) as T,
+      masked: (value) => (currentRerun.getStore()?.isReleasedFormat ? maskedAsReleased : masked)(value),
+      maskedAsReleased,
     };
     observeReads(() => currentRerun.getStore() !== undefined);
   }
@@ -278,7 +282,7 @@ export class Recorder {
   async progress({ sessionId, id }: RunInfo, conversation: readonly Message[]): Promise<Progress> {
     const journal = this.settings.journals.get(sessionId);
     await journal.locked(() => journal.catchUp());
-    return progressOf(journal.log, id, this.settings.masked<Message[]>(conversation));
+    return progressOf(journal.log, id, maskMessages(this.settings.masked, conversation));
   }
 
   /** For bindings: returns the results to insert for the calls in `messages` that have none. They do not change later. */
@@ -294,6 +298,18 @@ export class Recorder {
   /** For bindings: starts a model call. */
   modelCall(sessionId: string, request: ModelRequest): ModelCall {
     return new ModelCall(this.settings, sessionId, request);
+  }
+
+  /** For bindings: starts a call outside the main loop of an invocation, whose run may not have begun yet. */
+  asideCall(scope: RunScope, sessionId: string, request: ModelRequest): AsideCall {
+    const { settings } = this;
+    const unopened = (): Run => new Run(settings, sessionId, { labels: scope.options.labels, isResuming: false });
+    return asideCall(() => request) ?? new AsideCall(settings, unopened(), request);
+  }
+
+  /** For bindings: returns a value as it is recorded. It never throws. */
+  masked(value: unknown): Json {
+    return this.settings.masked(value);
   }
 
   /** For bindings: starts a tool call. */

@@ -8,6 +8,7 @@ import { MAIN } from "../placing.js";
 import type { Entry } from "../values.js";
 import { type ListedRead, runPayload } from "./events.js";
 import type { RecordedValue } from "./forks.js";
+import { masker } from "./masker.js";
 import { type Mask, maskSecrets } from "./masking.js";
 import type { Message } from "./messages.js";
 import { type RecordedEvent, Rerun } from "./rerun.js";
@@ -47,7 +48,7 @@ export class Recording {
    * removed are left out.
    */
   static async fetch(db: Statehouse, sessionId: string, o: { mask?: Mask | undefined } = {}): Promise<Recording> {
-    const { mask = maskSecrets } = o;
+    const mask = masker(o.mask ?? maskSecrets);
     const events = await runEvents(db, sessionId);
     const state: Record<string, RecordedValue[]> = {};
     for (const { payload } of events) {

@@ -13,6 +13,7 @@ import { Forks, type RecordedValue } from "./forks.js";
 import type { Pause } from "./guard.js";
 import { Log } from "./log.js";
 import type { Message, ToolResult } from "./messages.js";
+import { isPlaceholder } from "./placeholders.js";
 import { positionOf } from "./replay.js";
 
 /**
@@ -46,6 +47,13 @@ export function recordedError(event: RunEvent | undefined): RecordedError {
   return Object.assign(new RecordedError(message.join(": ")), { name, thrown: event?.payload.thrown });
 }
 
+function nativeOf({ payload, sequence }: RunEvent): Json {
+  if (isPlaceholder(payload.native)) {
+    throw new Error(`event ${sequence} cannot be rerun, because its response is ${payload.native}`);
+  }
+  return structuredClone(payload.native ?? null);
+}
+
 /** An event in a recording. */
 export interface RecordedEvent {
   readonly sequence: number;
@@ -72,12 +80,18 @@ export function isRerun(): boolean {
 /** One rerun of a recording. */
 export class Rerun {
   readonly log = new Log();
+  /** Whether version 0.2 wrote the recording. It has no calls outside the main loop, and no masking inside strings. */
+  readonly isReleasedFormat: boolean;
+  /** The requests outside the main loop that have not been repeated. */
+  private readonly asides: Set<RunEvent>;
   /** By the digest of a tool call, the latest returned response that planned it. */
   private readonly plans = new Map<string, string>();
   private readonly times: ReadonlyMap<string, string>;
   private readonly requests: readonly RunEvent[];
   /** The responses that a later attempt left behind. A rerun follows the path that each run finally took. */
   private readonly discarded: ReadonlySet<string>;
+  /** By the key of each request, the response with which its run continued. */
+  private readonly responses: ReadonlyMap<string, RunEvent>;
   private readonly pending: Set<RunEvent>;
   /** The live tool calls, whose subagents must repeat their requests too. */
   private readonly entered = new Set<string | undefined>([undefined]);
@@ -98,9 +112,18 @@ export class Rerun {
       throw new Error(`session ${sessionId} cannot be rerun: events were lost before event ${gap.sequence}`);
     }
     this.discarded = new Set(this.ofType("llm_response").flatMap((response) => this.discardedBy(response)));
-    this.requests = this.ofType("llm_request").filter(({ payload }) => !this.discarded.has(`${payload.key}/response`));
+    const requests = this.ofType("llm_request");
+    this.isReleasedFormat = requests.every(({ payload }) => payload.run === undefined && !payload.aside);
+    this.asides = new Set(requests.filter(({ payload }) => payload.aside));
+    this.responses = new Map(
+      this.ofType("llm_response")
+        .filter(({ payload }) => !payload.duplicate && !this.discarded.has(payload.key))
+        .map((one) => [stepOf(one.payload.key), one]),
+    );
+    const isFollowed = ({ key }: Payload): boolean => this.responses.has(key) || !this.discarded.has(`${key}/response`);
+    this.requests = requests.filter(({ payload }) => !payload.aside && isFollowed(payload));
     this.pending = new Set(this.requests);
-    if (this.pending.size === 0) {
+    if (requests.length === 0) {
       throw new Error(`session ${sessionId} has no recorded model call`);
     }
   }
@@ -159,7 +182,35 @@ export class Rerun {
     for (const call of callDigests(response)) {
       this.plans.set(call, response.payload.key);
     }
-    return structuredClone(response.payload.native ?? null);
+    return nativeOf(response);
+  }
+
+  /**
+   * Returns the native form of the response to a request outside the main loop, or undefined if the call must proceed:
+   * in a turn of version 0.2, or if it `mayHaveRecorder` and a subagent's request is expected here.
+   */
+  aside(lane: Lane, request: { readonly messages: readonly unknown[] }, mayHaveRecorder = false): Json | undefined {
+    this.requireNoDifference();
+    const expected = [...this.asides].filter(({ payload }) => payload.parent === lane.parent);
+    const text = canonical(request);
+    const equal = expected.filter((one) => canonical(this.log.request(one)) === text);
+    // A resumed run has made the call again, and continued with the later response.
+    const ofRun = equal.filter(({ payload }) => payload.run === equal[0]?.payload.run);
+    const [match] = ofRun.sort((one, other) => (other.payload.attempt ?? 1) - (one.payload.attempt ?? 1));
+    if (match === undefined) {
+      const [[next], pending] = [expected, [...this.pending]];
+      const isOfSubagent = mayHaveRecorder && pending.some(({ payload }) => payload.parent === runningTool.getStore()?.key);
+      if (isOfSubagent || this.isReleasedFormat || (pending[0] && pending[0].payload.run === undefined)) {
+        return undefined;
+      }
+      this.diverge(next?.sequence, "a model request outside the main loop differs", next && this.log.request(next), request);
+    }
+    this.asides.delete(match);
+    const response = this.response(match);
+    if (response === undefined) {
+      throw this.recordedError(match.payload.key);
+    }
+    return nativeOf(response);
   }
 
   /** Returns the key of a call and its recorded outcome, which is undefined if the tool runs live. */
@@ -212,7 +263,14 @@ export class Rerun {
     const key = tool ? `${tool}/${this.log.events.has(`${tool}/result`) ? "result" : "error/0"}` : start;
     const { isCurrent, seeds } = this.scope;
     const at = this.log.events.get(key)?.payload.as_of || new Date(this.times.get(start) ?? "");
-    return isCurrent ? this.forks.timeline(options, key) : this.forks.timeline(options, key, at, seeds && (seeds[key] ?? []));
+    if (isCurrent) {
+      return this.forks.timeline(options, key);
+    }
+    // A test may use a namespace of its own, which then stands in for those of the recording.
+    const { namespace } = options;
+    const isRecorded = Object.values(seeds ?? {}).some((values) => values.some((one) => one.namespace === namespace));
+    const values = seeds && (seeds[key] ?? []).map((one) => (isRecorded ? one : { ...one, namespace }));
+    return this.forks.timeline(options, key, at, values);
   }
 
   /** Returns the requests that were made before any of them got a final response. */
@@ -248,7 +306,7 @@ export class Rerun {
   }
 
   private response(request: RunEvent): RunEvent | undefined {
-    return this.log.events.get(`${request.payload.key}/response`);
+    return this.responses.get(request.payload.key);
   }
 
   private ofType(...types: string[]): RunEvent[] {

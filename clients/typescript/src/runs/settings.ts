@@ -5,7 +5,7 @@ import { runningTool } from "./context.js";
 import type { Lane } from "./events.js";
 import type { Guard } from "./guard.js";
 import type { Journals } from "./journals.js";
-import type { Mask } from "./masking.js";
+import type { Masker } from "./masker.js";
 import type { Price } from "./prices.js";
 
 /** The validated options of a recorder. */
@@ -14,12 +14,14 @@ export interface Settings {
   readonly guards: ReadonlyMap<string, Guard>;
   /** The amounts that a model call reserves from the budgets; undefined if budgets do not apply. */
   readonly reserve: { readonly money: JsonText | undefined; readonly tokens: number | undefined } | undefined;
-  readonly price: Price;
+  /** The application's own prices. */
+  readonly price: Price | undefined;
   readonly leaseMs: number;
   readonly onMessage: "supersede" | "refuse";
   readonly version: string | undefined;
-  /** Converts a value to JSON and masks it. */
-  readonly masked: <T = ReturnType<Mask>>(value: unknown) => T;
+  readonly masked: Masker;
+  /** Masks like version 0.2, for the identities that it has stored. */
+  readonly maskedAsReleased: Masker;
 }
 
 /** Returns the lane of the calling code. */

@@ -1,7 +1,7 @@
 /** Records one tool call and applies its guard. */
 
 import type { Json } from "../json.js";
-import { Arguments, type CheckedArguments, requireComparable } from "./arguments.js";
+import { Arguments, type CheckedArguments, requireComparable, requireRecordable } from "./arguments.js";
 import { digest, toJson } from "./digest.js";
 import { enclosingGuard, violation } from "./enclosing.js";
 import { resultOf } from "./events.js";
@@ -9,7 +9,9 @@ import { enclosingTools } from "./frames.js";
 import { type Guard, type Pause, RunPaused } from "./guard.js";
 import { GuardedCall } from "./guarded-call.js";
 import { afterStep, runOfStep } from "./inferred.js";
+import type { Masker } from "./masker.js";
 import type { ToolResult } from "./messages.js";
+import { orPlaceholder } from "./placeholders.js";
 import { currentRerun, type Rerun, recordedError } from "./rerun.js";
 import { enclosingRuns, isSameStore } from "./scope.js";
 import { currentLane, type Settings } from "./settings.js";
@@ -21,8 +23,9 @@ export class ToolCall {
   private readonly events: ToolEvents;
   private readonly rerun = currentRerun.getStore();
   private readonly enclosing = enclosingTools();
-  private readonly shown: Json;
-  private readonly digest: string;
+  private masked: Masker;
+  private shown: Json;
+  private digest: string;
 
   constructor(
     private readonly settings: Settings,
@@ -33,6 +36,7 @@ export class ToolCall {
   ) {
     const lane = currentLane(settings, request.branch);
     this.events = new ToolEvents(settings, settings.journals.get(sessionId), runOfStep(settings, sessionId), lane, request);
+    this.masked = settings.masked;
     this.shown = settings.masked(request.arguments);
     this.digest = digest([request.id, request.name, this.shown]);
   }
@@ -43,8 +47,14 @@ export class ToolCall {
    */
   run<T>(
     execute: (checked?: CheckedArguments) => PromiseLike<T> | T,
-    describe: (output: T) => ToolResult,
+    convert: (output: T) => ToolResult,
   ): Promise<ToolOutcome<T>> {
+    // A result that cannot be read may report an error, so the outcome of a guarded call is then unknown.
+    const describe = (output: T): ToolResult =>
+      orPlaceholder<ToolResult>(
+        () => convert(output),
+        (content) => ({ content, status: this.guard ? "error" : "ok" }),
+      );
     if (this.rerun !== undefined) {
       return this.replay(this.rerun, { execute, describe });
     }
@@ -59,6 +69,13 @@ export class ToolCall {
         return pause === undefined ? Promise.reject(error) : { pause };
       }
     });
+  }
+
+  /** Records, with the call's result, an exception of the tool that the framework turns into that result. */
+  noteError(error: unknown): void {
+    if (!(error instanceof RunPaused || this.request.isControlFlow?.(error))) {
+      this.events.stageError(error);
+    }
   }
 
   /** Requests the approval if the call needs one, and returns the pause while it is pending. */
@@ -107,12 +124,16 @@ export class ToolCall {
   private async open(): Promise<Verdict | GuardedCall | undefined> {
     const { events, request, guard } = this;
     const { journal, run, lane } = events;
+    if (guard !== undefined) {
+      requireRecordable(this.shown);
+    }
     await run.exclusively(() => run.open(journal, { isRequired: guard !== undefined }));
     const plan = await journal.locked(async () => {
       const given = run.replay.given(lane, this.digest);
       const isUntouched = given !== undefined && !journal.log.events.has(`${journal.log.callKey(this.digest, given)}/called`);
       if (!(journal.isLoaded && isUntouched)) {
         await journal.catchUp(guard !== undefined);
+        this.adoptReleasedIdentity();
       }
       const found = run.replay.reach(journal.log, run.id, lane, this.digest);
       events.key = journal.log.callKey(this.digest, found);
@@ -128,6 +149,16 @@ export class ToolCall {
     return guard && this.validate(guard, plan);
   }
 
+  /** Continues a call that version 0.2 planned, if masking inside strings has changed its digest since. */
+  private adoptReleasedIdentity(): void {
+    const { request, settings, events } = this;
+    const shown = settings.maskedAsReleased(request.arguments);
+    const released = digest([request.id, request.name, shown]);
+    if (events.journal.log.plansOf(this.digest).length === 0 && events.journal.log.plansOf(released).length > 0) {
+      [this.masked, this.shown, this.digest] = [settings.maskedAsReleased, shown, released];
+    }
+  }
+
   private async validate(guard: Guard, plan: string | undefined): Promise<Verdict | GuardedCall> {
     const { request } = this;
     let validated: unknown;
@@ -141,7 +172,7 @@ export class ToolCall {
       return this.invalid("they must be a JSON object");
     }
     requireComparable(request.name, validated);
-    return new GuardedCall(this.events, guard, new Arguments(this.settings.masked, toJson(request.arguments), validated), plan);
+    return new GuardedCall(this.events, guard, new Arguments(this.masked, toJson(request.arguments), validated), plan);
   }
 
   private async invalid(reason: string): Promise<Verdict> {
@@ -156,10 +187,8 @@ export class ToolCall {
     try {
       output = await events.inside(execute);
     } catch (error) {
-      if (!(error instanceof RunPaused || this.request.isControlFlow?.(error))) {
-        events.stageError(error);
-        await events.append();
-      }
+      this.noteError(error);
+      await events.append();
       throw error;
     }
     await events.done(describe(output));
@@ -173,7 +202,13 @@ export class ToolCall {
     const entry = run.entries.get(key) ?? 0;
     const count = log.errors(key);
     const last = log.events.get(`${key}/error/${count - 1}`);
-    if (run.isResumed && last !== undefined && log.isFollowedByRequest(last) && !log.events.has(`${key}/result`)) {
+    if (
+      run.isResumed &&
+      last !== undefined &&
+      !last.payload.masked &&
+      log.isFollowedByRequest(last) &&
+      !log.events.has(`${key}/result`)
+    ) {
       run.entries.set(key, entry + 1);
       throw recordedError(log.events.get(`${key}/error/${entry}`) ?? last);
     }

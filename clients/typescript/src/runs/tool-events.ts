@@ -2,12 +2,14 @@
 
 import type { Params } from "../calls.js";
 import { type Reads, runningTool } from "./context.js";
-import { digest, isSame, toJson } from "./digest.js";
+import { digest, toJson } from "./digest.js";
 import { type Fields, type Lane, newEvent, type RunEvent } from "./events.js";
 import { enclosingTools, type Frame, frames } from "./frames.js";
 import { type Pause, RunPaused } from "./guard.js";
 import type { Journal, WithRecord } from "./journal.js";
+import { isAltered } from "./masker.js";
 import { errorText, type ToolResult, toolMessage } from "./messages.js";
+import { hasPlaceholder, isPlaceholder } from "./placeholders.js";
 import type { Run } from "./run.js";
 import type { Settings } from "./settings.js";
 import type { ToolRequest } from "./tool-request.js";
@@ -43,10 +45,8 @@ export class ToolEvents {
 
   stageError(error: unknown): void {
     const { masked } = this.settings;
-    this.stage("error", `error/${this.journal.log.errors(this.key)}`, {
-      error: masked<string>(errorText(error)),
-      thrown: error instanceof Error ? undefined : masked(error),
-    });
+    const shown = { error: masked<string>(errorText(error)), thrown: error instanceof Error ? undefined : masked(error) };
+    this.stage("error", `error/${this.journal.log.errors(this.key)}`, { ...shown, masked: hasPlaceholder(shown) || undefined });
   }
 
   /** Calls a method that must succeed, with the staged events. They stay staged if it records nothing. */
@@ -81,13 +81,13 @@ export class ToolEvents {
   async done(result: ToolResult, finish?: Params): Promise<ToolResult> {
     const { masked } = this.settings;
     const original = [toJson(result.content), toJson(result.native)];
-    const [content, native] = original.map((one) => masked(one));
+    const [content, native] = original.map((one) => (one === null ? null : masked(one)));
     const fields = {
       message: toolMessage(this.call.id, content),
       status: result.status,
-      masked: !isSame([content, native], original),
+      masked: isAltered([content, native], original) || hasPlaceholder(masked(this.call.arguments)),
       ledger: this.ledger,
-      native: native ?? undefined,
+      native: isPlaceholder(native) ? undefined : (native ?? undefined),
     };
     const duration = { duration_ms: Math.ceil(performance.now() - this.began) };
     this.stage("tool_result", "result", fields, this.journal.log.lastNested.get(this.key), duration);

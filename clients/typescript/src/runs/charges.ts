@@ -1,0 +1,92 @@
+/** Decides what the end of a model call charges to the budgets, and what its event says about the cost. */
+
+import type { Params } from "../calls.js";
+import type { JsonText } from "../json.js";
+import { exact, type Money } from "../sessions.js";
+import type { Write } from "./journal.js";
+import { type Bill, errorText } from "./messages.js";
+import { listPrice, type Usage } from "./prices.js";
+import type { Settings } from "./settings.js";
+import { warn } from "./warn.js";
+
+/** The number of decimal places that the server accepts. */
+const DECIMALS_MAX = 18;
+/** A product such as 123 * 1.5e-7 has rounding noise after this many digits. */
+const SIGNIFICANT_DIGITS = 15;
+
+/** The cost of one provider call. */
+export interface Charge {
+  /** The event's metadata. */
+  readonly metadata: Params;
+  /** The event's `usage`. */
+  readonly usage?: Params;
+  /** The parameters of `budget.settle`; undefined if the call was free. */
+  readonly spent?: Params;
+}
+
+/** Returns the charge for a call to a model. An amount that is unknown is charged as it was reserved. */
+export async function chargeOf(settings: Settings, requested: string, bill: Bill): Promise<Charge> {
+  const model = bill.model || requested;
+  if (bill.state === "cached" || bill.state === "unsent") {
+    return { metadata: { model, ...(bill.state === "cached" && { cost_usd: 0, cost_basis: "cached" }) } };
+  }
+  const [input, output] = [count(bill.usage?.input), count(bill.usage?.output)];
+  const usage = { ...bill.usage, input, output };
+  const { money: reserved, tokens: reservedTokens = 0 } = settings.reserve ?? {};
+  const isPartial = bill.state === "partial";
+  const cost = await costOf(settings, [...new Set([model, requested])], usage);
+  const money = isPartial && !(Number(cost?.text) > Number(reserved?.text)) ? undefined : cost;
+  const tokens = input + output > (isPartial ? reservedTokens : 0) ? input + output : undefined;
+  const isEstimate = isPartial || money === undefined;
+  const counts = { input, output, cache_read: usage.cacheRead, cache_write: usage.cacheWrite, reasoning: usage.reasoning };
+  return {
+    metadata: {
+      model,
+      ...(input + output > 0 && { tokens_in: input, tokens_out: output }),
+      cost_usd: money ?? reserved,
+      ...(isEstimate && { cost_basis: reserved ? "estimated" : "unknown" }),
+    },
+    usage: Object.fromEntries(Object.entries({ ...usage.units, ...counts }).filter(([, amount]) => count(amount))),
+    spent: { money, tokens, model: model || undefined, estimated: isEstimate || undefined },
+  };
+}
+
+/** Returns the method that ends a reservation. */
+export function settlement(id: string | undefined, { spent }: Pick<Charge, "spent">): Write["call"] {
+  return id === undefined ? undefined : { method: spent ? "budget.settle" : "budget.release", params: { id, ...spent } };
+}
+
+/** `models` are the responding model, and the requested one if that differs. */
+async function costOf({ price, masked }: Settings, models: readonly string[], usage: Usage): Promise<JsonText | undefined> {
+  const [model = ""] = models;
+  // A provider that reports no usage has not made the call free.
+  const hasUsage = usage.input > 0 || usage.output > 0;
+  const sources = [
+    () => (hasUsage ? price?.(model, usage) : undefined),
+    () => usage.reportedCost,
+    ...(hasUsage ? models : []).map((name) => () => listPrice(name, usage)),
+  ];
+  for (const source of sources) {
+    try {
+      const cost = await source();
+      if (cost !== undefined && cost !== null) {
+        return rounded(cost);
+      }
+    } catch (error) {
+      warn(`a price for a call to ${model} is ignored: ${masked(errorText(error))}`);
+    }
+  }
+  return undefined;
+}
+
+function rounded(cost: Money): JsonText | undefined {
+  if (cost === "" || !(Number(cost) >= 0)) {
+    throw new TypeError(`'${cost}' is not a cost; use a decimal such as 0.25`);
+  }
+  const isExact = typeof cost === "string" && /^(0|[1-9]\d*)(\.\d{1,18})?$/.test(cost);
+  return exact(isExact ? cost : Number(Number(Number(cost).toFixed(DECIMALS_MAX)).toPrecision(SIGNIFICANT_DIGITS)));
+}
+
+function count(value: number | undefined): number {
+  return Number.isFinite(value) ? Math.max(Math.ceil(Number(value)), 0) : 0;
+}

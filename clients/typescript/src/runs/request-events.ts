@@ -1,0 +1,42 @@
+/** Builds the events of a model request. */
+
+import { delta, userInput } from "./delta.js";
+import { digest } from "./digest.js";
+import { type Fields, laneName, newEvent, type RunEvent, type Setup } from "./events.js";
+import type { Log } from "./log.js";
+import { isAltered } from "./masker.js";
+import type { Message, ModelRequest } from "./messages.js";
+import type { Asked } from "./replay.js";
+
+const USER_EVENTS_MAX = 50;
+
+/** Returns the new user messages, and the request as a delta against the lane's previous one. `real` is unmasked. */
+export function requestEvents(
+  log: Log,
+  key: string,
+  { lane, messages, names, setup, real }: Asked & { readonly setup: Setup; readonly real: ModelRequest },
+  common: Fields,
+): RunEvent[] {
+  if (log.events.has(key)) {
+    return [];
+  }
+  const base = log.lastRequest.get(laneName(lane));
+  const roles = messages.map(({ role }, at) => (real.summaries?.includes(at) ? "system" : role));
+  const isNewTurn = roles.at(-1) === "user" && log.events.has(`${base}/response`);
+  const { pieces, literals } = delta(log.digests(base ?? ""), names, isNewTurn);
+  const users = common.aside ? [] : userInput(roles, literals).slice(-USER_EVENTS_MAX);
+  const sent = new Set(users.map((at) => names[at]));
+  const others = literals.filter((at) => !users.includes(at)).map((at) => [names[at], messages[at]] as [string, Message]);
+  const unseen = new Map(others.filter(([name]) => !log.carriers.has(name) && !sent.has(name)));
+  const setupName = digest(setup);
+  const setups = log.setups.has(setupName) ? undefined : { [setupName]: setup };
+  const fields = { ...common, base: base ?? null, input: pieces, new: [...unseen.values()], setup: setupName, setups };
+  const causes = [`${base}/response`, ...others.map(([name]) => log.carriers.get(name))];
+  return [
+    ...users.map((at) => {
+      const masked = isAltered(messages[at], real.messages[at]) || undefined;
+      return newEvent("user_message", `${key}/user/${at}`, lane, { ...common, message: messages[at] as Message, masked });
+    }),
+    newEvent("llm_request", key, lane, fields, { model: setup.model }, causes),
+  ];
+}

@@ -1,0 +1,103 @@
+/**
+ * Records the calls that a run's tools make with models that did not pass through `wrap`.
+ *
+ * The telemetry integration sees those of any model, but only in `generateText` and `streamText`. For the other ways to
+ * call a model, the classes of the wrapped models are extended.
+ */
+
+import { AsyncLocalStorage } from "node:async_hooks";
+import { type AsideCall, asideCall, replyOrPlaceholder } from "statehouse-client/runs";
+import { generatedOf, replyOf, requestOf, requestOfEvent } from "./conversion.js";
+import type { CallOptions, Generated, ModelEvent, Streamed } from "./sdk.js";
+import { recorded, replayed, streamThrough } from "./streams.js";
+import { needsRawChunks, originOf } from "./usage.js";
+
+interface Model {
+  readonly specificationVersion: string;
+  readonly provider: string;
+  readonly modelId: string;
+  doGenerate(options: CallOptions): PromiseLike<Generated>;
+  doStream(options: CallOptions): PromiseLike<Streamed>;
+}
+
+/** Set inside a model call that is being recorded. `aside` is cleared if the model turns out to be wrapped. */
+const calling = new AsyncLocalStorage<{ aside?: AsideCall | undefined; model?: Model; options?: CallOptions } | undefined>();
+const extended = new WeakSet<object>();
+
+/** Runs the call of a wrapped model, which records itself. */
+export async function asWrapped<T>(task: () => Promise<T>): Promise<T> {
+  const outer = calling.getStore() ?? {};
+  const { aside } = outer;
+  outer.aside = undefined;
+  await aside?.withdraw();
+  return calling.run({}, task);
+}
+
+/** Runs a tool's body, in which any model call is a new one. */
+export function outsideModel<T>(task: () => T): T {
+  return calling.run(undefined, task);
+}
+
+/** Records a model call of a nested `generateText` or `streamText`. */
+export async function recordNested(event: ModelEvent, execute: () => PromiseLike<unknown>): Promise<unknown> {
+  const aside = asideCall(() => requestOfEvent(event));
+  const native = await aside?.prepare();
+  if (native !== undefined) {
+    // The event does not say which of the two forms the SDK expects.
+    return { ...generatedOf(native), stream: replayed(generatedOf(native)) };
+  }
+  const state: NonNullable<ReturnType<typeof calling.getStore>> = { aside };
+  let result: Generated | Streamed;
+  try {
+    result = (await calling.run(state, execute)) as Generated | Streamed;
+  } catch (error) {
+    await state.aside?.begin();
+    await state.aside?.fail(error);
+    throw error;
+  }
+  const [{ aside: call, model, options }, response] = [state, result];
+  const origin = originOf(model ?? { provider: event.provider ?? "" }, options);
+  await call?.begin();
+  if ("stream" in response) {
+    return call
+      ? {
+          ...response,
+          stream: recorded(response.stream, call, {
+            origin,
+            signal: options?.abortSignal,
+            hidesRaw: model && options && needsRawChunks(model, options),
+          }),
+        }
+      : response;
+  }
+  await call?.finish(replyOrPlaceholder(() => replyOf(response, origin)));
+  return response;
+}
+
+/** Extends a model's class, so that its other instances are recorded inside runs. Elsewhere they behave as before. */
+export function followClassOf(model: { readonly specificationVersion: string }): void {
+  const prototype: Model | null = Object.getPrototypeOf(model);
+  if (model.specificationVersion !== "v4" || !prototype?.doGenerate || !prototype.doStream || extended.has(prototype)) {
+    return;
+  }
+  extended.add(prototype);
+  const { doGenerate, doStream } = prototype;
+  prototype.doGenerate = function (options) {
+    const [call, invoke] = [begin(this, options), () => doGenerate.call(this, options)];
+    const describe = (response: Generated) => replyOf(response, originOf(this, options));
+    return call ? call.run(() => calling.run({}, invoke), describe, generatedOf) : invoke();
+  };
+  prototype.doStream = function (options) {
+    const call = begin(this, options);
+    const hidesRaw = (call ?? calling.getStore()?.aside) !== undefined && needsRawChunks(this, options);
+    const invoke = () => doStream.call(this, hidesRaw ? { ...options, includeRawChunks: true } : options);
+    const how = { origin: originOf(this, options), signal: options.abortSignal, hidesRaw };
+    return call ? streamThrough(call, () => calling.run({}, invoke), how) : invoke();
+  };
+}
+
+function begin(model: Model, options: CallOptions): AsideCall | undefined {
+  const outer = calling.getStore();
+  Object.assign(outer ?? {}, { model, options });
+  return outer ? undefined : asideCall(() => requestOf(model.modelId, options));
+}

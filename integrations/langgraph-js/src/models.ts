@@ -1,0 +1,186 @@
+/**
+ * Sees every call of a chat model inside a recorded run, including those that pass no middleware.
+ *
+ * A callback could observe them, but could not answer them in a rerun. So the two methods through which they pass are
+ * wrapped. Outside recorded runs they behave as before.
+ */
+
+import { AsyncLocalStorage } from "node:async_hooks";
+import { BaseChatModel } from "@langchain/core/language_models/chat_models";
+import { type AIMessage, AIMessageChunk, type BaseMessage, coerceMessageLikeToMessage } from "@langchain/core/messages";
+import type { ChatGeneration, LLMResult } from "@langchain/core/outputs";
+import { type AsideCall, asideCall, type Bill, type ModelCall, replyOrPlaceholder } from "statehouse-client/runs";
+import { Attempts, followRetries, providerCall } from "./attempts.js";
+import { decode, messagesOf, nameOf, replyOf, requestOf } from "./conversion.js";
+import { currentInvocation } from "./invocations.js";
+import { billOf } from "./usage.js";
+
+type Chunks = AsyncGenerator<AIMessageChunk>;
+
+const base = BaseChatModel.prototype;
+/** Set below the middleware, during a call of the main loop. */
+const mainCall = new AsyncLocalStorage<Attempts>();
+let isFollowing = false;
+
+export function followModels(): void {
+  if (isFollowing) {
+    return;
+  }
+  isFollowing = true;
+  followRetries();
+  const { generate, _streamIterator: stream } = base;
+  base.generate = async function (prompts, options, callbacks) {
+    const invoke = (some = prompts): Promise<LLMResult> => generate.call(this, some, options, callbacks);
+    const main = prompts.length === 1 ? idleMainCall() : undefined;
+    if (main !== undefined) {
+      return attempt(main, this, options, invoke);
+    }
+    const calls = prompts.flatMap((prompt) => aside(this, () => prompt.map(coerceMessageLikeToMessage), options) ?? []);
+    if (calls.length === 0) {
+      return invoke();
+    }
+    const results = await Promise.all(
+      calls.map((call, at) => generateAside(call, this, options, () => invoke(prompts.slice(at, at + 1)))),
+    );
+    return results.length === 1 ? (results[0] as LLMResult) : combined(this, results);
+  };
+  base._streamIterator = function (input, options) {
+    const chunks = stream.call(this, input, options);
+    // A model that cannot stream calls `generate`.
+    const canStream = this._streamResponseChunks !== base._streamResponseChunks && !this.disableStreaming;
+    const main = canStream ? idleMainCall() : undefined;
+    if (main !== undefined) {
+      return streamAttempt(main, this, options, chunks);
+    }
+    const call = canStream ? aside(this, () => messagesOf(input), options) : undefined;
+    return call ? streamAside(call, this, options, chunks) : chunks;
+  };
+}
+
+/** Runs a call of the main loop, and charges what the provider calls inside it have used. */
+export function runMainCall(
+  call: ModelCall,
+  model: object,
+  invoke: () => PromiseLike<AIMessage> | AIMessage,
+): Promise<AIMessage> {
+  const attempts = new Attempts(call);
+  const isFollowed = (["invoke", "generatePrompt", "generate"] as const).every(
+    (name) => Reflect.get(model, name) === base[name],
+  );
+  const bill = (state: Bill["state"]): Bill | undefined =>
+    isFollowed && !attempts.isBusy && attempts.last === undefined ? { state } : attempts.last?.bill;
+  return call.run(
+    () => providerCall.run(undefined, () => mainCall.run(attempts, invoke)),
+    (response) => ({ ...replyOf(response, model), ...(bill("cached") as object) }),
+    (native) => decode(native) as AIMessage,
+    () => bill("unsent"),
+  );
+}
+
+function idleMainCall(): Attempts | undefined {
+  const main = mainCall.getStore();
+  return main?.isBusy || providerCall.getStore() ? undefined : main;
+}
+
+/** A model that delegates to another one reports that one's usage, so only the outer call counts. */
+function aside(model: BaseChatModel, messages: () => BaseMessage[], options: object | undefined): AsideCall | undefined {
+  const describe = () => {
+    const { tools, tool_choice: toolChoice, stop } = { ...Object(model).defaultOptions, ...options } as Record<string, never>;
+    return requestOf(model, messages(), tools ?? [], { toolChoice, stop });
+  };
+  return providerCall.getStore() ? undefined : (asideCall(describe) ?? currentInvocation.getStore()?.asideCall(describe));
+}
+
+async function attempt(
+  attempts: Attempts,
+  model: BaseChatModel,
+  options: object | undefined,
+  invoke: () => Promise<LLMResult>,
+): Promise<LLMResult> {
+  try {
+    await attempts.begin(nameOf(model));
+    const result = await providerCall.run({ model, attempts }, invoke);
+    const [first] = choicesOf(result);
+    // LangChain marks a cache hit with an empty usage.
+    const isCached = model.cache !== undefined && JSON.stringify(first?.generationInfo?.tokenUsage) === "{}";
+    // After a stream, only the generation names the responding model and the service tier.
+    const message = { ...first?.message, response_metadata: { ...first?.generationInfo, ...first?.message.response_metadata } };
+    attempts.succeed({ ...billOf(message, model, options), state: isCached ? "cached" : undefined });
+    return result;
+  } catch (error) {
+    attempts.fail(error);
+    throw error;
+  }
+}
+
+/** Returns the whole message. */
+async function* streamAttempt(attempts: Attempts, model: BaseChatModel, options: object | undefined, chunks: Chunks): Chunks {
+  const read = () => providerCall.run({ model, attempts }, () => chunks.next());
+  let whole: AIMessageChunk | undefined;
+  let failure: unknown = new Error("the stream was closed before the response was complete");
+  try {
+    await attempts.begin(nameOf(model));
+    for (let next = await read(); !next.done; next = await read()) {
+      whole = whole?.concat(next.value) ?? next.value;
+      yield next.value;
+    }
+    attempts.succeed(billOf(whole, model, options));
+    return whole;
+  } catch (error) {
+    failure = error;
+    throw error;
+  } finally {
+    if (attempts.isBusy) {
+      attempts.fail(failure, whole && billOf(whole, model, options));
+      await chunks.return(undefined);
+    }
+  }
+}
+
+async function generateAside(
+  call: AsideCall,
+  model: BaseChatModel,
+  options: object | undefined,
+  invoke: () => Promise<LLMResult>,
+): Promise<LLMResult> {
+  const attempts = new Attempts(call);
+  try {
+    return await call.run(
+      () => attempt(attempts, model, options, invoke),
+      (result) => ({ ...replyOf(choicesOf(result).map(({ message }) => message)), ...(attempts.last?.bill as object) }),
+      (native) => ({ generations: [(decode(native) as AIMessage[]).map((message) => ({ text: message.text, message }))] }),
+      () => attempts.last?.bill,
+    );
+  } catch (error) {
+    // The summarizer would replace the conversation with the text of a budget's refusal.
+    if (Object(options).metadata?.lc_source === "summarization") {
+      currentInvocation.getStore()?.stopIfRefused(error);
+    }
+    throw error;
+  }
+}
+
+async function* streamAside(call: AsideCall, model: BaseChatModel, options: object | undefined, chunks: Chunks): Chunks {
+  const native = await call.begin();
+  if (native !== undefined) {
+    const [message] = decode(native) as [AIMessage];
+    yield new AIMessageChunk(Object({ ...message }));
+    return;
+  }
+  const attempts = new Attempts(call);
+  try {
+    const whole: unknown = yield* streamAttempt(attempts, model, options, chunks);
+    await call.finish({ ...replyOrPlaceholder(() => replyOf([whole])), ...(attempts.last?.bill as object) });
+  } finally {
+    await call.fail(attempts.last?.error, attempts.last?.bill);
+  }
+}
+
+function choicesOf({ generations }: LLMResult): ChatGeneration[] {
+  return (generations[0] ?? []) as ChatGeneration[];
+}
+
+function combined(model: BaseChatModel, results: readonly LLMResult[]): LLMResult {
+  const llmOutput = model._combineLLMOutput?.(...results.map((result) => result.llmOutput));
+  return { generations: results.flatMap(({ generations }) => generations), ...(llmOutput && { llmOutput }) };
+}

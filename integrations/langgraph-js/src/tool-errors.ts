@@ -1,0 +1,46 @@
+/**
+ * Lets a tool's error pass through the earlier middleware before the model sees it.
+ *
+ * An agent without middleware shows the error to the model, but one with any `wrapToolCall` hook throws it. Converting it
+ * in the recorder's own hook would hide it from a retry middleware, so it is converted around the whole chain of hooks.
+ */
+
+import { AsyncLocalStorage } from "node:async_hooks";
+import type { ToolMessage } from "@langchain/core/messages";
+import { MiddlewareError } from "langchain";
+import type { Graph } from "./graphs.js";
+
+type Chain = (...args: unknown[]) => Promise<unknown>;
+
+/** By error, the message that the model gets if no middleware handles it. */
+const unhandled = new AsyncLocalStorage<Map<unknown, ToolMessage> | undefined>();
+const wrapped = new WeakSet<object>();
+
+/** Wraps the chain of hooks in an agent's tool node. */
+export function catchToolErrors({ nodes }: Graph): void {
+  const node: { wrapToolCall?: Chain } = Object(Object(nodes).tools?.bound);
+  const chain = node.wrapToolCall;
+  if (chain !== undefined && !wrapped.has(node)) {
+    wrapped.add(node);
+    node.wrapToolCall = async (...args) => {
+      const messages = new Map<unknown, ToolMessage>();
+      try {
+        return await unhandled.run(messages, () => chain.apply(node, args));
+      } catch (error) {
+        return messages.get(causeOf(error)) ?? Promise.reject(error);
+      }
+    };
+  }
+}
+
+/** Throws the error to the earlier middleware, or returns its message if the chain is not wrapped. */
+export function throwOrShow(error: unknown, message: ToolMessage): ToolMessage {
+  if (error instanceof Error && unhandled.getStore()?.set(causeOf(error), message)) {
+    throw error;
+  }
+  return message;
+}
+
+function causeOf(error: unknown): unknown {
+  return MiddlewareError.isInstance(error) && error.cause !== undefined ? causeOf(error.cause) : error;
+}

@@ -1,0 +1,98 @@
+/** Collects the billed units of a model call, also if it fails. */
+
+import type { Model, ModelRequest, StreamEvent, Usage } from "@openai/agents";
+import { reportModelFailureUsage } from "@openai/agents-core/utils/internal";
+import { type Bill, type ModelReply, withProviderUsage } from "statehouse-client/runs";
+
+type Counts = Readonly<Record<string, number>>;
+
+/** The usage of a whole response or of a streamed one. */
+interface Tokens {
+  readonly inputTokens: number;
+  readonly outputTokens: number;
+  readonly inputTokensDetails?: Counts | readonly Counts[] | undefined;
+  readonly outputTokensDetails?: Counts | readonly Counts[] | undefined;
+}
+
+interface Tracking {
+  createModelFailureUsageScope?(request: ModelRequest, onUsage: (usage: Usage) => void): { request: ModelRequest };
+}
+
+let tracking: Promise<Tracking> | undefined;
+
+/** The SDK exports only the reporting side of this module. Without it, as in a bundle, failures are charged as estimates. */
+async function loadTracking(): Promise<Tracking> {
+  return import(new URL("../runner/usageTracking.mjs", import.meta.resolve("@openai/agents-core/utils/internal")).href);
+}
+
+/** Watches one model call. */
+export class Meter {
+  /** The members of the provider's response or chunks. */
+  private readonly data: Record<string, unknown> = {};
+  private isStarted = false;
+  private failureUsage: Usage | undefined;
+
+  constructor(
+    private readonly model: Model,
+    private readonly request: ModelRequest,
+  ) {}
+
+  /** Returns the request to send. The model reports the usage of a truncated or failed response through it. */
+  async watched(): Promise<ModelRequest> {
+    tracking ??= loadTracking().catch(() => ({}));
+    const scope = (await tracking).createModelFailureUsageScope?.(this.request, (usage) => {
+      this.failureUsage?.add(usage);
+      this.failureUsage ??= usage;
+    });
+    return scope?.request ?? this.request;
+  }
+
+  note(event: StreamEvent): void {
+    const raw = event.type === "model" ? Object(event.event) : {};
+    this.isStarted = true;
+    Object.assign(this.data, Object.fromEntries(Object.entries(raw.response ?? raw).filter(([, value]) => value)));
+  }
+
+  /** Returns the bill of a response. */
+  bill(response: { usage: Tokens; providerData?: unknown; output?: readonly object[] }): Pick<ModelReply, "model" | "usage"> {
+    const { usage, providerData, output = [] } = response;
+    const data = { ...this.data, ...Object(providerData) };
+    const hosted = (name: string): number =>
+      output.filter((item) => Object(item).type === "hosted_tool_call" && Object(item).name === name).length;
+    // The adapter for the AI SDK names its model as in `anthropic.messages:claude-sonnet-4-5`.
+    const [, provider, model = data.model] =
+      /^([a-z-]+(?=\.[a-z.-]+:)|amazon-bedrock|gateway|openrouter)[a-z.-]*:(.{3,})$/.exec(data.model) ?? [];
+    const counts = {
+      input: usage.inputTokens,
+      output: usage.outputTokens,
+      cacheRead: count(usage.inputTokensDetails, "cached_tokens"),
+      cacheWrite: count(usage.inputTokensDetails, "cache_write_tokens"),
+      reasoning: count(usage.outputTokensDetails, "reasoning_tokens"),
+      units: {
+        input_audio_tokens: count(usage.inputTokensDetails, "audio_tokens"),
+        output_audio_tokens: count(usage.outputTokensDetails, "audio_tokens"),
+        web_searches: hosted("web_search_call"),
+        storage_searches: hosted("file_search_call"),
+      },
+      // The Chat Completions model keeps its client private.
+      provider: data.x_groq ? "groq" : provider,
+      providerUrl: Object(this.model)._client?.baseURL,
+      serviceTier: data.service_tier,
+    };
+    return { model: typeof model === "string" ? model : undefined, usage: withProviderUsage(counts, data.usage) };
+  }
+
+  /** Returns the bill of a failed call, and passes the reported usage on to the SDK. */
+  failed(error: unknown): Bill | undefined {
+    const usage = this.failureUsage;
+    if (usage === undefined) {
+      return this.isStarted ? { state: "partial" } : undefined;
+    }
+    reportModelFailureUsage(this.request, error, usage);
+    return this.bill({ usage });
+  }
+}
+
+function count(details: Counts | readonly Counts[] | undefined, name: string): number {
+  return [details ?? []].flat().reduce((sum, one) => sum + (one[name] ?? 0), 0);
+}
