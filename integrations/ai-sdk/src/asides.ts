@@ -1,5 +1,5 @@
 /**
- * Records the calls that a run's tools make with models that did not pass through `wrap`.
+ * Records the calls that a run's tools and callbacks make with models that did not pass through `wrap`.
  *
  * The telemetry integration sees those of any model, but only in `generateText` and `streamText`. For the other ways to
  * call a model, the classes of the wrapped models are extended.
@@ -7,6 +7,7 @@
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import { type AsideCall, asideCall, replyOrPlaceholder } from "statehouse-client/runs";
+import { recordedCaller } from "./callers.js";
 import { generatedOf, replyOf, requestOf, requestOfEvent } from "./conversion.js";
 import type { CallOptions, Generated, ModelEvent, Streamed } from "./sdk.js";
 import { recorded, replayed, streamThrough } from "./streams.js";
@@ -39,8 +40,8 @@ export function outsideModel<T>(task: () => T): T {
 }
 
 /** Records a model call of a nested `generateText` or `streamText`. */
-export async function recordNested(event: ModelEvent, execute: () => PromiseLike<unknown>): Promise<unknown> {
-  const aside = asideCall(() => requestOfEvent(event));
+export async function recordNested(id: string, event: ModelEvent, execute: () => PromiseLike<unknown>): Promise<unknown> {
+  const aside = asideCall(() => requestOfEvent(event)) ?? recordedCaller(id)?.(requestOfEvent(event));
   const native = await aside?.prepare();
   if (native !== undefined) {
     // The event does not say which of the two forms the SDK expects.
@@ -99,5 +100,6 @@ export function followClassOf(model: { readonly specificationVersion: string }):
 function begin(model: Model, options: CallOptions): AsideCall | undefined {
   const outer = calling.getStore();
   Object.assign(outer ?? {}, { model, options });
-  return outer ? undefined : asideCall(() => requestOf(model.modelId, options));
+  const describe = () => requestOf(model.modelId, options);
+  return outer ? undefined : (asideCall(describe) ?? recordedCaller()?.(describe()));
 }

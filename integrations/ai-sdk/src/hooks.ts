@@ -15,6 +15,7 @@ import {
   type ToolCall,
 } from "statehouse-client/runs";
 import { asWrapped } from "./asides.js";
+import { markTool, type StartAside } from "./callers.js";
 import { generatedOf, replyOf, requestOf } from "./conversion.js";
 import { Invocation } from "./invocation.js";
 import { currentInvocation, invocationsOf, outsideCall } from "./lifecycle.js";
@@ -28,6 +29,8 @@ import { needsRawChunks, originOf } from "./usage.js";
 export class Hooks {
   /** Serves the calls that the telemetry integration does not see. */
   private readonly inferred: Invocation;
+  private readonly startAside: StartAside = (request) =>
+    this.recorder.asideCall(new RunScope(this.options), this.session, request);
 
   constructor(
     private readonly recorder: Recorder,
@@ -65,6 +68,7 @@ export class Hooks {
       executing(options.toolCallId, isStreaming(tool), (emit) =>
         this.runTool(name, input, options.toolCallId, (validated) => lastOf(execute(validated, options), emit)),
       );
+    markTool(wrapped, this.startAside);
     return withExecute(tool, replacing(name, tool, wrapped));
   }
 
@@ -91,7 +95,7 @@ export class Hooks {
   }
 
   private invocation(signal?: AbortSignal): Invocation {
-    return currentInvocation({ ...this.options, session: this.session, signal }) ?? this.inferred;
+    return currentInvocation({ ...this.options, session: this.session, signal }, this.startAside) ?? this.inferred;
   }
 
   private async modelStep<T>(

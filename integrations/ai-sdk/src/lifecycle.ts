@@ -4,6 +4,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { registerTelemetry, type Telemetry, type ToolSet } from "ai";
 import { type Ending, isInsideRun, refuseIfGuarded, type ScopeOptions } from "statehouse-client/runs";
 import { outsideModel, recordNested } from "./asides.js";
+import { followCallbacks, markCall, recordedCaller, type StartAside } from "./callers.js";
 import { Invocation } from "./invocation.js";
 import { withProgress } from "./progress.js";
 import { isIntercepted } from "./tools.js";
@@ -29,8 +30,8 @@ export const statehouseTelemetry: Telemetry = {
     }
   },
   executeLanguageModelCall({ callId: id, execute, ...event }) {
-    const mayBeAside = nestedTools.has(id) && !invocations.has(id);
-    return callId.run(id, mayBeAside ? ((() => recordNested(event, execute)) as typeof execute) : execute);
+    const mayBeAside = (nestedTools.has(id) || recordedCaller(id) !== undefined) && !invocations.has(id);
+    return callId.run(id, mayBeAside ? ((() => recordNested(id, event, execute)) as typeof execute) : execute);
   },
   executeTool({ callId: id, toolCallId, toolCall, execute }) {
     const invocation = invocations.get(id);
@@ -63,13 +64,15 @@ export const statehouseTelemetry: Telemetry = {
 export function followCalls(): void {
   if (!isRegistered) {
     isRegistered = true;
+    followCallbacks();
     registerTelemetry(statehouseTelemetry);
   }
 }
 
 /** Returns the invocation whose model or tool is running, or undefined if the integration does not apply to it. */
-export function currentInvocation(options: ScopeOptions): Invocation | undefined {
+export function currentInvocation(options: ScopeOptions, startAside: StartAside): Invocation | undefined {
   const id = callId.getStore();
+  markCall(id, startAside);
   return id === undefined ? undefined : (invocations.get(id) ?? remember(invocations, id, new Invocation(options)));
 }
 
@@ -87,6 +90,7 @@ async function end(id: string, ending: Ending): Promise<void> {
   const invocation = invocations.get(id);
   invocations.delete(id);
   nestedTools.delete(id);
+  markCall(id, undefined);
   await invocation?.scope?.end({ ...ending, ...invocation.ending });
 }
 

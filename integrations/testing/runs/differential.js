@@ -70,7 +70,16 @@ function generate(seed) {
     { cut: true },
     { abort: true },
   );
-  const flags = ["isStream", "isStructured", "hasRetries", "hasFallback", "hasGuard", "isVariant"];
+  const flags = [
+    "isStream",
+    "isStructured",
+    "hasRetries",
+    "hasFallback",
+    "hasGuard",
+    "isVariant",
+    "hasSummarizer",
+    "hasGuardrail",
+  ];
   return { script: [step(), step(), step(), last], ...Object.fromEntries(flags.map((name) => [name, pick(true, false)])) };
 }
 

@@ -37,3 +37,13 @@ test("a tool's call to another provider is charged once with all its units, whet
   }
   assert.equal(calls, 2);
 });
+
+test("a summarizer in prepareStep is charged and rerun, and is no run of its own", async () => {
+  for (const isStream of [false, true]) {
+    const features = { script: [{ calls: [["look"]] }], hasSummarizer: true, isStream };
+    const { db, house, spent } = await recordedTrial(binding, features);
+    assert.deepEqual([spent, (await house.runs("s")).length], [usd(4 * PRICE), 1]);
+    const again = await (await Recording.fetch(db, "s")).rerun(() => trial(binding, features, house));
+    assert.deepEqual([again.output.answer, again.requests], ["done", []]);
+  }
+});
