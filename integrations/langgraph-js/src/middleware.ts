@@ -88,11 +88,13 @@ export class StatehouseMiddleware extends Recorder {
   readonly wrapToolCall: NonNullable<AgentMiddleware["wrapToolCall"]> = async (request, handler) => {
     const { toolCall } = request;
     const thrown = new Set<unknown>();
+    let invalid: ToolInvocationError | undefined;
     const run = async (tool: StructuredToolInterface | undefined): Promise<ToolOutput> => {
       try {
         return await handler({ ...request, tool });
       } catch (error) {
         if (error instanceof ToolInvocationError) {
+          invalid = error;
           return errorMessage(toolCall, error.message);
         }
         thrown.add(error);
@@ -101,7 +103,9 @@ export class StatehouseMiddleware extends Recorder {
     };
     try {
       const tool = request.tool as StructuredToolInterface | undefined;
-      return await inInvocation(() => interceptTool(this, session(), toolCall, tool, run));
+      const output = await inInvocation(() => interceptTool(this, session(), toolCall, tool, run));
+      const isPassedOn = this.toolErrors === undefined && !this.guards.has(toolCall.name);
+      return invalid && isPassedOn ? throwOrShow(invalid, output as ToolMessage) : output;
     } catch (error) {
       const isOwn = (thrown.has(error) || error instanceof RecordedError) && !(error instanceof GuardError);
       if (!isOwn || this.toolErrors === "throw" || isControlFlow(error) || request.runtime.signal?.aborted) {

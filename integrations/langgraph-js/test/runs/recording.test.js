@@ -84,8 +84,12 @@ test("a union of output schemas works", async () => {
 });
 
 test("an earlier middleware can retry a tool", async () => {
-  const { events } = await recordedTrial(binding, { script: [{ calls: [["fail"]] }], hasRetries: true });
-  assert.equal(events.filter(({ type }) => type === "error").length, 3);
+  for (const call of [["fail"], ["look", { pin: 1 }]]) {
+    const features = { script: [{ calls: [call] }], hasRetries: true };
+    const { events, requests } = await recordedTrial(binding, features);
+    assert.equal(events.filter(({ type }) => type === "error").length, 3);
+    assert.deepEqual(requests, (await trial(binding, features)).requests);
+  }
 });
 
 test("a tool node records the exception that it handles", async () => {
