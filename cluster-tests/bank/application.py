@@ -11,6 +11,7 @@ from .logs import Log, Record
 from .scenario import Conversation, Turn
 from .staff import Staff
 from .store import Store
+from .terms import SPENDER
 
 _FAILURES_MAX = 4
 """Consecutive failures of one run after which the application gives up."""
@@ -47,6 +48,7 @@ class Application:
             self._first_sequence = await self._store.last_sequence(self._session) + 1
             place = {"session": self._session, "turn": self._number}
             may_be_refused = any(call.tool == "escalate" for step in ticket.steps for call in step)
+            may_be_refused |= self._conversation.user == SPENDER
             self._log.add(
                 "message", **place, ticket=ticket.id, payments=ticket.payments(), may_be_refused=may_be_refused
             )

@@ -5,6 +5,7 @@ import re
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator
 
+from .billing import charges_match_the_bill, no_budget_exceeded
 from .logs import Logs, Record
 from .terms import KEYED_TOOLS, account_of, email_of, needs_approval
 
@@ -96,7 +97,7 @@ def runs_end(logs: Logs) -> Iterator[str]:
             if _serial(end["text"]) not in answers[session, turn, message["ticket"]] - {None}:
                 yield f"{session}: turn {turn} got an answer that the model did not give to it: {end['text'][:80]!r}"
         elif end["status"] == "refused" and not message["may_be_refused"]:
-            yield f"{session}: turn {turn} was refused, although every agent in it has its guards: {end['text']}"
+            yield f"{session}: turn {turn} was refused, although it has its guards and no spending limit: {end['text']}"
         elif end["status"] == "waiting" and (session, turn + 1) not in messages and session not in waiting:
             yield f"{session}: turn {turn} waits for an approval that is not in the queue"
     for run in logs.store.of("run"):
@@ -142,6 +143,8 @@ CHECKERS: dict[str, Callable[[Logs], Iterator[str]]] = {
         runs_end,
         no_text_of_another_user,
         no_masked_value_in_events,
+        charges_match_the_bill,
+        no_budget_exceeded,
     )
 }
 

@@ -13,8 +13,8 @@ from .terms import Clients
 class Result:
     """The end of a job.
 
-    `refused` stands for a `GuardError`, `unavailable` for an error that only says that the cluster did not respond in
-    time, and `aborted` for a stream that the user left.
+    `refused` stands for `GuardError` or `QuotaExceeded`, `unavailable` for an error that only says that the cluster did
+    not respond in time, and `aborted` for a stream that the user left.
     """
 
     status: Literal["answered", "paused", "refused", "failed", "unavailable", "aborted", "crashed"]

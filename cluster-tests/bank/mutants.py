@@ -55,7 +55,7 @@ def _skip_approved_tool(execute: _Execute, method: str, params: Record) -> Any:
 def _drop_labels(execute: _Execute, method: str, params: Record) -> Any:
     def stripped(value: Any) -> Any:
         if isinstance(value, dict):
-            return {name: {} if name == "labels" else stripped(member) for name, member in value.items()}
+            return {name: type(member)() if name == "labels" else stripped(member) for name, member in value.items()}
         return value
 
     return execute(method, stripped(params))
@@ -73,4 +73,6 @@ MUTANTS = {
     "release-as-paused": Mutant("runs_end", _changing("runs.release", status="paused")),
     "drop-labels": Mutant("no_text_of_another_user", partial(_intercept, _drop_labels)),
     "skip-secrets": Mutant("no_masked_value_in_events", _skip_secrets),
+    "undercharge": Mutant("charges_match_the_bill", _changing("budget.settle", money="0.01")),
+    "reserve-nothing": Mutant("no_budget_exceeded", _changing("budget.reserve", money="0")),
 }

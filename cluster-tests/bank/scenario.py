@@ -6,7 +6,17 @@ from dataclasses import dataclass, field, replace
 from random import Random
 from typing import Literal, TypeVar
 
-from .terms import APPROVAL_LIMIT, GUARDED_TOOLS, KEYED_TOOLS, LEASE_SECONDS, SETTLE_SECONDS, Binding, Clients
+from .terms import (
+    APPROVAL_LIMIT,
+    GUARDED_TOOLS,
+    KEYED_TOOLS,
+    LEASE_SECONDS,
+    SETTLE_SECONDS,
+    SPENDER,
+    SPENDER_CALLS,
+    Binding,
+    Clients,
+)
 
 T = TypeVar("T")
 
@@ -167,6 +177,8 @@ class _Generator:
         name, scenario = binding.name, self.scenario
         self._keyed[name], self._shareable[name] = [], []
         scenario.conversations[name] = [self._conversation(binding, number) for number in range(conversations)]
+        if scenario.mode != "released":
+            scenario.conversations[name].insert(0, self._overspending(binding))
         scenario.faults[name] = [self._fault(0.7 * number / faults) for number in range(faults)]
         scenario.deployments[name] = self._deployments()
 
@@ -190,6 +202,11 @@ class _Generator:
         upgrades = is_old and self._deal("upgrades", (True, True, True, False))
         user = f"{binding.name}-user{self._random.randrange(4)}"
         return Conversation(f"{binding.name}-{number}", user, binding.name, tuple(turns), clients, upgrades)
+
+    def _overspending(self, binding: Binding) -> Conversation:
+        ticket = self._ticket("Keep checking.", *[(Call("balance"),)] * (2 * SPENDER_CALLS))
+        turn = Turn(ticket, None, False, False, False, None)
+        return Conversation(f"{binding.name}-{SPENDER}", SPENDER, binding.name, (turn,), "current", False)
 
     def _next_ticket(self, binding: Binding, previous: Turn | None, is_old: bool) -> Ticket:
         """`is_old` leaves out what the released clients are known to get wrong: subagents and generated defaults."""

@@ -22,7 +22,7 @@ class Store:
         try:
             return [
                 {"session": session, "sequence": event.sequence, "event": event.type, "payload": event.payload}
-                | {"labels": dict(event.extra)}
+                | {"labels": dict(event.extra), "cost": str(event.cost_usd)}
                 async for event in self.db.sessions.events(session, types=types, start=start)
             ]
         except NotFound:
@@ -61,7 +61,7 @@ class Store:
         return orders
 
     async def copy(self, sessions: Iterable[str], has_runs: bool, log: Log) -> None:
-        """Adds the events, runs, approvals and unsettled calls to a log."""
+        """Adds the events, runs, charges, approvals and unsettled calls to a log."""
         orders: dict[str, str] = {}
         for session in sessions:
             orders |= await self.orders_by_ledger_key(session)
@@ -69,6 +69,10 @@ class Store:
                 log.add("event", **event)
             for run in await self.runs(session) if has_runs else ():
                 log.add("run", **run)
+            (budget,) = await self.db.budgets.get(f"session:{session}")
+            # A reservation that is still open belongs to a dead worker, and is charged when it expires.
+            money = sum(budget[part].get("money", 0) for part in ("spent", "reserved"))
+            log.add("charge", session=session, money=str(money), lost_calls=budget["reservations"])
         for approval in await self._list("approval.list", "approvals", status="all"):
             log.add("approval", **approval)
         for call in await self._list("tools.list", "calls", status="all"):

@@ -1,6 +1,7 @@
 """The terms on which the driver, the checkers and the workers agree. Workers receive the numbers in their settings."""
 
 from dataclasses import dataclass
+from decimal import Decimal
 from typing import Literal
 
 Clients = Literal["current", "released"]
@@ -16,6 +17,13 @@ WIRE_APPROVAL_SECONDS = 8.0
 CLIENT_TIMEOUT_SECONDS = 10.0
 APPROVAL_LIMIT = 50
 """A larger amount needs an approval."""
+
+RESERVE = Decimal("0.012")
+"""Covers a model call of up to 20,000 tokens."""
+SPENDER = "spender"
+"""The user who talks to every binding at once, on a budget that runs out."""
+SPENDER_CALLS = 3
+"""The reservations for each binding that fit into that budget."""
 
 KEYED_TOOLS = ("refund", "bonus")
 GUARDED_TOOLS = (*KEYED_TOOLS, "transfer", "wire")
@@ -56,6 +64,11 @@ def email_of(order: str) -> str:
 def account_of(user: str) -> str:
     """Returns the text by which the bank's responses are traced to a user."""
     return f"account-of-{user}."
+
+
+def price_of(tokens: int) -> Decimal:
+    """Returns the price of a model call in USD."""
+    return Decimal(100_000 + tokens).scaleb(-7)
 
 
 def needs_approval(tool: str, amount: int) -> bool:

@@ -7,7 +7,7 @@ import pytest
 from .checkers import CHECKERS
 from .logs import Logs, Record
 from .scenario import generate
-from .terms import BINDINGS, account_of, email_of
+from .terms import BINDINGS, SPENDER, account_of, email_of
 from .verdict import judge
 
 ORDER = "order-1"
@@ -29,7 +29,12 @@ def history(tool: str = "refund", mode: str = "current", clients: str = "current
     logs.driver.add("job", job="second", kind="resume", clients="current", **job)
     pay(logs, tool)
     logs.model.add(
-        "response", job="second", ticket="ticket-1", message={"content": ANSWER}, accounts=[account_of("ada")]
+        "response",
+        job="second",
+        ticket="ticket-1",
+        message={"content": ANSWER},
+        accounts=[account_of("ada")],
+        usage={"prompt_tokens": 500},
     )
     logs.driver.add("result", job="second", status="answered", text=ANSWER)
     logs.driver.add("end", **turn, status="answered", text=ANSWER)
@@ -158,3 +163,32 @@ def test_seed_determines_the_scenario() -> None:
     first, again, other = (generate(seed, "current", list(BINDINGS.values()), 4, 3) for seed in (1, 1, 2))
     assert first == again
     assert first.conversations != other.conversations
+
+
+@pytest.mark.parametrize(
+    ("recorded", "charged", "is_right"),
+    [
+        ("0.01005", "0.01005", True),
+        ("0.01005", "0.02205", True),
+        ("0.01005", "0.012", False),
+        ("0.012", "0.012", False),
+        (None, "0.012", True),
+        (None, "0", False),
+    ],
+)
+def test_only_a_call_without_a_response_may_be_charged_its_reservation(
+    recorded: str | None, charged: str, is_right: bool
+) -> None:
+    logs = history()
+    if recorded:
+        logs.store.add("event", session="s", sequence=2, event="llm_response", payload={}, cost=recorded)
+    logs.store.add("charge", session="s", money=charged)
+    assert violated(logs) == (set() if is_right else {"charges_match_the_bill"})
+
+
+@pytest.mark.parametrize(("limit", "is_exceeded"), [("0.01005", False), ("0.01", True)])
+def test_bill_above_the_budget_is_reported(limit: str, is_exceeded: bool) -> None:
+    logs = history()
+    last(logs, "driver", "job")["user"] = SPENDER
+    logs.driver.add("budget", money=limit)
+    assert ("no_budget_exceeded" in violated(logs)) == is_exceeded

@@ -64,10 +64,18 @@ class Trial:
             }
             stack.callback(self._stop)
             staff = Staff(scenario.orders, store, self._bank, self.logs.driver)
+            sessions = [one.session for some in scenario.conversations.values() for one in some]
+            await self._set_budgets(db, sessions)
             self._spawn(self._begin(store, staff))
             await self._await_tasks()
-            sessions = [one.session for some in scenario.conversations.values() for one in some]
             await store.copy(sessions, scenario.mode != "released", self.logs.store)
+
+    async def _set_budgets(self, db: AsyncClient, sessions: list[str]) -> None:
+        """A session's budget has no limit, and only sums its charges."""
+        await asyncio.gather(*(db.budgets.set(f"session:{session}") for session in sessions))
+        limit = terms.RESERVE * terms.SPENDER_CALLS * len(self._scenario.conversations)
+        await db.budgets.set(f"label:user={terms.SPENDER}", money=limit)
+        self.logs.driver.add("budget", money=str(limit))
 
     def _settings(self) -> dict[str, Any]:
         return {
@@ -79,6 +87,7 @@ class Trial:
             "settle_after": terms.SETTLE_SECONDS,
             "wire_approval_ttl": terms.WIRE_APPROVAL_SECONDS,
             "timeout": terms.CLIENT_TIMEOUT_SECONDS,
+            "reserve": str(terms.RESERVE),
             "approval_limit": terms.APPROVAL_LIMIT,
         }
 

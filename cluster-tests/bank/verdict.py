@@ -21,6 +21,7 @@ _REQUIRED = (
     "deployments",
     "approvals used",
     "unknown outcomes",
+    "budget refusals",
     "resumes after a crash",
     "keys requested by two users",
     "events with a masked value",
@@ -85,6 +86,9 @@ def _count(logs: Logs) -> Counter[str]:
             "guarded calls": guarded,
             "effects": sum(payment["has_effect"] for payment in logs.bank.of("payment")),
             "model calls": len(logs.model.of("response")),
+            "calls charged as estimates": sum(charge["lost_calls"] for charge in logs.store.of("charge"))
+            + sum(event.get("labels", {}).get("cost_basis") == "estimated" for event in events),
+            "budget refusals": sum(end["status"] == "refused" and "budget" in end["text"] for end in driver.of("end")),
             "worker faults": len(driver.of("fault")),
             "leader kills": len(driver.of("leader_kill")),
             "outages": len(driver.of("outage")),

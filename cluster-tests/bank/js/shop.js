@@ -39,9 +39,9 @@ function recorderOptions(settings) {
       transfer: checked,
       wire: { ...common, approval: true, ...lifetime },
     },
-    price: () => "0.01",
+    price: (_model, { input, output }) => ((100_000 + input + output) / 1e7).toFixed(7),
     ...(settings.masks_email && { mask: maskEmail }),
-    ...(!settings.is_released && { leaseMs }),
+    ...(!settings.is_released && { leaseMs, reserve: settings.reserve }),
   };
 }
 

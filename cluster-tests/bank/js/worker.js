@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { OutcomeUnknown, Unavailable } from "statehouse-client";
+import { OutcomeUnknown, QuotaExceeded, Unavailable } from "statehouse-client";
 import { GuardError, RunPaused } from "statehouse-client/runs";
 import { shop } from "./shop.js";
 import { jobs, reach, watchStoreRequests } from "./steps.js";
@@ -12,6 +12,7 @@ const GRACE_MS = 200;
 const STATUSES = [
   [RunPaused, "paused"],
   [GuardError, "refused"],
+  [QuotaExceeded, "refused"],
   [Unavailable, "unavailable"],
   [OutcomeUnknown, "unavailable"],
 ];

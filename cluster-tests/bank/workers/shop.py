@@ -6,7 +6,6 @@ import json
 import re
 import uuid
 from collections.abc import Callable
-from decimal import Decimal
 from functools import wraps
 from typing import Any, Literal, Protocol
 
@@ -16,6 +15,7 @@ from statehouse import Client
 from statehouse.runs import NOT_DONE, UNKNOWN, Guard, Recorder, mask_secrets
 
 from ..logs import Record
+from ..terms import price_of
 from .steps import JOB, Job, reach
 
 Outcome = tuple[Literal["answered", "paused", "aborted"], str]
@@ -71,9 +71,9 @@ class Shop:
             "transfer": Guard(**checked),
             "wire": Guard(approval=True, **common, **lifetime),
         }
-        options: Record = {"guards": guards, "price": lambda model, usage: Decimal("0.01")}
+        options: Record = {"guards": guards, "price": lambda model, usage: price_of(usage.input + usage.output)}
         options |= {"mask": _mask_email} if settings["masks_email"] else {}
-        return options if self.is_released else options | {"lease": settings["lease"]}
+        return options if self.is_released else options | {"lease": settings["lease"], "reserve": settings["reserve"]}
 
     def tools(self, is_async: bool) -> list[Callable[..., Any]]:
         """Returns the tools as plain functions."""

@@ -15,7 +15,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from typing import Any
 
-from statehouse import OutcomeUnknown, StatehouseError, Unavailable
+from statehouse import OutcomeUnknown, QuotaExceeded, StatehouseError, Unavailable
 from statehouse.runs import GuardError, RunPaused
 
 from ..logs import Record
@@ -106,7 +106,7 @@ def _status_of(error: BaseException) -> str:
     causes = list(_causes(error))
     for status, kinds in (
         ("paused", RunPaused),
-        ("refused", GuardError),
+        ("refused", (GuardError, QuotaExceeded)),
         ("unavailable", (Unavailable, OutcomeUnknown)),
     ):
         if any(isinstance(cause, kinds) for cause in causes):
