@@ -6,15 +6,16 @@ import com.google.gson.JsonObject;
 import io.statehouse.client.Json;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** The validated arguments of a guarded call, split into those that the model sent and the defaults that were added. */
 final class Arguments {
-    private final Settings settings;
+    private final UnaryOperator<JsonElement> mask;
     private final JsonElement sent;
     private final JsonElement validated;
 
-    Arguments(Settings settings, Json sent, Json validated) {
-        this.settings = settings;
+    Arguments(UnaryOperator<JsonElement> mask, Json sent, Json validated) {
+        this.mask = mask;
         this.sent = Trees.of(sent);
         this.validated = Trees.of(validated);
     }
@@ -25,7 +26,11 @@ final class Arguments {
 
     /** Returns the members {@code input}, {@code digest}, {@code given} and {@code defaults} of {@code guard.begin}. */
     JsonObject fields() {
-        JsonObject input = settings.masked(validated).getAsJsonObject();
+        JsonElement masked = mask.apply(validated);
+        if (!(masked instanceof JsonObject input)) {
+            throw new GuardException(
+                    "the arguments of a guarded call cannot be recorded, so it was not run: " + masked);
+        }
         if (!input.equals(validated)) {
             // The digest binds the approval and the key to the real arguments.
             input.addProperty("@digest", Digests.of(validated));
@@ -34,7 +39,7 @@ final class Arguments {
         List<JsonObject> defaults = new ArrayList<>();
         takeDefaults(given, sent, new JsonArray(), defaults);
         // A default that the mask alters cannot be stored, so it is no part of the call's identity.
-        defaults.removeIf(one -> !settings.masked(one.get("value")).equals(one.get("value")));
+        defaults.removeIf(one -> !mask.apply(one.get("value")).equals(one.get("value")));
         JsonElement whole = given.deepCopy();
         defaults.forEach(one -> put(whole, one));
         return Trees.object(

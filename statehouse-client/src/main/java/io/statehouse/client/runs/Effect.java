@@ -1,5 +1,6 @@
 package io.statehouse.client.runs;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.statehouse.proto.file.Checksums;
 import java.nio.charset.StandardCharsets;
@@ -32,7 +33,11 @@ record Effect(Run run, Guard guard, String tool, Arguments arguments, String ste
         if (key == null || key.isEmpty()) {
             throw new GuardException("the key of " + tool + " is null or empty; its guard must return a non-empty key");
         }
-        String shown = run.settings.maskedText(key);
+        JsonElement masked = run.settings.mask().shallow(key);
+        if (!Trees.isText(masked) || Placeholders.occurIn(masked)) {
+            throw new GuardException("the mask failed on the key of " + tool + ", so the tool was not run: " + masked);
+        }
+        String shown = masked.getAsString();
         String name = tool + "/" + shown + (shown.equals(key) ? "" : "#" + Digests.of(Trees.of(key)));
         byte[] hash = Checksums.sha256().digest((tool + "/" + key).getBytes(StandardCharsets.UTF_8));
         return Trees.object("name", name, "sha256", HexFormat.of().formatHex(hash));

@@ -83,6 +83,9 @@ final class GuardedCall {
                 throw new GuardException(key + " was called from inside itself; rename the inner tool");
             }
         }
+        if (call.run.mustHandBack()) {
+            throw call.run.scope().handBack();
+        }
         if (call.run.journals.isClosed()) {
             throw new GuardException("the recorder was closed while " + key + " was waiting; the tool was not run");
         }
@@ -177,8 +180,7 @@ final class GuardedCall {
     private JsonObject succeeded(JsonObject params, Json content) {
         Json output;
         try {
-            output = RunHooks.ledgerForm(
-                    settings.calls().client(), settings.mask().apply(content), guard.keep);
+            output = RunHooks.ledgerForm(settings.calls().client(), Trees.json(call.shownResult(content)), guard.keep);
         } catch (StatehouseException failure) {
             output = Json.of(call.tool + " succeeded, but its result could not be stored: " + failure.getMessage());
         }

@@ -256,6 +256,13 @@ final class Journal {
                 write.onRunExists.run();
                 return deliver(write);
             }
+            if (RunScope.hasReason(refusal, "held")
+                    && write.options.get("run") instanceof JsonObject run
+                    && !run.has("held_by")) {
+                // The request was made during an outage, so it must be recorded in spite of the hold.
+                run.addProperty("held_by", refusal.details().get("scope"));
+                return deliver(write);
+            }
             if (write.options.remove("reads") == null) {
                 throw refusal;
             }

@@ -19,6 +19,8 @@ final class Journals {
     private static final long BUFFER_BYTES_MAX = 32 << 20;
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
 
+    final OwnedRuns runs = new OwnedRuns();
+
     private final Settings settings;
     private final Map<String, Journal> cached = new LinkedHashMap<>();
 

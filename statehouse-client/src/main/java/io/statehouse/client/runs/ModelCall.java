@@ -1,43 +1,44 @@
 package io.statehouse.client.runs;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.statehouse.client.Json;
 import io.statehouse.client.RefusalCode;
 import io.statehouse.client.StatehouseException;
-import java.math.BigDecimal;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Records one model call, charges it to the budgets, and reuses a recorded response after a crash or a pause.
  *
- * <p>Call {@link #begin}. If it returns null, call the model and then {@link #finish} or {@link #fail}.
+ * <p>Call {@link #begin}. If it returns null, call the model and then one of the methods that end the call, such as
+ * {@link #finish} or {@link #fail}. A failure that is reported after the end is ignored.
  */
 public final class ModelCall {
-    private static final int USER_EVENTS_MAX = 50;
+
     private static final int TAG_LENGTH = 8;
 
-    /** A request may find that its session has restarted, and then that its run exists. */
-    private static final int ATTEMPTS_MAX = 4;
+    /** A request may find that its session has restarted, that it is held and that its run exists. */
+    private static final int ATTEMPTS_MAX = 5;
 
     private final Run run;
     private final Settings settings;
     private final RunScope scope;
     private final Journal journal;
     private final ModelRequest request;
-    private final JsonObject setup;
-    private final List<String> roles;
-    private List<String> digests = List.of();
+    private final MaskedRequest masked;
+    private final AtomicBoolean isEnded = new AtomicBoolean();
     private String digest = "";
     private String key = "";
     private @Nullable String reservation;
+
+    /** The scope of the hold that refused the request, which is then only recorded. */
+    private @Nullable String heldBy;
+
     private List<String> replaces = List.of();
     private long beganNanos;
 
@@ -47,22 +48,7 @@ public final class ModelCall {
         this.scope = run.scope();
         this.journal = scope.journal;
         this.request = request;
-        this.setup = settings.masked(Trees.object(
-                        "model", request.model(),
-                        "system_instructions", request.instructions(),
-                        "tool_definitions", request.tools(),
-                        "settings", request.settings()))
-                .getAsJsonObject();
-        this.roles = request.messages().stream().map(ModelCall::role).toList();
-    }
-
-    static boolean endsWithUser(ModelRequest request) {
-        List<Json> messages = request.messages();
-        return !messages.isEmpty() && role(messages.get(messages.size() - 1)).equals("user");
-    }
-
-    private static String role(Json message) {
-        return Trees.text(Trees.of(message).getAsJsonObject(), "role");
+        this.masked = new MaskedRequest(run, request);
     }
 
     /**
@@ -70,15 +56,14 @@ public final class ModelCall {
      *
      * @return the native form of a recorded response, or null if the model must be called
      * @throws StatehouseException if a budget is exhausted or cannot be checked
-     * @throws RunPausedException if the session has a paused run and the recorder refuses new messages
+     * @throws RunPausedException if a hold applies, or if the session has a paused run and the recorder refuses new messages
      * @throws RunSupersededException if the run to resume was superseded
-     * @throws RunLostException if another worker has taken over
+     * @throws RunLostException if another worker has taken over, or the run was cancelled or handed back
      * @throws DivergedError during a rerun, if the request differs from the recorded one
      */
     public @Nullable Json begin() {
         if (run.replayer != null) {
-            return run.replayer.respond(
-                    run.lane, Trees.with(setup.deepCopy(), "messages", settings.masked(request.messages())));
+            return run.replayer.respond(run, masked.whole());
         }
         run.beginStep();
         RunEvent recorded;
@@ -103,10 +88,72 @@ public final class ModelCall {
      * @return null, or the native form of a concurrent call's response, which must be used instead
      */
     public @Nullable Json finish(ModelReply reply) {
+        return respond(reply, Charge.of(settings, model(reply), reply.usage(), true));
+    }
+
+    /**
+     * Like {@link #finish}, for a response from a local cache, which costs nothing.
+     *
+     * @param reply the cached response
+     * @return null, or the native form of a concurrent call's response, which must be used instead
+     */
+    public @Nullable Json finishFromCache(ModelReply reply) {
+        return respond(reply, Charge.cached(model(reply)));
+    }
+
+    /**
+     * Records that the call failed. Its reservation is charged as an estimate, unless the exception shows that the provider
+     * rejected the request or was never reached.
+     *
+     * @param error the cause
+     */
+    public void fail(Throwable error) {
+        if (Failures.mayBeBilled(error)) {
+            abort(error, Usage.UNKNOWN);
+        } else {
+            withdraw(error);
+        }
+    }
+
+    /**
+     * Records that the framework rejected a complete response, and charges its usage.
+     *
+     * @param error the cause
+     * @param usage the final usage
+     */
+    public void fail(Throwable error, Usage usage) {
+        recordError(error, Charge.of(settings, request.model(), usage, true));
+    }
+
+    /**
+     * Records that the response broke off, and charges at least the reservation as an estimate.
+     *
+     * @param error the cause
+     * @param usage the usage that was reported until then
+     */
+    public void abort(Throwable error, Usage usage) {
+        recordError(error, Charge.of(settings, request.model(), usage, false));
+    }
+
+    /**
+     * Records that the request was never sent, and releases its reservation.
+     *
+     * @param error the cause
+     */
+    public void withdraw(Throwable error) {
+        recordError(error, Charge.none(request.model()));
+    }
+
+    private String model(ModelReply reply) {
+        return reply.model().isEmpty() ? request.model() : reply.model();
+    }
+
+    private @Nullable Json respond(ModelReply reply, Charge charge) {
+        isEnded.set(true);
         RunEvent used;
         Json concurrent;
         try {
-            RunEvent own = recordResponse(reply);
+            RunEvent own = recordResponse(reply, charge);
             used = resolve(own);
             concurrent = used.equals(own) ? null : used.nativeForm();
         } catch (RuntimeException failure) {
@@ -117,19 +164,23 @@ public final class ModelCall {
         return concurrent;
     }
 
-    /**
-     * Records that the call failed, and releases its reservation.
-     *
-     * @param error the cause
-     */
-    public void fail(Throwable error) {
+    private void recordError(Throwable error, Charge charge) {
+        if (isEnded.getAndSet(true)) {
+            return;
+        }
         try {
             synchronized (journal) {
-                release(List.of(errorEvent(error)));
+                scope.path.returnRequestKey(key);
+                append(errorEvent(error), charge);
             }
         } finally {
             run.endStep(true, error);
         }
+    }
+
+    /** Returns whether the call, such as that of a summarizer, precedes the request that identifies its run. */
+    private boolean isBeforeRun() {
+        return run.lane.parent() != null && !scope.isStarted();
     }
 
     private @Nullable RunEvent replayOrRecord() {
@@ -138,17 +189,15 @@ public final class ModelCall {
         scope.pauses.close(run, null);
         RunStart start = null;
         synchronized (journal) {
-            List<Digests.OfMessage> both =
-                    request.messages().stream().map(this::messageDigests).toList();
-            digests = both.stream().map(Digests.OfMessage::masked).toList();
-            digest = Digests.ofList(run.lane.agent(), run.lane.parent(), Digests.of(setup), digests);
+            boolean endsWithUser = MaskedRequest.endsWithUser(request);
             // Another worker may have recorded the user's message.
-            if (!journal.isLoaded() || endsWithUser(request) || !scope.isStarted()) {
+            if (!journal.isLoaded() || endsWithUser || !scope.isStarted()) {
                 journal.catchUp(false);
             }
-            if (!scope.isStarted()) {
-                scope.identifyBy(RunStart.digests(request.instructions(), roles, both));
-                start = RunStart.of(run, compared(), endsWithUser(request));
+            digest = masked.digest();
+            if (!scope.isStarted() && !isBeforeRun()) {
+                scope.identifyBy(masked.identity());
+                start = RunStart.of(run, masked.compared(), endsWithUser);
             }
         }
         for (int attempt = 1; ; attempt++) {
@@ -164,22 +213,43 @@ public final class ModelCall {
                 if (attempt == ATTEMPTS_MAX || !isRecoverable(refusal)) {
                     throw refusal;
                 }
+                if (RunScope.hasReason(refusal, "held")) {
+                    heldBy = refusal.details().get("scope");
+                    if (isBeforeRun()) {
+                        holdRun();
+                    }
+                }
                 start = RunScope.hasReason(refusal, "run_exists") ? RunStart.REFUSED : null;
             }
         }
     }
 
+    /** Starts and pauses the run with the user's message alone, because a hold keeps it from reaching its first request. */
+    private void holdRun() {
+        if (!scope.prompt.isEmpty()) {
+            JsonObject message = Trees.object(
+                    "role", "user", "parts", List.of(Trees.object("type", "text", "content", scope.prompt)));
+            var first = new ModelCall(
+                    run.outermost(),
+                    new ModelRequest("", null, List.of(Trees.json(message)), List.of(), Json.EMPTY_OBJECT));
+            first.heldBy = heldBy;
+            first.replayOrRecord();
+        }
+    }
+
     private static boolean isRecoverable(StatehouseException.Refused refusal) {
-        return RunScope.hasReason(refusal, "run_exists") || RunScope.hasReason(refusal, "session_restarted");
+        return RunScope.hasReason(refusal, "held")
+                || RunScope.hasReason(refusal, "run_exists")
+                || RunScope.hasReason(refusal, "session_restarted");
     }
 
     private @Nullable RunEvent replayOrRecord(StepReads.Snapshot reads) {
         synchronized (journal) {
-            RunEvent recorded = scope.path.replay(compared());
+            RunEvent recorded = heldBy == null ? scope.path.replay(masked.compared()) : null;
             if (recorded != null) {
                 return recorded;
             }
-            replaces = scope.path.leftBehind(compared());
+            replaces = scope.path.leftBehind(masked.compared());
             String tag = Digests.of(Trees.of(scope.info().id())).substring(0, TAG_LENGTH);
             key = scope.path.takeRequestKey("llm/" + digest + "/" + tag + "-");
             try {
@@ -197,32 +267,23 @@ public final class ModelCall {
         }
     }
 
-    private RunPath.Request compared() {
-        return new RunPath.Request(
-                run.lane, run.branch, Digests.of(setup), digests, Math.max(roles.lastIndexOf("user"), 0));
+    private RunEvent recordResponse(ModelReply reply, Charge charge) {
+        RunEvent event = run.event(RunEvent.RESPONSE, key + "/response", responseFields(reply))
+                .describedBy(Trees.object("duration_ms", ToolCall.millisSince(beganNanos)))
+                .after(key);
+        append(event, charge);
+        return event;
     }
 
-    private RunEvent recordResponse(ModelReply reply) {
-        String model = reply.model().isEmpty() ? request.model() : reply.model();
-        Usage usage = reply.usage();
-        BigDecimal cost = cost(model, usage);
-        JsonObject fields = responseFields(reply);
-        JsonObject metadata = Trees.object("model", model, "tokens_in", usage.input(), "tokens_out", usage.output());
-        metadata.addProperty("duration_ms", ToolCall.millisSince(beganNanos));
-        if (cost != null) {
-            metadata.addProperty("cost_usd", cost);
+    private void append(RunEvent last, Charge charge) {
+        if (last.type.equals(RunEvent.RESPONSE) || !charge.usage().isEmpty()) {
+            last.payload.add("usage", charge.usage());
         }
-        RunEvent event = run.event(RunEvent.RESPONSE, key + "/response", fields)
-                .describedBy(metadata)
-                .after(key);
-        // Without a cost, the whole reservation is charged.
-        JsonObject spent = Trees.object(
-                "id", reservation, "money", cost, "tokens", usage.input() + usage.output(), "model", orNull(model));
         synchronized (journal) {
-            journal.append(scope.write(List.of(event)).calling(reservation == null ? null : "budget.settle", spent));
+            Write write = charge.ending(reservation, scope.write(List.of(last.describedBy(charge.metadata()))));
             reservation = null;
+            journal.append(write);
         }
-        return event;
     }
 
     /** Returns the response to use. The worker that this one took over from may have answered the request first. */
@@ -252,24 +313,20 @@ public final class ModelCall {
         }
     }
 
-    /** Masks each message once per session, although every request repeats it. */
-    private Digests.OfMessage messageDigests(Json message) {
-        return journal.messageDigests.computeIfAbsent(
-                List.of(settings.mask(), Digests.ofText(message.text())), hash -> {
-                    JsonElement real = Trees.of(message);
-                    JsonElement masked = settings.masked(message);
-                    String name = Digests.of(masked);
-                    return new Digests.OfMessage(name, masked.equals(real) ? name : Digests.of(real));
-                });
-    }
-
     private void recordRequest(StepReads.Snapshot reads) {
-        List<RunEvent> events = journal.log().has(key) ? List.of() : requestEvents();
+        List<RunEvent> events = journal.log().has(key) ? List.of() : masked.events(key);
         Write write = scope.write(events);
         if (journal.firstSequence() > 0) {
             write.options.addProperty("first_sequence", journal.firstSequence());
         }
         journal.attachReads(write, reads);
+        if (heldBy != null || run.mustHandBack()) {
+            // The request holds the run's input, without which no other worker could continue it.
+            recordUnbudgeted(write);
+            throw heldBy == null
+                    ? scope.handBack()
+                    : OpenPauses.note(run, key, RunPausedException.of("hold", heldBy, journal.sessionId, ""));
+        }
         if (settings.reserve() == null) {
             recordUnbudgeted(write);
             return;
@@ -279,8 +336,11 @@ public final class ModelCall {
                 .toList();
         JsonObject spender = Trees.object("agent", run.lane.agent(), "session", journal.sessionId, "labels", labels);
         Trees.with(spender, "model", orNull(request.model()), "money", settings.reserve(), "calls", 1);
+        spender.addProperty("on_expiry", "charge");
+        write.calling("budget.reserve", spender);
         try {
-            reservation = Trees.text(scope.commitRequest(write.calling("budget.reserve", spender)), "id");
+            reservation =
+                    Trees.text(isBeforeRun() ? journal.commit(write) : scope.commitRequest(write, requester()), "id");
         } catch (StatehouseException.Refused refusal) {
             if (refusal.code() == RefusalCode.QUOTA_EXCEEDED) {
                 var refused = new Write(Stream.concat(events.stream(), Stream.of(errorEvent(refusal)))
@@ -294,8 +354,13 @@ public final class ModelCall {
 
     /** Recording fails open: only a refusal that concerns the run itself stops the call. */
     private void recordUnbudgeted(Write write) {
+        if (isBeforeRun()) {
+            write.options.remove("first_sequence");
+            journal.append(write);
+            return;
+        }
         try {
-            scope.commitRequest(write);
+            scope.commitRequest(write, requester());
         } catch (StatehouseException.Refused refusal) {
             if (isRecoverable(refusal)) {
                 throw refusal;
@@ -304,84 +369,20 @@ public final class ModelCall {
         }
     }
 
-    /** Returns the new user messages, and the request as a delta against the lane's previous one. */
-    private List<RunEvent> requestEvents() {
-        RunLog log = journal.log();
-        String base = log.lastRequest(run.lane);
-        RunEvent previous = log.get(base);
-        boolean isOver = log.has(base + "/response")
-                || (previous != null
-                        && previous.run() != null
-                        && !scope.info().id().equals(previous.run()));
-        Delta delta = Delta.of(log.digests(base), digests, endsWithUser(request) && isOver);
-        List<Integer> input = delta.userInput(roles);
-        List<Integer> users = input.subList(Math.max(input.size() - USER_EVENTS_MAX, 0), input.size());
-        List<RunEvent> events = new ArrayList<>();
-        Set<String> carried = new HashSet<>();
-        for (int position : users) {
-            carried.add(digests.get(position));
-            events.add(run.event(
-                    RunEvent.USER_MESSAGE,
-                    key + "/user/" + position,
-                    Trees.object("message", maskedMessage(position))));
-        }
-        var added = new JsonArray();
-        String setupDigest = Digests.of(setup);
-        JsonObject fields = Trees.object("base", base, "input", delta.pieces(), "new", added, "setup", setupDigest);
-        if (!log.hasSetup(setupDigest)) {
-            fields.add("setups", Trees.object(setupDigest, setup));
-        }
-        RunEvent event = run.event(RunEvent.REQUEST, key, fields)
-                .describedBy(Trees.object("model", setup.get("model")))
-                .after(base + "/response");
-        for (int position : delta.literals()) {
-            String carrier = log.carrier(digests.get(position));
-            if (carrier == null && carried.add(digests.get(position))) {
-                added.add(maskedMessage(position));
-            }
-            event.after(users.contains(position) ? null : carrier);
-        }
-        events.add(event);
-        return events;
-    }
-
-    private JsonElement maskedMessage(int position) {
-        return settings.masked(request.messages().get(position));
+    private JsonObject requester() {
+        return Trees.object("agent", run.lane.agent(), "held_by", heldBy);
     }
 
     private JsonObject responseFields(ModelReply reply) {
         JsonObject original = Trees.object("message", reply.message(), "native", reply.nativeForm());
-        JsonObject fields = Trees.object(
-                "message", settings.masked(reply.message()), "native", settings.masked(reply.nativeForm()));
-        Usage usage = reply.usage();
-        JsonObject tokens = Trees.object(
-                "input",
-                usage.input(),
-                "output",
-                usage.output(),
-                "cache_read",
-                usage.cacheRead(),
-                "cache_write",
-                usage.cacheWrite());
-        tokens.entrySet().removeIf(count -> count.getValue().getAsLong() == 0);
-        Trees.with(fields, "masked", !fields.equals(original), "request", digest, "usage", tokens);
+        JsonObject message = settings.mask().message(reply.message());
+        JsonElement nativeForm = settings.mask().nativeForm(reply.nativeForm(), original.get("message"), message);
+        JsonObject fields = Trees.object("message", message, "native", nativeForm);
+        Trees.with(fields, "masked", !fields.equals(original) || Placeholders.occurIn(fields), "request", digest);
         if (scope.info().attempt() > 1) {
             Trees.with(fields, "attempt", scope.info().attempt(), "horizon", scope.path.horizon());
         }
         return replaces.isEmpty() ? fields : Trees.with(fields, "replaces", replaces);
-    }
-
-    private @Nullable BigDecimal cost(String model, Usage usage) {
-        if (usage.input() == 0 && usage.output() == 0) {
-            // The provider reported no usage, which does not mean that the call was free.
-            return null;
-        }
-        try {
-            return settings.prices().cost(model, usage);
-        } catch (RuntimeException failure) {
-            Journals.LOG.log(System.Logger.Level.ERROR, "the price function failed for the model " + model, failure);
-            return null;
-        }
     }
 
     private RunEvent errorEvent(Throwable error) {
@@ -389,14 +390,6 @@ public final class ModelCall {
         return run.event("error", journal.log().errorKey(key), fields)
                 .describedBy(Trees.object("model", request.model()))
                 .after(key);
-    }
-
-    private void release(List<RunEvent> events) {
-        scope.path.returnRequestKey(key);
-        Write write = scope.write(events)
-                .calling(reservation == null ? null : "budget.release", Trees.object("id", reservation));
-        reservation = null;
-        journal.append(write);
     }
 
     private static @Nullable String orNull(String text) {

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,7 @@ public final class Recorder implements AutoCloseable {
          * {@return the cost in USD, or null if it is unknown}
          *
          * @param model the model's name
-         * @param usage the tokens of the call
+         * @param usage the tokens, other units, provider and service tier of the call
          */
         @Nullable
         BigDecimal cost(String model, Usage usage);
@@ -102,6 +103,82 @@ public final class Recorder implements AutoCloseable {
      */
     public List<RunInfo> runs(RunInfo.Status status) {
         return list(Trees.object("agent", settings.agent(), "status", status.wireName()));
+    }
+
+    /**
+     * For bindings: continues this agent's runs that were approved, reconciled, handed back or abandoned, on background
+     * threads. Meanwhile, any run of this recorder that an outage of the cluster interrupts is handed back instead of failed.
+     *
+     * @param options the limits
+     * @param handler executes a run and delivers its result; the run completes when it returns, and fails if it throws
+     * @return the running server
+     */
+    public RunServer serve(ServeOptions options, Consumer<ServedRun> handler) {
+        return RunServer.start(settings, journals, options, handler);
+    }
+
+    /**
+     * Ends an unfinished or failed run and withdraws its approvals. Its worker gets {@link RunCancelledException} at its
+     * next model request or guarded call.
+     *
+     * @param sessionId the session
+     * @param runId the run's ID
+     * @param reason the reason, which is not masked
+     * @return the commit, and the calls that were already in flight
+     */
+    public Stopped cancel(String sessionId, String runId, String reason) {
+        return Stopped.of(settings.calls()
+                .execute("runs.cancel", Trees.object("session_id", sessionId, "id", runId, "reason", reason)));
+    }
+
+    /**
+     * Makes a parked, abandoned or failed run ready, and resets its count of crashes.
+     *
+     * @param sessionId the session
+     * @param runId the run's ID
+     * @return the run
+     */
+    public RunInfo retry(String sessionId, String runId) {
+        return RunInfo.of(settings.calls().execute("runs.retry", Trees.object("session_id", sessionId, "id", runId)));
+    }
+
+    /**
+     * Pauses the runs in a scope at their next model request or guarded call. Requires the operator role.
+     *
+     * @param scope {@code agent:NAME}, {@code label:NAME=VALUE}, or {@code tool:NAME} for a guarded tool
+     * @param reason the reason, which is not masked
+     * @return the commit, and the calls that were already in flight
+     */
+    public Stopped hold(String scope, String reason) {
+        return Stopped.of(settings.calls().execute("holds.set", Trees.object("scope", scope, "reason", reason)));
+    }
+
+    /**
+     * Lifts a hold, which makes the runs that it paused ready. Requires the operator role.
+     *
+     * @param scope the hold's scope
+     * @return false if the scope had no hold
+     */
+    public boolean lift(String scope) {
+        return Trees.isTrue(settings.calls().execute("holds.lift", Trees.object("scope", scope)), "lifted");
+    }
+
+    /** {@return the holds of the namespace} */
+    public List<Hold> holds() {
+        return Trees.objects(settings.calls().query("holds.list", new JsonObject()), "holds").stream()
+                .map(Hold::of)
+                .toList();
+    }
+
+    /**
+     * {@return a reader of a run's steps and its result} The run need not have started yet.
+     *
+     * @param sessionId the session
+     * @param runId the run's ID
+     * @param after the sequence number of the last step that the caller has, or 0
+     */
+    public RunFollower follow(String sessionId, String runId, long after) {
+        return new RunFollower(settings.calls(), sessionId, runId, after);
     }
 
     private List<RunInfo> list(JsonObject request) {
@@ -231,12 +308,14 @@ public final class Recorder implements AutoCloseable {
     }
 
     /**
-     * Stores the events that were buffered during an outage, and ends the calls that wait for another worker. The client stays open.
+     * Closes its servers, stores the events that were buffered during an outage, and
+     * ends the calls that wait for another worker. The client stays open.
      *
      * @throws StatehouseException if the buffered events cannot be stored
      */
     @Override
     public void close() {
+        journals.runs.servers.forEach(RunServer::close);
         journals.close();
         journals.flush();
     }
@@ -304,7 +383,7 @@ public final class Recorder implements AutoCloseable {
         }
 
         /**
-         * Records costs. Without prices, only tokens are recorded.
+         * Sets the prices. Where the function returns null, a cost that the provider reports is used.
          *
          * @param function computes the cost of a call
          * @return this builder
@@ -317,7 +396,8 @@ public final class Recorder implements AutoCloseable {
         /**
          * Replaces {@link Secrets#mask}.
          *
-         * @param function removes secrets from a value; it must keep the value's shape and leave masked values unchanged
+         * @param function removes secrets from a value; it must keep the value's shape and leave masked values unchanged.
+         *     It also gets the JSON inside strings. If it throws, a placeholder is recorded
          * @return this builder
          */
         public Builder mask(UnaryOperator<Json> function) {
@@ -378,7 +458,7 @@ public final class Recorder implements AutoCloseable {
                     Map.copyOf(labels),
                     reserve,
                     prices,
-                    mask,
+                    new Mask(mask),
                     isStrict,
                     lease,
                     onMessage.name().toLowerCase(Locale.ROOT),

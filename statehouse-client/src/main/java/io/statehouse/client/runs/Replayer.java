@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The state of a rerun in progress: serves recorded responses and results, and keeps the first difference. */
@@ -59,8 +59,40 @@ final class Replayer implements RunHooks.Scope {
 
     /** Returns whether a later attempt of the request's run went another way. */
     private boolean isLeftBehind(RunEvent request) {
-        String response = request.key() + "/response";
-        return log.isReplaced(log.has(response) ? response : request.text("base") + "/response");
+        return log.has(request.key() + "/response")
+                ? response(request) == null
+                : log.isReplaced(request.text("base") + "/response") || isAskedAgain(request);
+    }
+
+    /** A request that a hold, a shutdown or a crash left without an outcome may differ in the run's next attempt. */
+    private boolean isAskedAgain(RunEvent request) {
+        return request.run() != null
+                && !log.has(request.key() + "/error/0")
+                && log.ofType(RunEvent.REQUEST).stream()
+                        .anyMatch(later -> later.text("base").equals(request.key())
+                                && later.text("run").equals(request.run())
+                                && later.branch().equals(request.branch()));
+    }
+
+    /** Returns the response that the run used, which is a second one if an overtaken worker recorded the first. */
+    private @Nullable RunEvent response(RunEvent request) {
+        String first = request.key() + "/response";
+        if (!log.isReplaced(first)) {
+            return log.get(first);
+        }
+        return log.ofType(RunEvent.RESPONSE).stream()
+                .filter(one -> one.key().startsWith(first) && !log.isReplaced(one.key()))
+                .filter(one -> !Trees.isTrue(one.payload, "duplicate"))
+                .findFirst()
+                .orElse(null);
+    }
+
+    boolean hasRuns() {
+        return requests.stream().allMatch(request -> request.run() != null);
+    }
+
+    synchronized boolean isPlanned(String callDigest) {
+        return plans.containsKey(callDigest);
     }
 
     /** Returns the text of each user message in a lane. Later attempts of a run may record its input again. */
@@ -72,38 +104,52 @@ final class Replayer implements RunHooks.Scope {
                         || firstRequests
                                 .computeIfAbsent(event.text("run"), run -> event.step())
                                 .equals(event.step()))
-                .map(event -> event.parts().stream()
-                        .filter(part -> Trees.text(part, "type").equals("text"))
-                        .map(part -> Trees.text(part, "content"))
-                        .collect(Collectors.joining()))
+                .map(RunEvent::input)
                 .toList();
     }
 
     synchronized List<String> inputs() {
-        return inputs(log, requests.get(0).lane());
+        return requests.stream()
+                .map(RunEvent::lane)
+                .filter(lane -> lane.parent() == null)
+                .findFirst()
+                .map(lane -> inputs(log, lane))
+                .orElse(List.of());
     }
 
     /** Returns the native form of the recorded response to a request. */
-    synchronized Json respond(Lane lane, JsonObject request) {
+    synchronized Json respond(Run run, JsonObject request) {
         requireNoDifference();
-        RunEvent expected = pending.stream()
-                .filter(one -> one.lane().equals(lane))
+        Lane lane = run.lane;
+        Predicate<RunEvent> isEqual = one -> isSame(log.request(one), request, run.settings.mask());
+        List<RunEvent> inLane =
+                pending.stream().filter(one -> one.lane().equals(lane)).toList();
+        // Calls outside the main loop have no fixed order, and each attempt of a run may have made them.
+        RunEvent expected = inLane.stream()
+                .filter(one -> run.isAside && isEqual.test(one))
                 .findFirst()
-                .orElse(null);
+                .orElse(inLane.isEmpty() ? null : inLane.get(0));
         if (expected == null) {
             throw diverge(0, lane.agent() + " makes another model request", new JsonArray(), lastMessage(request));
         }
-        JsonObject recorded = log.request(expected);
-        if (!Digests.canonical(recorded).equals(Digests.canonical(request))) {
-            throw diverge(expected.sequence, "the model request differs", recorded, request);
+        if (!isEqual.test(expected)) {
+            throw diverge(expected.sequence, "the model request differs", log.request(expected), request);
         }
         pending.remove(expected);
-        RunEvent response = log.get(expected.key() + "/response");
+        RunEvent response = response(expected);
         if (response == null) {
             throw recordedError(expected.key());
         }
         response.callDigests().forEach(call -> plans.put(call, response.key()));
         return response.nativeForm();
+    }
+
+    /** Release 0.2 did not mask inside strings, so a recorded value also counts as today's mask leaves it. */
+    private static boolean isSame(JsonElement recorded, JsonElement now, Mask mask) {
+        String canonical = Digests.canonical(now);
+        return Digests.canonical(recorded).equals(canonical)
+                || Digests.canonical(new EmbeddedValues(mask::value).rewrite(recorded))
+                        .equals(canonical);
     }
 
     synchronized Optional<Json> missingResult(Lane lane, String callId, String tool) {
@@ -156,11 +202,11 @@ final class Replayer implements RunHooks.Scope {
         throw new RunPausedException(kind, pause.text("id"), recording.sessionId(), tool);
     }
 
-    synchronized void compareResult(String key, String tool, JsonElement content) {
+    synchronized void compareResult(String key, String tool, JsonElement content, Mask mask) {
         RunEvent event = log.get(key + "/result");
         JsonElement recorded = Trees.of(
                 event == null ? recordedError(key).getMessage() : event.result().content());
-        if (event == null || !Digests.canonical(recorded).equals(Digests.canonical(content))) {
+        if (event == null || !isSame(recorded, content, mask)) {
             long sequence = Objects.requireNonNull(event == null ? log.get(key + "/called") : event).sequence;
             throw diverge(sequence, "the result of " + tool + " differs", recorded, content);
         }

@@ -32,6 +32,9 @@ public final class Run {
     /** The tool that made this request, in any session. */
     final @Nullable RunningTool enclosing;
 
+    /** Whether this request has no recorder of its own, like that of a summarizer or of a model that a tool calls. */
+    final boolean isAside;
+
     private final String sessionId;
     private final Set<String> directTools;
     private final AtomicBoolean isResuming;
@@ -56,6 +59,7 @@ public final class Run {
         this.inferredRuns = inferredRuns;
         this.inferred = null;
         this.branch = "";
+        this.isAside = false;
         this.isResuming = new AtomicBoolean(options.isResuming);
         RunningTool tool = RunningTool.current();
         this.enclosing = tool;
@@ -72,6 +76,11 @@ public final class Run {
 
     /** Creates a view of {@code request} for a branch, or for one step of an inferred run. */
     private Run(Run request, String branch, InferredRuns.@Nullable Inferred inferred) {
+        this(request, branch, inferred, request.lane, request.isAside);
+    }
+
+    private Run(Run request, String branch, InferredRuns.@Nullable Inferred inferred, Lane lane, boolean isAside) {
+        this.isAside = isAside;
         this.settings = request.settings;
         this.journals = request.journals;
         this.sessionId = request.sessionId;
@@ -82,7 +91,7 @@ public final class Run {
         this.branch = branch;
         this.enclosing = request.enclosing;
         this.replayer = request.replayer;
-        this.lane = request.lane;
+        this.lane = lane;
         this.scope = inferred == null ? request.scope : inferred.scope;
     }
 
@@ -93,7 +102,40 @@ public final class Run {
     public static Optional<Run> ofEnclosingRecorder() {
         return Optional.ofNullable(RunningTool.current())
                 .map(tool -> new Run(
-                        tool.run().settings, tool.run().journals, tool.info().sessionId(), RunOptions.DEFAULT, null));
+                        tool.run().settings, tool.run().journals, tool.info().sessionId(), RunOptions.DEFAULT, null))
+                .map(run -> new Run(run, "", null, run.lane, true));
+    }
+
+    /**
+     * {@return a request that is made for this one outside its main loop and its tools, such as that of a summarizer} It is
+     * recorded and charged, and is no part of the run's input or identity. This request must come from {@link Recorder#open}.
+     */
+    public Run aside() {
+        if (scope == null) {
+            throw new IllegalStateException("an inferred run has no calls outside its loop; use Recorder.open");
+        }
+        return new Run(
+                this,
+                Lane.ASIDE,
+                null,
+                new Lane(lane.agent(), Objects.requireNonNullElse(lane.parent(), Lane.ASIDE)),
+                true);
+    }
+
+    /** {@return false if this request must bypass the recorder: in a rerun of a recording from 0.2, which left it out} */
+    public boolean isRecorded() {
+        return !isAside || replayer == null || replayer.hasRuns();
+    }
+
+    /**
+     * Notes the user's own text. If the framework adds to it, as retrieval does, resuming and rerunning send this text.
+     *
+     * @param text the message as the application passed it
+     */
+    public void startsWith(String text) {
+        if (scope != null && lane.parent() == null) {
+            scope.prompt = text;
+        }
     }
 
     /**
@@ -138,7 +180,7 @@ public final class Run {
      * @param request the request as it will be sent
      */
     public ModelCall modelCall(ModelRequest request) {
-        return new ModelCall(step(ModelCall.endsWithUser(request)), request);
+        return new ModelCall(step(MaskedRequest.endsWithUser(request)), request);
     }
 
     /**
@@ -237,7 +279,7 @@ public final class Run {
      * @throws StatehouseException if the recorder is strict and the run's end cannot be stored
      */
     public void complete() {
-        if (scope != null && lane.parent() == null) {
+        if (scope != null && lane.parent() == null && !scope.isServed()) {
             scope.release(null);
         }
     }
@@ -248,7 +290,7 @@ public final class Run {
      * @param error the cause
      */
     public void fail(Throwable error) {
-        if (scope != null && lane.parent() == null) {
+        if (scope != null && lane.parent() == null && !scope.isServed()) {
             scope.releaseQuietly(error);
         }
     }
@@ -261,6 +303,16 @@ public final class Run {
             scope().droppedWhen(() -> handle.refersTo(null));
         }
         return this;
+    }
+
+    /** Returns whether to hand the run back instead of making a step. Inside a tool, that would interrupt the tool. */
+    boolean mustHandBack() {
+        return enclosing == null && lane.parent() == null && scope().isDraining();
+    }
+
+    /** Returns the outermost request of this one's run. */
+    Run outermost() {
+        return new Run(this, "", inferred, new Lane(scope().settings.agent(), null), false);
     }
 
     RunScope scope() {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** An event of a run. */
@@ -115,6 +116,18 @@ final class RunEvent {
 
     List<JsonObject> parts() {
         return Trees.objects(payload.getAsJsonObject("message"), "parts");
+    }
+
+    /** Returns the text that the user sent in a {@code user_message}. */
+    String input() {
+        return payload.has("prompt") ? text("prompt") : textOf(payload.getAsJsonObject("message"));
+    }
+
+    static String textOf(JsonObject message) {
+        return Trees.objects(message, "parts").stream()
+                .filter(part -> Trees.text(part, "type").equals("text"))
+                .map(part -> Trees.text(part, "content"))
+                .collect(Collectors.joining());
     }
 
     /** Returns the framework's own form of a response. */

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param attempt 1 at first, and one more each time that the run is resumed
  * @param owner the worker that is running it
  * @param error the masked error of a failed run
+ * @param crashes the number of workers that died while they owned it
+ * @param hold the hold that a paused run waits for
  */
 public record RunInfo(
         String id,
@@ -33,14 +35,16 @@ public record RunInfo(
         @Nullable String version,
         long attempt,
         @Nullable String owner,
-        @Nullable String error) {
+        @Nullable String error,
+        long crashes,
+        @Nullable Hold hold) {
     /** The state of a run. */
     public enum Status {
         /** A live worker owns it. */
         RUNNING,
-        /** It waits for an approval or a reconciliation. */
+        /** It waits for an approval, a reconciliation or the end of a hold. */
         PAUSED,
-        /** It was paused, and can be resumed. */
+        /** It was paused or handed back, and can be resumed. */
         READY,
         /** Its worker's lease has expired. It can be resumed. */
         ABANDONED,
@@ -49,7 +53,11 @@ public record RunInfo(
         /** It threw an exception. It can be resumed. */
         FAILED,
         /** A new message ended it while it was paused or abandoned. */
-        SUPERSEDED;
+        SUPERSEDED,
+        /** It was abandoned three times, and waits for {@link Recorder#retry}. */
+        PARKED,
+        /** It was cancelled. */
+        CANCELLED;
 
         String wireName() {
             return name().toLowerCase(Locale.ROOT);
@@ -83,6 +91,8 @@ public record RunInfo(
                 Trees.textOrNull(stored, "version"),
                 Trees.number(stored, "attempt"),
                 Trees.textOrNull(stored, "owner"),
-                Trees.textOrNull(stored, "error"));
+                Trees.textOrNull(stored, "error"),
+                Trees.number(stored, "crashes"),
+                stored.get("hold") instanceof JsonObject hold ? Hold.of(hold) : null);
     }
 }

@@ -1,30 +1,36 @@
 package io.statehouse.client.runs;
 
-/** Ends a run that must wait for a person. Resume it once {@link Recorder#ready} lists its session. */
+/** Ends a run that must wait for a person. {@link Recorder#serve} resumes it afterwards. */
 public final class RunPausedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
-    private static final int CAUSES_MAX = 16;
 
     /** The reason for a pause. */
     public enum Kind {
         /** A decision on an approval. */
         APPROVAL,
         /** The outcome of a tool call. */
-        OUTCOME_UNKNOWN
+        OUTCOME_UNKNOWN,
+        /** The end of a hold. */
+        HOLD
     }
 
     /** The reason for the pause. */
     private final Kind kind;
 
-    /** The approval's ID or the tool call's key. */
+    /** The approval's ID, the hold's scope or the tool call's key. */
     private final String id;
 
     /** The paused session. */
     private final String sessionId;
 
     RunPausedException(Kind kind, String id, String sessionId, String tool) {
-        super("session " + sessionId + " is paused: " + tool
-                + (kind == Kind.APPROVAL ? " needs the approval " : " has an unknown outcome; reconcile ") + id);
+        super("session " + sessionId + " is paused: "
+                + switch (kind) {
+                    case APPROVAL -> tool + " needs the approval ";
+                    case OUTCOME_UNKNOWN -> tool + " has an unknown outcome; reconcile ";
+                    case HOLD -> "there is a hold on ";
+                }
+                + id);
         this.kind = kind;
         this.id = id;
         this.sessionId = sessionId;
@@ -32,18 +38,20 @@ public final class RunPausedException extends RuntimeException {
 
     /** @param kind the kind as the server names it */
     static RunPausedException of(String kind, String id, String sessionId, String tool) {
-        return new RunPausedException(
-                kind.equals("approval") ? Kind.APPROVAL : Kind.OUTCOME_UNKNOWN, id, sessionId, tool);
+        Kind known = switch (kind) {
+            case "approval" -> Kind.APPROVAL;
+            case "hold" -> Kind.HOLD;
+            default -> Kind.OUTCOME_UNKNOWN;
+        };
+        return new RunPausedException(known, id, sessionId, tool);
     }
 
     /** Returns the pause that an exception wraps, as that of a future does, or else the exception. */
     static Exception causeOf(Exception error) {
-        Throwable cause = error;
-        for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
+        for (Throwable cause : Failures.causes(error)) {
             if (cause instanceof RunPausedException pause) {
                 return pause;
             }
-            cause = cause.getCause();
         }
         return error;
     }
@@ -53,7 +61,7 @@ public final class RunPausedException extends RuntimeException {
         return kind;
     }
 
-    /** {@return the ID of the approval, or the key to pass to {@link io.statehouse.client.Tools#reconcile}} */
+    /** {@return the ID of the approval, the scope of the hold, or the key to pass to {@link io.statehouse.client.Tools#reconcile}} */
     public String id() {
         return id;
     }

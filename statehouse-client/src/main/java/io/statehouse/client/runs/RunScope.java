@@ -25,13 +25,16 @@ final class RunScope {
 
     /** The status in which to leave a run that was acquired and not used, by the status that it had. */
     private static final Map<String, String> STATUS_BEFORE =
-            Map.of("completed", "completed", "paused", "paused", "ready", "paused");
+            Map.of("completed", "completed", "paused", "paused", "ready", "ready", "abandoned", "ready");
 
     final Settings settings;
     final Journal journal;
     final RunOptions options;
     final RunPath path;
     final OpenPauses pauses = new OpenPauses();
+
+    /** The user's own text; empty if the binding does not know it. */
+    volatile String prompt = "";
 
     private final String invocation = UUID.randomUUID().toString();
     private final Worker worker;
@@ -43,6 +46,8 @@ final class RunScope {
     private volatile BooleanSupplier isDropped = () -> false;
     private volatile boolean isStarted;
     private volatile boolean isReleased;
+    private volatile boolean isHandedBack;
+    private volatile boolean isServed;
 
     RunScope(Settings settings, Journal journal, RunOptions options) {
         this.settings = settings;
@@ -63,6 +68,8 @@ final class RunScope {
                 settings.version(),
                 1,
                 worker.id,
+                null,
+                0,
                 null);
     }
 
@@ -76,6 +83,22 @@ final class RunScope {
 
     boolean isReleased() {
         return isReleased;
+    }
+
+    /** Returns whether a {@link RunServer} ends this attempt, instead of the binding. */
+    boolean isServed() {
+        return isServed;
+    }
+
+    /** Returns whether the attempt must end before its next step. */
+    boolean isDraining() {
+        return isHandedBack || journal.owner.runs.isDraining();
+    }
+
+    /** Makes the release leave the run to another worker, even if the application catches the returned exception. */
+    RunHandedBackException handBack() {
+        isHandedBack = true;
+        return new RunHandedBackException(info.id(), journal.sessionId);
     }
 
     void identifyBy(JsonObject digests) {
@@ -138,6 +161,12 @@ final class RunScope {
             }
             journal.owner.defer(journal, 0);
             restart();
+        } catch (Refused refusal) {
+            // Only a refusal that concerns the run itself has a reason. Others, such as a revoked token, fail open.
+            if (!mayBuffer || refusal.details().containsKey("reason")) {
+                throw refusal;
+            }
+            restart();
         }
     }
 
@@ -150,6 +179,23 @@ final class RunScope {
                 }
             }
         }
+    }
+
+    /** Acquires a run that a poll offered. Returns false if another worker was first. */
+    boolean acquireIfReady() {
+        isServed = true;
+        JsonObject response;
+        try {
+            response = settings.calls()
+                    .execute("runs.acquire", Trees.with(acquisition("resume", info.id()), "if_ready", true));
+        } catch (OutcomeUnknown failure) {
+            worker.retire();
+            throw failure;
+        }
+        if (Trees.text(response, "verdict").equals("acquired")) {
+            accept("resume", response);
+        }
+        return isStarted;
     }
 
     private JsonObject awaitKnown(String mode, String known) {
@@ -193,6 +239,11 @@ final class RunScope {
     private void accept(String mode, JsonObject response) {
         String verdict = Trees.text(response, "verdict");
         if (verdict.equals("paused")) {
+            if (!Trees.has(response, "pause")
+                    && response.get("run") instanceof JsonObject held
+                    && held.get("hold") instanceof JsonObject hold) {
+                throw RunPausedException.of("hold", Trees.text(hold, "scope"), journal.sessionId, "");
+            }
             JsonObject pause = response.get("pause") instanceof JsonObject given ? given : new JsonObject();
             throw RunPausedException.of(
                     Trees.text(pause, "kind"), Trees.text(pause, "ref"), journal.sessionId, Trees.text(pause, "tool"));
@@ -200,6 +251,9 @@ final class RunScope {
         JsonObject run = response.getAsJsonObject("run");
         if (verdict.equals("superseded")) {
             throw new RunSupersededException(Trees.text(run, "id"), journal.sessionId);
+        }
+        if (verdict.equals("cancelled")) {
+            throw new RunCancelledException(Trees.text(run, "id"), journal.sessionId);
         }
         boolean isAcquired = verdict.equals("acquired");
         synchronized (journal) {
@@ -233,16 +287,17 @@ final class RunScope {
     /**
      * Commits a model request under this attempt's fence, and starts the run if this is its first.
      *
+     * @param requester further members of the fence: {@code agent} and {@code held_by}
      * @return the response of the write's method; empty if the write was buffered
      * @throws Refused with the reason {@code run_exists} if the run must be acquired instead
      */
-    JsonObject commitRequest(Write write) {
+    JsonObject commitRequest(Write write, JsonObject requester) {
         requireOpen();
         boolean mayBuffer = write.method == null && !settings.isStrict();
         if (mayBuffer && journal.owner.isDown()) {
             return buffer(write);
         }
-        write.options.add("run", isStarted ? fence() : start(false));
+        write.options.add("run", Trees.merge(isStarted ? fence() : start(false), requester));
         try {
             JsonObject response = commit(write);
             own();
@@ -278,9 +333,12 @@ final class RunScope {
         try {
             return journal.commit(write);
         } catch (Refused refusal) {
-            throw refusal.code() == RefusalCode.FENCED && hasReason(refusal, "run_lost")
-                    ? new RunLostException(info.id(), journal.sessionId, refusal)
-                    : refusal;
+            if (refusal.code() != RefusalCode.FENCED || !hasReason(refusal, "run_lost")) {
+                throw refusal;
+            }
+            throw "cancelled".equals(refusal.details().get("cause"))
+                    ? new RunCancelledException(info.id(), journal.sessionId)
+                    : new RunLostException(info.id(), journal.sessionId, refusal);
         }
     }
 
@@ -325,7 +383,7 @@ final class RunScope {
     /** Stops the steps that go on after the attempt has ended, as those of a canceled stream may. */
     void requireOpen() {
         if (isReleased) {
-            throw new RunLostException(info.id(), journal.sessionId, null);
+            throw isHandedBack ? handBack() : new RunLostException(info.id(), journal.sessionId, null);
         }
     }
 
@@ -336,10 +394,17 @@ final class RunScope {
             isReleased = true;
             if (isOwned && (!pauses.isEmpty() || error instanceof RunPausedException)) {
                 sendRelease("paused", null);
+            } else if (isOwned && (isHandedBack || isServedOutage(error))) {
+                sendRelease("ready", null);
             } else if (isOwned) {
                 sendRelease(error == null ? "completed" : "failed", error);
             }
         }
+    }
+
+    /** An outage is no fault of the run, so it stays unfinished if a server will continue it. */
+    private boolean isServedOutage(@Nullable Throwable error) {
+        return error != null && !journal.owner.runs.servers.isEmpty() && Failures.isOutage(error);
     }
 
     private void sendRelease(String status, @Nullable Throwable error) {

@@ -1,11 +1,9 @@
 package io.statehouse.client.runs;
 
 import com.google.gson.JsonElement;
-import io.statehouse.client.Json;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Map;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,16 +20,16 @@ record Settings(
         Map<String, String> labels,
         @Nullable BigDecimal reserve,
         Recorder.Prices prices,
-        UnaryOperator<Json> mask,
+        Mask mask,
         boolean isStrict,
         Duration lease,
         String onMessage,
         @Nullable String version) {
     JsonElement masked(@Nullable Object value) {
-        return Trees.of(mask.apply(value instanceof Json json ? json : Trees.json(Trees.of(value))));
+        return mask.value(value);
     }
 
     String maskedText(String text) {
-        return masked(text).getAsString();
+        return mask.text(text);
     }
 }

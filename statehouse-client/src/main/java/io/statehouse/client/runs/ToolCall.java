@@ -1,6 +1,7 @@
 package io.statehouse.client.runs;
 
 import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import io.statehouse.client.Json;
 import io.statehouse.client.RunHooks;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -23,12 +25,17 @@ final class ToolCall {
     private final String callId;
     private final Json arguments;
     private final JsonElement shownArguments;
-    private final String digest;
+
     private final @Nullable Guard guard;
     private final StepReads reads = new StepReads();
 
     /** The events that go into the next commit. */
     private final List<RunEvent> unsent = new ArrayList<>();
+
+    private String digest;
+
+    /** Whether the call's plan was recorded under {@link Mask#shallow}. */
+    private boolean isShallow;
 
     private String key = "";
     private @Nullable String plan;
@@ -60,6 +67,9 @@ final class ToolCall {
         ToolResult recorded = open();
         if (recorded != null) {
             return recorded;
+        }
+        if (run.mustHandBack()) {
+            throw scope.handBack();
         }
         if (guard == null) {
             return runUnguarded(() -> body.execute(arguments));
@@ -94,24 +104,33 @@ final class ToolCall {
         if (!Trees.of(arguments).isJsonObject()) {
             throw new IllegalArgumentException("they must be a JSON object");
         }
-        return new Arguments(settings, arguments, validator.apply(arguments));
+        return new Arguments(
+                value -> isShallow ? settings.mask().shallow(value) : settings.masked(value),
+                arguments,
+                validator.apply(arguments));
     }
 
     private ToolResult replay(Replayer replayer, Callable<Json> execute) throws Exception {
+        identifyAsPlanned(replayer::isPlanned);
         key = replayer.callKey(digest, Trees.object("call_id", callId, "name", tool, "arguments", shownArguments));
         if (guard != null || !replayer.enterLive(key, tool)) {
             return replayer.recordedOutcome(key, tool);
         }
         ToolResult result = resultOf(execute);
-        replayer.compareResult(key, tool, settings.masked(result.content()));
+        replayer.compareResult(key, tool, shownResult(result.content()), settings.mask());
         return result;
     }
 
     /** Identifies the call. Returns its recorded result or error if the tool must not run again. */
     private @Nullable ToolResult open() {
         scope.requireOpen();
-        scope.acquireForTool(guard != null);
+        if (run.lane.parent() == null) {
+            scope.acquireForTool(guard != null);
+        } else if (guard != null && !scope.isStarted()) {
+            throw new GuardException(tool + " is guarded, so it cannot run before the agent's first model request");
+        }
         synchronized (journal) {
+            identifyAsPlanned(call -> journal.log().plan(call) != null);
             String given = scope.path.plan(run.lane, run.branch, digest);
             if (!journal.isLoaded()
                     || given == null
@@ -139,6 +158,15 @@ final class ToolCall {
         }
     }
 
+    /** A call that release 0.2 planned keeps its key, and so its approval and its record in the ledger. */
+    private void identifyAsPlanned(Predicate<String> isPlanned) {
+        if (!isPlanned.test(digest)) {
+            String released = Digests.ofList(callId, tool, settings.mask().shallow(arguments));
+            isShallow = isPlanned.test(released);
+            digest = isShallow ? released : digest;
+        }
+    }
+
     private ToolResult runUnguarded(Callable<Json> execute) throws Exception {
         append(null);
         ToolResult result;
@@ -148,7 +176,7 @@ final class ToolCall {
             throw OpenPauses.note(run, key, nested);
         } catch (RunLostException lost) {
             throw lost;
-        } catch (Exception error) {
+        } catch (Exception | Error error) {
             stageError(error);
             append(null);
             throw error;
@@ -262,8 +290,19 @@ final class ToolCall {
         }
     }
 
+    /** Masks a result on its own, and then as the message in which the next request holds it. */
+    JsonElement shownResult(Json content) {
+        JsonObject part =
+                Trees.object("type", "tool_call_response", "id", callId, "response", settings.masked(content));
+        JsonObject message = settings.mask().message(Trees.object("role", "tool", "parts", List.of(part)));
+        return Trees.objects(message, "parts").stream()
+                .findFirst()
+                .map(shown -> shown.get("response"))
+                .orElse(JsonNull.INSTANCE);
+    }
+
     ToolResult done(ToolResult result, @Nullable JsonObject finish) {
-        JsonElement masked = settings.masked(result.content());
+        JsonElement masked = shownResult(result.content());
         JsonObject part = Trees.object("type", "tool_call_response", "id", callId, "response", masked);
         JsonObject fields = Trees.object(
                 "message", Trees.object("role", "tool", "parts", List.of(part)),

@@ -87,6 +87,23 @@ final class Trees {
                 : List.of();
     }
 
+    static boolean isText(JsonElement tree) {
+        return tree instanceof JsonPrimitive value && value.isString();
+    }
+
+    static int depth(JsonElement tree) {
+        if (tree instanceof JsonObject object) {
+            return 1
+                    + object.asMap().values().stream()
+                            .mapToInt(Trees::depth)
+                            .max()
+                            .orElse(0);
+        }
+        return tree instanceof JsonArray array
+                ? 1 + array.asList().stream().mapToInt(Trees::depth).max().orElse(0)
+                : 0;
+    }
+
     /** Returns the approximate bytes that a tree takes in memory. */
     static long size(JsonElement tree) {
         long size = BYTES_PER_VALUE;

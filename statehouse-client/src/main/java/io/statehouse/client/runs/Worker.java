@@ -44,6 +44,7 @@ final class Worker {
 
     synchronized void own(RunScope scope) {
         owned.add(scope);
+        scope.journal.owner.runs.add(scope);
         if (!isBeating) {
             isBeating = true;
             var thread = new Thread(this::beat, "statehouse-runs-lease");
@@ -54,6 +55,7 @@ final class Worker {
 
     synchronized void disown(RunScope scope) {
         owned.remove(scope);
+        scope.journal.owner.runs.remove(scope);
     }
 
     /** Gives later runs another worker, so that a run which this one may own without knowing it is eventually abandoned. */

@@ -77,7 +77,7 @@ class JournalsTest {
                 Map.of(),
                 null,
                 (model, usage) -> null,
-                Secrets::mask,
+                new Mask(Secrets::mask),
                 false,
                 Duration.ofSeconds(15),
                 "supersede",

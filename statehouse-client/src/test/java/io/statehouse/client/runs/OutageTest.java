@@ -2,6 +2,7 @@ package io.statehouse.client.runs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.statehouse.client.ClientOptions;
@@ -12,6 +13,7 @@ import io.statehouse.node.EmbeddedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,6 +36,10 @@ class OutageTest {
                 var recorder = Recorder.builder(client, "support")
                         .guard("refund", Guard.perCall())
                         .build()) {
+            List<String> served = new CopyOnWriteArrayList<>();
+            recorder.serve(ServeOptions.DEFAULT, next -> served.add(next.info().sessionId() + ": " + next.input()));
+            Run interrupted = recorder.open("interrupted", RunOptions.DEFAULT);
+            assertThat(interrupted.modelCall(REQUEST).begin()).isNull();
             cluster.stop(1);
             cluster.stop(2);
             Run run = recorder.run("s");
@@ -46,6 +52,10 @@ class OutageTest {
             assertThatThrownBy(() -> run.callTool(
                             "c1", "refund", Json.EMPTY_OBJECT, any -> {}, () -> Json.of(payments.incrementAndGet())))
                     .isInstanceOf(StatehouseException.class);
+            interrupted.fail(catchThrowableOfType(
+                    StatehouseException.class,
+                    () -> interrupted.callTool(
+                            "c2", "refund", Json.EMPTY_OBJECT, any -> {}, () -> Json.of(payments.incrementAndGet()))));
             try (var budgeted =
                     Recorder.builder(client, "support").reserve("0.05").build()) {
                 Run other = budgeted.run("t");
@@ -55,6 +65,7 @@ class OutageTest {
                     List<String> types = new ArrayList<>();
                     new AgentCalls(client).readEvents("s", 0, (event, stored) -> types.add(event.type));
                     assertThat(types).containsExactly("user_message", "llm_request", "llm_response");
+                    assertThat(served).contains("interrupted: hello");
                 });
             }
             assertThat(payments).hasValue(0);

@@ -1,0 +1,148 @@
+package io.statehouse.client.runs;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import io.statehouse.client.Json;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** A model request in the forms in which it is compared and stored. The journal's lock guards it. */
+final class MaskedRequest {
+    private static final int USER_EVENTS_MAX = 50;
+
+    private final Run run;
+    private final Mask mask;
+    private final RunScope scope;
+    private final Journal journal;
+    private final ModelRequest request;
+    private final JsonObject setup;
+    private final List<String> roles;
+    private List<Digests.OfMessage> allDigests = List.of();
+    private List<String> digests = List.of();
+
+    MaskedRequest(Run run, ModelRequest request) {
+        this.run = run;
+        this.mask = run.settings.mask();
+        this.scope = run.scope();
+        this.journal = scope.journal;
+        this.request = request;
+        this.setup = mask.members(Trees.object(
+                "model",
+                request.model(),
+                "system_instructions",
+                request.instructions(),
+                "tool_definitions",
+                request.tools(),
+                "settings",
+                request.settings()));
+        this.roles = request.messages().stream().map(MaskedRequest::role).toList();
+    }
+
+    static boolean endsWithUser(ModelRequest request) {
+        List<Json> messages = request.messages();
+        return !messages.isEmpty() && role(messages.get(messages.size() - 1)).equals("user");
+    }
+
+    private static String role(Json message) {
+        return Trees.text(Trees.of(message).getAsJsonObject(), "role");
+    }
+
+    /** Returns the request in the form of {@link RunLog#request}. */
+    JsonObject whole() {
+        return Trees.with(
+                setup.deepCopy(),
+                "messages",
+                request.messages().stream().map(mask::message).toList());
+    }
+
+    /** Computes the digests that the methods below use, once the log is loaded. Returns that of the whole request. */
+    String digest() {
+        allDigests = request.messages().stream().map(this::messageDigests).toList();
+        digests = allDigests.stream().map(one -> one.in(journal.log())).toList();
+        return Digests.ofList(run.lane.agent(), run.lane.parent(), Digests.of(setup), digests);
+    }
+
+    /** Returns the digests that identify a run which starts with this request. */
+    JsonObject identity() {
+        return RunStart.digests(request.instructions(), roles, allDigests);
+    }
+
+    RunPath.Request compared() {
+        return new RunPath.Request(
+                run.lane, run.branch, Digests.of(setup), digests, Math.max(roles.lastIndexOf("user"), 0));
+    }
+
+    /** Returns the new user messages, and the request as a delta against the lane's previous one. */
+    List<RunEvent> events(String key) {
+        RunLog log = journal.log();
+        String base = log.lastRequest(run.lane);
+        RunEvent previous = log.get(base);
+        boolean isOver = log.has(base + "/response")
+                || (previous != null
+                        && previous.run() != null
+                        && !scope.info().id().equals(previous.run()));
+        Delta delta = Delta.of(log.digests(base), digests, endsWithUser(request) && isOver);
+        List<Integer> input = run.isAside ? List.of() : delta.userInput(roles);
+        List<Integer> users = input.subList(Math.max(input.size() - USER_EVENTS_MAX, 0), input.size());
+        List<RunEvent> events = new ArrayList<>();
+        Set<String> carried = new HashSet<>();
+        for (int position : users) {
+            carried.add(digests.get(position));
+            events.add(run.event(RunEvent.USER_MESSAGE, key + "/user/" + position, userFields(position)));
+        }
+        var added = new JsonArray();
+        String setupDigest = Digests.of(setup);
+        JsonObject fields = Trees.object("base", base, "input", delta.pieces(), "new", added, "setup", setupDigest);
+        if (run.isAside) {
+            fields.addProperty("aside", true);
+        }
+        if (!log.hasSetup(setupDigest)) {
+            fields.add("setups", Trees.object(setupDigest, setup));
+        }
+        RunEvent event = run.event(RunEvent.REQUEST, key, fields)
+                .describedBy(Trees.object("model", setup.get("model")))
+                .after(base + "/response");
+        for (int position : delta.literals()) {
+            String carrier = log.carrier(digests.get(position));
+            if (carrier == null && carried.add(digests.get(position))) {
+                added.add(maskedMessage(position));
+            }
+            event.after(users.contains(position) ? null : carrier);
+        }
+        events.add(event);
+        return events;
+    }
+
+    private JsonObject userFields(int position) {
+        JsonObject message = maskedMessage(position);
+        JsonObject fields = Trees.object("message", message);
+        if (run.lane.parent() == null && position == roles.lastIndexOf("user") && !scope.prompt.isEmpty()) {
+            String sent = RunEvent.textOf(message);
+            String own = mask.text(scope.prompt);
+            // Text that the application has removed from the message, perhaps to redact it, stays out of the log.
+            if (sent.contains(own) && !sent.equals(own)) {
+                fields.addProperty("prompt", own);
+            }
+        }
+        return fields;
+    }
+
+    private JsonObject maskedMessage(int position) {
+        return mask.message(request.messages().get(position));
+    }
+
+    /** Masks each message once per session, although every request repeats it. */
+    private Digests.OfMessage messageDigests(Json message) {
+        return journal.messageDigests.computeIfAbsent(List.of(mask, Digests.ofText(message.text())), hash -> {
+            JsonElement real = Trees.of(message);
+            JsonElement masked = mask.message(message);
+            String name = Digests.of(masked);
+            return masked.equals(real)
+                    ? new Digests.OfMessage(name, name, name)
+                    : new Digests.OfMessage(name, Digests.of(mask.shallow(real)), Digests.of(real));
+        });
+    }
+}

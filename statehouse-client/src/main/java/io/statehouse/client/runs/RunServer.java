@@ -1,0 +1,192 @@
+package io.statehouse.client.runs;
+
+import com.google.gson.JsonObject;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Acquires an agent's ready and abandoned runs and continues them, until it is closed. It keeps the JVM alive. */
+public final class RunServer implements AutoCloseable {
+    /** The cluster's limit on the runs that a poll returns, and on those that it excludes. */
+    static final int POLL_RUNS_MAX = 1_000;
+
+    private static final long BACKOFF_MILLIS = 1_000;
+
+    /** A poll that excludes runs is short, because they may become ready while it waits. */
+    private static final long BUSY_WAIT_MILLIS = 250;
+
+    private final Settings settings;
+    private final Journals journals;
+    private final ServeOptions options;
+    private final Consumer<ServedRun> handler;
+    private final Set<JsonObject> dispatched = ConcurrentHashMap.newKeySet();
+    private final Semaphore slots;
+    private final CountDownLatch closing = new CountDownLatch(1);
+
+    private RunServer(Settings settings, Journals journals, ServeOptions options, Consumer<ServedRun> handler) {
+        this.settings = settings;
+        this.journals = journals;
+        this.options = options;
+        this.handler = handler;
+        this.slots = new Semaphore(options.concurrency);
+    }
+
+    static RunServer start(Settings settings, Journals journals, ServeOptions options, Consumer<ServedRun> handler) {
+        if (options.isSameVersion && settings.version() == null) {
+            throw new IllegalArgumentException("sameVersion needs a version; set one with Recorder.Builder.version");
+        }
+        if (journals.isClosed()) {
+            throw new IllegalStateException("the recorder is closed");
+        }
+        var server = new RunServer(settings, journals, options, handler);
+        journals.runs.servers.add(server);
+        var thread = new Thread(server::poll, "statehouse-runs-poll");
+        thread.setDaemon(false);
+        thread.start();
+        return server;
+    }
+
+    /**
+     * Stops acquiring runs, and hands all the recorder's runs back at their next step. Those that the application called
+     * directly throw {@link RunHandedBackException}. A run whose step outlasts the grace period is handed back during it.
+     * Call this before closing the client, and not from a callback.
+     */
+    @Override
+    public synchronized void close() {
+        if (isClosing()) {
+            return;
+        }
+        closing.countDown();
+        long deadline = System.nanoTime() + options.gracePeriod.toNanos();
+        try {
+            if (slots.tryAcquire(options.concurrency, options.gracePeriod.toNanos(), TimeUnit.NANOSECONDS)) {
+                journals.runs.awaitNone(deadline);
+            }
+        } catch (InterruptedException impatient) {
+            Thread.currentThread().interrupt();
+        } finally {
+            journals.runs.list().forEach(scope -> scope.releaseQuietly(scope.handBack()));
+            journals.runs.servers.remove(this);
+        }
+    }
+
+    boolean isClosing() {
+        return closing.getCount() == 0;
+    }
+
+    private void poll() {
+        boolean isFailing = false;
+        while (!isClosing()) {
+            try {
+                if (slots.tryAcquire(BUSY_WAIT_MILLIS, TimeUnit.MILLISECONDS)) {
+                    slots.release();
+                    offers().forEach(this::dispatch);
+                    isFailing = false;
+                }
+            } catch (InterruptedException | IllegalStateException clientClosed) {
+                journals.runs.servers.remove(this);
+                return;
+            } catch (RuntimeException failure) {
+                Journals.LOG.log(
+                        isFailing || isClosing() ? Level.DEBUG : Level.WARNING,
+                        "polling for runs of " + settings.agent() + " failed; retrying: " + failure.getMessage());
+                isFailing = true;
+                backOff();
+            }
+        }
+    }
+
+    private List<RunInfo> offers() {
+        // A run that this process still executes is offered if its lease has lapsed.
+        List<JsonObject> busy = Stream.concat(
+                        dispatched.stream(), journals.runs.list().stream().map(scope -> reference(scope.info())))
+                .distinct()
+                .limit(POLL_RUNS_MAX)
+                .toList();
+        JsonObject request = Trees.object("agent", settings.agent(), "exclude", busy, "limit", options.concurrency);
+        request.addProperty("version", options.isSameVersion ? settings.version() : null);
+        request.addProperty("wait_ms", busy.isEmpty() ? RunScope.WAIT_MILLIS : BUSY_WAIT_MILLIS);
+        return Trees.objects(settings.calls().query("runs.poll", request), "runs").stream()
+                .map(RunInfo::of)
+                .toList();
+    }
+
+    private void dispatch(RunInfo offered) {
+        if (isClosing() || !slots.tryAcquire()) {
+            return;
+        }
+        dispatched.add(reference(offered));
+        var thread = new Thread(
+                () -> {
+                    try {
+                        serve(offered);
+                    } finally {
+                        dispatched.remove(reference(offered));
+                        slots.release();
+                    }
+                },
+                "statehouse-run-" + offered.id());
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void serve(RunInfo offered) {
+        RunOptions named =
+                RunOptions.DEFAULT.runId(offered.id()).labels(offered.labels()).resuming();
+        var run = new Run(settings, journals, offered.sessionId(), named, null);
+        RunScope scope = run.scope();
+        try {
+            if (scope.acquireIfReady()) {
+                if (isClosing()) {
+                    throw scope.handBack();
+                }
+                handler.accept(new ServedRun(run));
+                scope.release(null);
+            }
+        } catch (Throwable failure) {
+            end(scope, failure);
+        }
+    }
+
+    private void end(RunScope scope, Throwable failure) {
+        boolean isExpected = Failures.causes(failure).stream()
+                .anyMatch(cause -> cause instanceof RunPausedException || cause instanceof RunLostException);
+        boolean isOfferedAgain = !scope.isStarted() || Failures.isOutage(failure);
+        try {
+            if (!isExpected) {
+                Journals.LOG.log(
+                        Level.WARNING,
+                        "serving run " + scope.info().id() + " failed: "
+                                + settings.maskedText(RunEvent.errorText(failure)));
+                if (!isOfferedAgain) {
+                    options.onError.accept(scope.info(), failure);
+                }
+            }
+        } catch (RuntimeException callbackFailure) {
+            Journals.LOG.log(Level.ERROR, "the error callback failed", callbackFailure);
+        } finally {
+            scope.releaseQuietly(failure);
+        }
+        if (isOfferedAgain) {
+            backOff();
+        }
+    }
+
+    private void backOff() {
+        try {
+            var unused = closing.await(BACKOFF_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static JsonObject reference(RunInfo run) {
+        return Trees.object("session_id", run.sessionId(), "id", run.id());
+    }
+}

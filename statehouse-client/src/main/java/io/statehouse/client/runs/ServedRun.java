@@ -1,0 +1,80 @@
+package io.statehouse.client.runs;
+
+import com.google.gson.JsonObject;
+import io.statehouse.client.Json;
+import java.util.List;
+
+/** For bindings: a run that a {@link RunServer} has acquired, with the recorded input from which to continue it. */
+public final class ServedRun {
+    private final Run run;
+    private final RunScope scope;
+    private final JsonObject request;
+    private final String input;
+
+    ServedRun(Run run) {
+        this.run = run;
+        this.scope = run.scope();
+        synchronized (scope.journal) {
+            RunLog log = scope.journal.log();
+            RunEvent first = log.ofType(RunEvent.REQUEST).stream()
+                    .filter(event ->
+                            info().id().equals(event.run()) && event.lane().equals(run.lane))
+                    .findFirst()
+                    .orElseThrow(this::withoutInput);
+            this.request = log.request(first);
+            List<JsonObject> messages = Trees.objects(request, "messages");
+            int position = messages.stream()
+                    .map(message -> Trees.text(message, "role"))
+                    .toList()
+                    .lastIndexOf("user");
+            if (position < 0 || Placeholders.occurIn(messages.get(position))) {
+                throw withoutInput();
+            }
+            RunEvent sent = log.get(first.key() + "/user/" + position);
+            this.input = sent == null ? RunEvent.textOf(messages.get(position)) : sent.input();
+        }
+    }
+
+    /** {@return the request through which to pass the steps} The server ends it when the handler returns. */
+    public Run run() {
+        return run;
+    }
+
+    /** {@return the run, with its labels and context} */
+    public RunInfo info() {
+        return scope.info();
+    }
+
+    /** {@return the text of the user's message, masked} */
+    public String input() {
+        return input;
+    }
+
+    /** {@return the run's first model request, masked, with its {@code system_instructions}, {@code messages} and {@code settings}} */
+    public Json firstRequest() {
+        return Trees.json(request);
+    }
+
+    /**
+     * Checks that the result is still this worker's to deliver.
+     *
+     * @throws RunLostException if the run was cancelled, handed back or taken over during its last step
+     */
+    public void requireOwned() {
+        scope.requireOpen();
+        RunInfo own = info();
+        RunInfo now = RunInfo.of(
+                run.settings.calls().query("runs.get", Trees.object("session_id", own.sessionId(), "id", own.id())));
+        if (now.status() == RunInfo.Status.CANCELLED) {
+            throw new RunCancelledException(own.id(), own.sessionId());
+        }
+        if (now.attempt() != own.attempt() || now.status() == RunInfo.Status.SUPERSEDED) {
+            throw new RunLostException(own.id(), own.sessionId(), null);
+        }
+    }
+
+    private IllegalStateException withoutInput() {
+        return new IllegalStateException(
+                "the input of run " + scope.info().id() + " was not recorded; resume it by sending its message again");
+    }
+}
