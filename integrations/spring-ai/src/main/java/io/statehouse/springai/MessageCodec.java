@@ -33,6 +33,10 @@ final class MessageCodec {
     private MessageCodec() {}
 
     static Json encode(Message message) {
+        return encode(message, message.getMetadata());
+    }
+
+    static Json encode(Message message, Map<String, ?> givenMetadata) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("type", message.getMessageType().getValue());
         putIfAny(fields, "text", message.getText());
@@ -54,7 +58,7 @@ final class MessageCodec {
                     "responses",
                     results.getResponses().stream().map(MessageCodec::encode).toList());
         }
-        Map<String, Object> metadata = new LinkedHashMap<>(message.getMetadata());
+        Map<String, Object> metadata = new LinkedHashMap<>(givenMetadata);
         metadata.remove(TYPE_IN_METADATA);
         putIfAny(fields, "metadata", PlainValues.of(metadata));
         // Parts are stored only if the other fields lose something, so most messages keep the format of Spring AI 2.0.

@@ -74,10 +74,13 @@ final class RecordedTool implements ToolCallback {
             if (original != null && failure.equals(original.getCause())) {
                 throw original;
             }
-            throw failure instanceof RuntimeException unchecked
-                    ? unchecked
-                    : new ToolExecutionException(getToolDefinition(), failure);
+            throw RecordedTool.<RuntimeException>unchanged(failure);
         }
+    }
+
+    @SuppressWarnings("unchecked") // A tool in Kotlin can throw a checked exception that it does not declare.
+    private static <T extends Exception> RuntimeException unchanged(Exception failure) throws T {
+        throw (T) failure;
     }
 
     /** Spring AI adds no defaults, so the arguments stay as they are. */

@@ -3,6 +3,7 @@ package io.statehouse.springai;
 import io.statehouse.client.Json;
 import io.statehouse.client.runs.ModelReply;
 import io.statehouse.client.runs.ModelRequest;
+import io.statehouse.client.runs.Placeholders;
 import io.statehouse.client.runs.Usage;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,6 +28,9 @@ import org.springframework.ai.tool.definition.ToolDefinition;
 
 /** Converts Spring AI's prompts and responses to the framework-neutral form of recorded runs. */
 final class RunMessages {
+    /** The levels that a message and its event add around a tool call's arguments. */
+    private static final int ENCLOSING_LEVELS = 16;
+
     private RunMessages() {}
 
     static ModelRequest request(ChatClientRequest request) {
@@ -68,7 +72,7 @@ final class RunMessages {
         return new ModelRequest(Objects.toString(options.getModel(), ""), system, messages, tools, settings);
     }
 
-    static ModelReply reply(@Nullable ChatResponse given) {
+    static ModelReply reply(@Nullable ChatResponse given, Usage usage) {
         ChatResponse response = given == null ? new ChatResponse(List.of()) : given;
         List<Json> parts = new ArrayList<>();
         List<Json> generations = new ArrayList<>();
@@ -76,23 +80,21 @@ final class RunMessages {
             parts.addAll(parts(generation.getOutput()));
             generations.add(object(
                     "message",
-                    MessageCodec.encode(generation.getOutput()),
+                    stored(generation.getOutput(), true),
                     "finish_reason",
                     generation.getMetadata().getFinishReason()));
         }
         String model = Objects.toString(response.getMetadata().getModel(), "");
-        var tokens = response.getMetadata().getUsage();
-        var usage = new Usage(
-                count(tokens.getPromptTokens()),
-                count(tokens.getCompletionTokens()),
-                count(tokens.getCacheReadInputTokens()),
-                count(tokens.getCacheWriteInputTokens()));
+
         return new ModelReply(
                 message("assistant", parts), object("model", model, "generations", generations), model, usage);
     }
 
     /** Rebuilds a response from the native form of {@link #reply}. It has no usage, because no tokens were spent. */
     static ChatResponse restore(Json nativeForm) {
+        if (nativeForm.toJava() instanceof String placeholder) {
+            throw new IllegalStateException("the response cannot be rerun: " + placeholder);
+        }
         Map<String, @Nullable Object> fields = nativeForm.toMap();
         if (!fields.containsKey("generations")) {
             throw new IllegalStateException(
@@ -118,10 +120,14 @@ final class RunMessages {
         return content.toJava() instanceof String text ? text : content.text();
     }
 
-    /** Parses the arguments of a tool call. Text that is not JSON stays a string. */
+    /** Parses the arguments of a tool call. Text that is not JSON, or is nested too deeply, stays a string. */
     static Json arguments(@Nullable String text) {
+        if (text == null || text.isBlank()) {
+            return Json.EMPTY_OBJECT;
+        }
         try {
-            return text == null || text.isBlank() ? Json.EMPTY_OBJECT : Json.parse(text);
+            var unused = Json.parse("[".repeat(ENCLOSING_LEVELS) + text + "]".repeat(ENCLOSING_LEVELS));
+            return Json.parse(text);
         } catch (IllegalArgumentException invalid) {
             return Json.of(text);
         }
@@ -129,7 +135,7 @@ final class RunMessages {
 
     /** Works on the stored form, which has reasoning parts under Spring AI 2.1 without linking to their classes. */
     static List<Json> parts(Message message) {
-        Map<String, @Nullable Object> stored = MessageCodec.encode(message).toMap();
+        Map<String, @Nullable Object> stored = stored(message, false).toMap();
         List<Json> parts = new ArrayList<>();
         for (Map<?, ?> part : MessageCodec.<Map<?, ?>>all(stored, "parts", part -> part)) {
             if ("reasoning".equals(part.get("type"))) {
@@ -183,7 +189,23 @@ final class RunMessages {
         return Json.of(fields);
     }
 
-    private static long count(@Nullable Number tokens) {
-        return tokens == null ? 0 : tokens.longValue();
+    private static Json stored(Message message, boolean hasMetadata) {
+        try {
+            return MessageCodec.encode(message, hasMetadata ? RecordedMetadata.of(message) : Map.of());
+        } catch (RuntimeException failure) {
+            // The tool calls remain, because guarded calls are identified by their plan.
+            return object(
+                    "type",
+                    message.getMessageType().getValue(),
+                    "text",
+                    Placeholders.of(
+                            "converting the message threw " + failure.getClass().getSimpleName()),
+                    "toolCalls",
+                    message instanceof AssistantMessage answer
+                            ? answer.getToolCalls().stream()
+                                    .map(MessageCodec::encode)
+                                    .toList()
+                            : null);
+        }
     }
 }

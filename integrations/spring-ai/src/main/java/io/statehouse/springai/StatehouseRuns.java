@@ -7,7 +7,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.springframework.ai.chat.client.ChatClient;
+import org.springframework.ai.chat.model.ChatModel;
 import org.springframework.ai.support.ToolCallbacks;
 import org.springframework.ai.tool.ToolCallback;
 import org.springframework.ai.tool.ToolCallbackProvider;
@@ -34,8 +36,18 @@ public final class StatehouseRuns {
     }
 
     /**
-     * Makes a chat client without a recorder apply the guards of the run whose tool calls it. A request that has such a
-     * guarded tool is recorded as a subagent of that run; any other request is unchanged. The auto-configured
+     * {@return a worker that continues the agent's unfinished runs} Declare it as a bean, or call {@link ChatWorker#start}.
+     *
+     * @param chat a chat client from {@link #install}
+     * @param recorder its recorder
+     */
+    public static ChatWorker serve(ChatClient chat, Recorder recorder) {
+        return new ChatWorker(chat, recorder);
+    }
+
+    /**
+     * Makes a chat client without a recorder part of the run whose tool or advisor calls it: its requests are then recorded,
+     * charged and guarded. Requests outside recorded runs are unchanged. The auto-configured
      * {@link ChatClient.Builder} does this already.
      *
      * @param builder the chat client's builder
@@ -43,6 +55,29 @@ public final class StatehouseRuns {
      */
     public static ChatClient.Builder inheritGuards(ChatClient.Builder builder) {
         return builder.defaultAdvisors(new ToolWrappingAdvisor(null), new RecordingAdvisor(true));
+    }
+
+    /**
+     * {@return a model for tools and advisors to call directly} Its calls inside a recorded run are recorded and charged, and
+     * others are unchanged.
+     *
+     * @param model the model
+     */
+    public static ChatModel recorded(ChatModel model) {
+        return new RecordedModel(model);
+    }
+
+    /**
+     * Makes an advisor's model calls part of its request's run, on any thread. An advisor needs this only on its own threads,
+     * and in a stream after the first model request.
+     *
+     * @param <T> the type of the result
+     * @param context the context of the advisor's request or response
+     * @param body calls a client from {@link #inheritGuards} or a model from {@link #recorded}
+     * @return the result of {@code body}
+     */
+    public static <T> T within(Map<String, ?> context, Supplier<T> body) {
+        return context.get(Turn.CONTEXT_KEY) instanceof Turn turn ? CurrentRequest.within(turn, body) : body.get();
     }
 
     /**

@@ -2,6 +2,9 @@ package io.statehouse.springai;
 
 import io.statehouse.client.runs.GuardException;
 import io.statehouse.client.runs.Recorder;
+import io.statehouse.client.runs.RunLostException;
+import io.statehouse.client.runs.RunPausedException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +28,7 @@ import reactor.core.publisher.Mono;
 final class ToolWrappingAdvisor implements CallAdvisor, StreamAdvisor {
     private final @Nullable Recorder recorder;
 
-    /** @param recorder null to use that of the enclosing run, if it guards one of the request's tools */
+    /** @param recorder null to use that of the enclosing run, if there is one */
     ToolWrappingAdvisor(@Nullable Recorder recorder) {
         this.recorder = recorder;
     }
@@ -38,8 +41,10 @@ final class ToolWrappingAdvisor implements CallAdvisor, StreamAdvisor {
         }
         ChatClientResponse response;
         try {
-            response = requireNoGuardedCall(turn, chain.nextCall(wrap(turn, request, chain.getCallAdvisors())));
-        } catch (RuntimeException | Error failure) {
+            response = unwrap(
+                    turn,
+                    CurrentRequest.within(turn, () -> chain.nextCall(wrap(turn, request, chain.getCallAdvisors()))));
+        } catch (Throwable failure) {
             turn.run.fail(failure);
             throw failure;
         }
@@ -57,23 +62,28 @@ final class ToolWrappingAdvisor implements CallAdvisor, StreamAdvisor {
             }
             return Flux.usingWhen(
                     Mono.just(turn.run),
-                    run -> chain.nextStream(wrap(turn, request, chain.getStreamAdvisors()))
-                            .map(response -> requireNoGuardedCall(turn, response)),
-                    run -> RecordingAdvisor.blocking(run::complete),
-                    (run, failure) -> RecordingAdvisor.blocking(() -> run.fail(failure)),
-                    run -> RecordingAdvisor.blocking(
-                            () -> run.fail(new CancellationException("the stream was canceled"))));
+                    run -> CurrentRequest.preparing(
+                                    turn, chain.nextStream(wrap(turn, request, chain.getStreamAdvisors())))
+                            .map(response -> unwrap(turn, response))
+                            .onErrorMap(ToolWrappingAdvisor::ownCause),
+                    run -> ModelStep.blocking(run::complete),
+                    (run, failure) -> ModelStep.blocking(() -> run.fail(failure)),
+                    run -> ModelStep.blocking(() -> run.fail(new CancellationException("the stream was canceled"))));
         });
     }
 
     private @Nullable Turn start(ChatClientRequest request, List<? extends Advisor> advisors) {
-        boolean isStarted = request.context().containsKey(Turn.CONTEXT_KEY);
         if (recorder == null) {
-            boolean hasRecorder = advisors.stream()
-                    .anyMatch(one -> one instanceof ToolWrappingAdvisor other && other.recorder != null);
-            return isStarted || hasRecorder ? null : Turn.inherit(request);
+            // A builder can get these advisors twice, and an advisor can pass its own request's context on to a
+            // summarizer.
+            List<ToolWrappingAdvisor> all = advisors.stream()
+                    .filter(ToolWrappingAdvisor.class::isInstance)
+                    .map(ToolWrappingAdvisor.class::cast)
+                    .toList();
+            boolean hasRecorder = all.stream().anyMatch(one -> one.recorder != null);
+            return hasRecorder || all.indexOf(this) > 0 ? null : Turn.inherit(request);
         }
-        if (isStarted) {
+        if (request.context().containsKey(Turn.CONTEXT_KEY)) {
             throw new GuardException("StatehouseRuns.install was applied twice to this chat client; apply it once");
         }
         return Turn.start(recorder, request);
@@ -100,8 +110,25 @@ final class ToolWrappingAdvisor implements CallAdvisor, StreamAdvisor {
         return wrapped.build();
     }
 
+    /** Each {@code BaseAdvisor} wraps a stream's errors, but the application must be able to catch a pause or a lost run. */
+    private static Throwable ownCause(Throwable failure) {
+        Throwable cause = failure;
+        while (cause instanceof IllegalStateException && cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return cause instanceof RunPausedException || cause instanceof RunLostException ? cause : failure;
+    }
+
+    private static ChatClientResponse unwrap(Turn turn, ChatClientResponse response) {
+        requireNoGuardedCall(turn, response);
+        var context = new HashMap<>(response.context());
+        context.remove(Turn.CONTEXT_KEY);
+        context.remove(Turn.SERVED);
+        return new ChatClientResponse(response.chatResponse(), context);
+    }
+
     /** A call that leaves the loop, as under a confirmation policy, would be run by the application without its guard. */
-    private static ChatClientResponse requireNoGuardedCall(Turn turn, ChatClientResponse response) {
+    private static void requireNoGuardedCall(Turn turn, ChatClientResponse response) {
         for (AssistantMessage.ToolCall call : Turn.calls(response.chatResponse())) {
             if (turn.run.guardedTools().contains(call.name())) {
                 throw new GuardException(
@@ -109,7 +136,6 @@ final class ToolWrappingAdvisor implements CallAdvisor, StreamAdvisor {
                                 + " without running it, so its guard cannot apply; use Guard.approval instead of a confirmation policy");
             }
         }
-        return response;
     }
 
     @Override

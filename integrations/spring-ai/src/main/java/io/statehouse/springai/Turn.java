@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.ai.chat.client.ChatClientRequest;
 import org.springframework.ai.chat.messages.AssistantMessage;
@@ -27,12 +28,19 @@ final class Turn {
     static final String LABELS = "statehouse_labels";
     static final String RUN_ID = "statehouse_run_id";
     static final String CONTEXT = "statehouse_context";
+    static final String SERVED = "statehouse_served";
     static final String CONTEXT_KEY = "statehouse_turn";
 
     final Run run;
 
+    /** Null unless a {@link ChatWorker} made the request. */
+    final @Nullable RestoredPrompt restored;
+
     /** Whether the chat client has no recorder of its own. */
     final boolean isInherited;
+
+    /** Whether a stream has made its first model request or sent its first signal. */
+    volatile boolean isPrepared;
 
     /** The calls of the last response. Spring AI does not pass a tool its call's ID. */
     private final List<Planned> planned = new ArrayList<>();
@@ -55,12 +63,17 @@ final class Turn {
         }
     }
 
-    private Turn(Run run, boolean isInherited) {
+    private Turn(Run run, boolean isInherited, @Nullable RestoredPrompt restored) {
+        this.restored = restored;
         this.run = run;
         this.isInherited = isInherited;
     }
 
     static Turn start(Recorder recorder, ChatClientRequest request) {
+        if (request.context().get(SERVED) instanceof RestoredPrompt prompt && prompt.recorder.equals(recorder)) {
+            prompt.served.run().startsWith(prompt.served.input());
+            return new Turn(prompt.served.run(), false, prompt);
+        }
         Object given = request.context().get(SESSION_ID);
         // A chat client that a tool calls is a subagent in that tool's session.
         String sessionId =
@@ -70,14 +83,21 @@ final class Turn {
                     + " add .advisors(StatehouseRuns.session(id))");
         }
         String session = sessionId == null ? UUID.randomUUID().toString() : sessionId;
-        return new Turn(recorder.open(session, options(request.context())), false);
+        Run run = recorder.open(session, options(request.context()));
+        run.startsWith(Objects.toString(request.prompt().getUserMessage().getText(), ""));
+        return new Turn(run, false, null);
     }
 
-    /** Returns a subagent's turn if the request has a tool that an enclosing run guards. */
+    /** Returns the turn of a request that a tool or an advisor makes inside a recorded run. */
     static @Nullable Turn inherit(ChatClientRequest request) {
-        return Run.ofEnclosingRecorder()
-                .filter(run -> tools(request).stream().map(RecordedTool::name).anyMatch(run.guardedTools()::contains))
-                .map(run -> new Turn(run, true))
+        Predicate<Run> needsGuard = run -> tools(request).stream()
+                .filter(tool -> !(tool instanceof RecordedTool))
+                .map(RecordedTool::name)
+                .anyMatch(run.guardedTools()::contains);
+        return CurrentRequest.nestedRun()
+                .filter(needsGuard.or(Run::isRecorded))
+                .or(() -> Run.ofEnclosingRecorder().filter(needsGuard))
+                .map(run -> new Turn(run, true, null))
                 .orElse(null);
     }
 
