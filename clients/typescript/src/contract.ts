@@ -889,7 +889,7 @@ export type LiftedHold = {
 export type ListHolds = {
 };
 
-/** A hold. */
+/** A hold, with the person who set it. */
 export type HoldInfo = {
   readonly scope: string;
   readonly reason: string | null;

@@ -817,7 +817,7 @@ class ListHolds(TypedDict):
     """Lists all holds by scope."""
 
 class HoldInfo(TypedDict):
-    """A hold."""
+    """A hold, with the person who set it."""
     scope: str
     reason: str | None
     by: str | None

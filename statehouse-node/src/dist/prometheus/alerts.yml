@@ -176,3 +176,31 @@ groups:
         annotations:
           summary: "No drill of {{ or $labels.cluster $labels.job }}'s archive has passed in eight days"
           action: "Run statehoused drill on another machine, or check the output of its timer or CronJob."
+      - alert: StatehouseRunsParked
+        expr: max by (job, cluster) (statehouse_runs_parked and on (job, cluster, instance) statehouse_raft_role{role="LEADER"} == 1) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ or $labels.cluster $labels.job }} has runs that crashed three workers"
+          action: "statehousectl doctor names them. Fix the cause, then use runs retry or runs cancel."
+      - alert: StatehouseRunsAbandoned
+        expr: max by (job, cluster) (statehouse_runs_abandoned and on (job, cluster, instance) statehouse_raft_role{role="LEADER"} == 1) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ or $labels.cluster $labels.job }} has runs that no worker took over after a crash"
+          action: "statehousectl doctor names the agent. Start a worker that serves it, or cancel the runs."
+      - alert: StatehouseRunsUnserved
+        expr: max by (job, cluster) (statehouse_runs_unserved and on (job, cluster, instance) statehouse_raft_role{role="LEADER"} == 1) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ or $labels.cluster $labels.job }} has ready runs that no worker takes"
+          action: "statehousectl doctor names the agent. Start a worker that serves it, or raise its concurrency."
+      - alert: StatehouseApprovalsUnused
+        expr: max by (job, cluster) (statehouse_approvals_unused and on (job, cluster, instance) statehouse_raft_role{role="LEADER"} == 1) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ or $labels.cluster $labels.job }} has approvals that were granted but not executed"
+          action: "statehousectl doctor names them. Resume their runs before they expire, or check for a hold."

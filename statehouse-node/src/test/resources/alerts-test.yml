@@ -93,3 +93,21 @@ tests:
         exp_samples:
           - { labels: '{alertname="StatehouseArchiveBaseOld", cluster="a"}', value: 1 }
           - { labels: '{alertname="StatehouseArchiveNotDrilled", cluster="a"}', value: 1 }
+  - name: stalled work alerts by the leader's count, not by that of a stale follower
+    interval: 1m
+    input_series:
+      - { series: 'statehouse_raft_role{job="statehouse", cluster="a", instance="a1", role="LEADER"}', values: 1x20 }
+      - { series: 'statehouse_runs_parked{job="statehouse", cluster="a", instance="a1"}', values: 1x20 }
+      - { series: 'statehouse_runs_abandoned{job="statehouse", cluster="a", instance="a1"}', values: 1x20 }
+      - { series: 'statehouse_runs_unserved{job="statehouse", cluster="a", instance="a1"}', values: 1x20 }
+      - { series: 'statehouse_approvals_unused{job="statehouse", cluster="a", instance="a1"}', values: 1x20 }
+      - { series: 'statehouse_raft_role{job="statehouse", cluster="b", instance="b1", role="LEADER"}', values: 0x20 }
+      - { series: 'statehouse_runs_parked{job="statehouse", cluster="b", instance="b1"}', values: 1x20 }
+      - { series: 'statehouse_runs_abandoned{job="statehouse", cluster="b", instance="b1"}', values: 1x20 }
+      - { series: 'statehouse_runs_unserved{job="statehouse", cluster="b", instance="b1"}', values: 1x20 }
+      - { series: 'statehouse_approvals_unused{job="statehouse", cluster="b", instance="b1"}', values: 1x20 }
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname=~"Statehouse(Runs|Approvals).*", alertstate="firing"})
+        eval_time: 18m
+        exp_samples:
+          - { labels: '{cluster="a"}', value: 4 }

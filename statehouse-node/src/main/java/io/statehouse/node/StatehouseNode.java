@@ -8,6 +8,7 @@ import io.statehouse.node.admin.NamespaceService;
 import io.statehouse.node.admin.TokenService;
 import io.statehouse.node.admin.VerifyService;
 import io.statehouse.node.agent.AgentEngine;
+import io.statehouse.node.agent.run.RunAttention;
 import io.statehouse.node.agent.session.Reducers;
 import io.statehouse.node.archive.ArchiveStores;
 import io.statehouse.node.caller.AccessPolicy;
@@ -187,6 +188,9 @@ public final class StatehouseNode implements AutoCloseable {
     private void observe(BuildInfo build, DiskGauge gauge) {
         metrics.showBuild(build.version(), build.gitSha());
         metrics.watchLog(log);
+        RunAttention.Reader reader = query -> log.query(machine -> query.apply(machine.view()));
+        metrics.watchRuns(
+                log, namespace -> RunAttention.count(namespace, log.logTime().millis(), reader));
         NodeArchive archive = config.archive();
         metrics.watchArchive(log, archive == null ? null : archive.baseInterval());
         metrics.watchDisk(

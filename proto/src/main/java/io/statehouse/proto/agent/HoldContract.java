@@ -34,7 +34,7 @@ public final class HoldContract {
     /** Lists all holds by scope. */
     public record ListHolds() {}
 
-    /** A hold. */
+    /** A hold, with the person who set it. */
     public record HoldInfo(
             String scope, @Nullable String reason, @Nullable String by, String setAt) {}
 

@@ -13,6 +13,7 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.statehouse.proto.agent.RunControlContract.AttentionCounts;
 import io.statehouse.raft.NotReady;
 import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.statemachine.command.KeyOperation;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +56,7 @@ public final class NodeMetrics implements AutoCloseable {
     private volatile @Nullable ClusterMetrics cluster;
     private volatile @Nullable ArchiveMetrics archive;
     private volatile @Nullable NamespaceMetrics namespaces;
+    private volatile @Nullable RunMetrics runs;
 
     public NodeMetrics() {
         new UptimeMetrics().bindTo(registry);
@@ -151,6 +154,11 @@ public final class NodeMetrics implements AutoCloseable {
         namespaces = new NamespaceMetrics(log);
     }
 
+    /** Registers the metrics of stalled runs, given a function that counts those of one namespace. */
+    public void watchRuns(ReplicatedLog log, Function<String, AttentionCounts> counter) {
+        runs = new RunMetrics(registry, log, counter);
+    }
+
     /** Registers the metrics of the continuous backup. The interval is null if the node has no archive. */
     public void watchArchive(ReplicatedLog log, @Nullable Duration baseInterval) {
         archive = new ArchiveMetrics(registry, log, baseInterval);
@@ -224,6 +232,10 @@ public final class NodeMetrics implements AutoCloseable {
 
     /** Returns all metrics that do not name a namespace, in the Prometheus text format. */
     public String scrape() {
+        RunMetrics stalled = runs;
+        if (stalled != null) {
+            stalled.refresh();
+        }
         ClusterMetrics watched = cluster;
         if (watched != null) {
             watched.refresh();

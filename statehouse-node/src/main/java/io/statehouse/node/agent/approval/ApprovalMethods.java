@@ -3,6 +3,7 @@ package io.statehouse.node.agent.approval;
 import io.statehouse.node.agent.method.ContractCodec;
 import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.Keyspace;
 import io.statehouse.node.agent.method.Method;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.session.Recording;
@@ -106,7 +107,7 @@ public final class ApprovalMethods {
     }
 
     /** Returns the status of an approval, or null if it was never requested. */
-    public static @Nullable ApprovalStatus status(MethodCall call, StateView view, String id) {
+    public static @Nullable ApprovalStatus status(Keyspace call, StateView view, String id) {
         StoredApproval approval = StoredApproval.find(view, call.namespace(), id);
         return approval == null ? null : status(approval);
     }

@@ -5,7 +5,6 @@ import io.statehouse.node.decision.Decisions;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
-import io.statehouse.node.reserved.SharedAgents;
 import io.statehouse.node.service.ReadPoint;
 import io.statehouse.proto.agent.AgentMethod.None;
 import io.statehouse.statemachine.Agent;
@@ -40,7 +39,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The context of one method call: its reads, its commits and its deadline. */
-public final class MethodCall {
+public final class MethodCall implements Keyspace {
     /** A wait reserves the caller's remaining time divided by this number for the response. */
     private static final int WAIT_MARGIN = 10;
 
@@ -78,10 +77,6 @@ public final class MethodCall {
         return agent(agent.agentId()).key(name);
     }
 
-    public Agent agent(String agentId) {
-        return SharedAgents.agent(request.timeline(), request.namespace(), agentId);
-    }
-
     public CallContext caller() {
         return request.caller();
     }
@@ -91,10 +86,12 @@ public final class MethodCall {
         return responseBytesMax;
     }
 
+    @Override
     public String namespace() {
         return request.namespace();
     }
 
+    @Override
     public TimelineId timeline() {
         return request.timeline();
     }
@@ -135,11 +132,6 @@ public final class MethodCall {
         return new UUID(high, low).toString();
     }
 
-    /** Returns the current time, but never a time before the last commit in the view. */
-    public long nowMillis(StateView view) {
-        return Math.max(clock.millis(), view.wallMillis());
-    }
-
     /** Runs a linearizable read. */
     public <T> T read(Function<StateView, T> question) {
         return query(ReadPoint.NOW, question);
@@ -159,6 +151,7 @@ public final class MethodCall {
         return decisions.featureLevel();
     }
 
+    @Override
     public long clockMillis() {
         return clock.millis();
     }

@@ -3,6 +3,7 @@ package io.statehouse.node.agent.pause;
 import io.statehouse.node.agent.approval.ApprovalMethods;
 import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.Keyspace;
 import io.statehouse.node.agent.method.Method;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.session.EventKeys;
@@ -79,7 +80,7 @@ public final class PauseListing {
     }
 
     /** Returns a pause with the current state of the approval or tool call that it waits for. */
-    public static PauseInfo describe(MethodCall call, StateView view, Pauses.Open open) {
+    public static PauseInfo describe(Keyspace call, StateView view, Pauses.Open open) {
         NewPause pause = open.pause();
         Word status = switch (pause.kind()) {
             case APPROVAL -> ApprovalMethods.status(call, view, pause.ref());

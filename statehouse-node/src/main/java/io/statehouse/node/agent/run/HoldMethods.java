@@ -2,6 +2,7 @@ package io.statehouse.node.agent.run;
 
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
+import io.statehouse.node.agent.method.Keyspace;
 import io.statehouse.node.agent.method.Method;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.session.EventKeys;
@@ -44,7 +45,7 @@ public final class HoldMethods {
                 Method.of(HoldContract.LIST, (call, request) -> new HoldList(call.read(view -> list(call, view)))));
     }
 
-    static List<HoldInfo> list(MethodCall call, StateView view) {
+    static List<HoldInfo> list(Keyspace call, StateView view) {
         return Keys.entries(view, call.agent(ReservedKeys.HOLDS), HoldScopes.KEY_PREFIX, HOLDS_MAX).stream()
                 .map(NamedEntry::entry)
                 .map(entry -> HoldScopes.describe(Objects.requireNonNull(Keys.document(entry)), entry.wallMillis()))

@@ -1,6 +1,6 @@
 package io.statehouse.node.agent.run;
 
-import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.node.agent.method.Keyspace;
 import io.statehouse.node.agent.session.StoredRun;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.StateView;
@@ -18,7 +18,7 @@ import java.util.List;
 record LapsedLease(long noticedMillis, boolean isInGrace) {
     private static final long OUTAGE_MILLIS_MIN = 2_000;
 
-    static LapsedLease of(MethodCall call, StateView view, StoredRun run) {
+    static LapsedLease of(Keyspace call, StateView view, StoredRun run) {
         List<StoredEntry> versions =
                 view.versions(StoredRun.leaseKey(call, run.worker()), Long.MAX_VALUE, 2, Long.MAX_VALUE);
         if (versions.isEmpty() || !run.isOn(call)) {

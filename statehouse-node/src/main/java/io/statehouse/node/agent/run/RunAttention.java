@@ -2,6 +2,7 @@ package io.statehouse.node.agent.run;
 
 import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.Keyspace;
 import io.statehouse.node.agent.method.Method;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.session.StoredRun;
@@ -17,6 +18,7 @@ import io.statehouse.proto.agent.RunControlContract.GetAttention;
 import io.statehouse.proto.agent.RunControlContract.StalledRun;
 import io.statehouse.proto.agent.RunControlContract.UnusedApproval;
 import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
+import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.view.ListPage;
 import io.statehouse.statemachine.view.NamedEntry;
 import io.statehouse.statemachine.view.PageRequest;
@@ -26,7 +28,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -42,7 +46,8 @@ public final class RunAttention {
     private static final int PAGES_MAX = 200;
     private static final long TIME_MILLIS_MAX = 5_000;
 
-    private final MethodCall call;
+    private final Keyspace call;
+    private final Reader reader;
     private final long overdueMillis;
     private final long endNanos;
     private final List<StalledRun> runs = new ArrayList<>();
@@ -50,21 +55,46 @@ public final class RunAttention {
     private long held;
     private boolean isPartial;
 
-    private RunAttention(MethodCall call, GetAttention request) {
+    /** Runs one short query of this node's state. */
+    public interface Reader {
+        ListPage<NamedEntry> read(Function<StateView, ListPage<NamedEntry>> query);
+    }
+
+    private record MainTimeline(String namespace, long clockMillis) implements Keyspace {
+        @Override
+        public TimelineId timeline() {
+            return TimelineId.MAIN;
+        }
+    }
+
+    private RunAttention(Keyspace call, Reader reader, long overdueMillis, long endNanos) {
         this.call = call;
-        this.overdueMillis = Defaults.or(request.overdueMs(), OVERDUE_MILLIS_DEFAULT);
-        this.endNanos = call.endOfWait(TIME_MILLIS_MAX);
+        this.reader = reader;
+        this.overdueMillis = overdueMillis;
+        this.endNanos = endNanos;
     }
 
     public static Map<String, Method> all() {
-        return Map.ofEntries(Method.of(
-                RunControlContract.ATTENTION,
-                (call, request) ->
-                        new RunAttention(call, request).summarize(Defaults.or(request.limit(), LIMIT_DEFAULT))));
+        return Map.ofEntries(Method.of(RunControlContract.ATTENTION, RunAttention::get));
     }
 
-    private AttentionSummary summarize(long limit) {
+    /** Counts the stalled work of a namespace for the node itself. */
+    public static AttentionCounts count(String namespace, long nowMillis, Reader reader) {
+        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIME_MILLIS_MAX);
+        return new RunAttention(new MainTimeline(namespace, nowMillis), reader, OVERDUE_MILLIS_DEFAULT, end)
+                .summarize(0, List.of())
+                .counts();
+    }
+
+    private static AttentionSummary get(MethodCall call, GetAttention request) {
         List<HoldInfo> holds = call.read(view -> HoldMethods.list(call, view));
+        long overdue = Defaults.or(request.overdueMs(), OVERDUE_MILLIS_DEFAULT);
+        return new RunAttention(
+                        call, query -> call.query(ReadPoint.HERE, query), overdue, call.endOfWait(TIME_MILLIS_MAX))
+                .summarize(Defaults.or(request.limit(), LIMIT_DEFAULT), holds);
+    }
+
+    private AttentionSummary summarize(long limit, List<HoldInfo> holds) {
         scan(ReservedKeys.DECISIONS, ReservedKeys.GRANT, this::addGrant);
         scan(ReservedKeys.RUNS, "", this::addRun);
         runs.sort(Comparator.comparing(run -> Instant.parse(run.since())));
@@ -93,7 +123,7 @@ public final class RunAttention {
         int pages = 0;
         do {
             var request = new PageRequest(prefix, after, PAGE_KEYS, Long.MAX_VALUE);
-            after = call.query(ReadPoint.HERE, view -> {
+            after = reader.read(view -> {
                         ListPage<NamedEntry> page = view.scan(call.agent(agent), request);
                         page.items().forEach(entry -> add.accept(view, entry));
                         return page;

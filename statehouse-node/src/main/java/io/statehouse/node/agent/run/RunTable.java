@@ -126,7 +126,7 @@ final class RunTable {
         // A time, unlike a count, also orders the runs that a merge brings from another timeline.
         lastOrder = Math.max(lastOrder + 1, nowMillis);
         EventKeys keys = change.keys();
-        StoredRun run = StoredRun.create(id, spec, lastOrder, Keys.version(change.view(), keys.events()), nowMillis);
+        StoredRun run = StoredRun.create(change.view(), keys, id, spec, lastOrder, nowMillis);
         byHash.put(run.hash(), Optional.of(run));
         change.put(
                 keys.agent().key(ORDER + HexFormat.of().toHexDigits(lastOrder) + "/" + run.hash()),

@@ -3,7 +3,7 @@ package io.statehouse.node.agent.run;
 import io.statehouse.node.agent.method.ContractCodec;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
-import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.node.agent.method.Keyspace;
 import io.statehouse.node.agent.pause.PauseListing;
 import io.statehouse.node.agent.session.EventKeys;
 import io.statehouse.node.agent.session.HoldScopes;
@@ -31,13 +31,13 @@ final class RunViews {
     /** A run is parked by this many crashes. */
     private static final int CRASHES_MAX = 3;
 
-    private final MethodCall call;
+    private final Keyspace call;
     private final StateView view;
     private final String sessionId;
     private final EventKeys keys;
     private @Nullable List<Pauses.Open> pauses;
 
-    RunViews(MethodCall call, StateView view, String sessionId) {
+    RunViews(Keyspace call, StateView view, String sessionId) {
         this.call = call;
         this.view = view;
         this.sessionId = sessionId;

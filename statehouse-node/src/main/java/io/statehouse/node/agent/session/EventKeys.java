@@ -1,6 +1,7 @@
 package io.statehouse.node.agent.session;
 
 import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.Keyspace;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.reserved.LayerKeys;
 import io.statehouse.node.timeline.SessionIndexKeys;
@@ -14,7 +15,7 @@ public record EventKeys(Agent agent) {
     /** Followed by the hash of a run's id: its record. */
     static final String RUN_RECORD = LayerKeys.RUN + "record/";
 
-    public static EventKeys of(MethodCall call, String sessionId) {
+    public static EventKeys of(Keyspace call, String sessionId) {
         return new EventKeys(call.agent(ReservedKeys.SESSION + sessionId));
     }
 

@@ -2,6 +2,7 @@ package io.statehouse.node.agent.session;
 
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
+import io.statehouse.node.agent.method.Keyspace;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.ServiceException;
@@ -31,7 +32,7 @@ public final class HoldScopes {
 
     /** Returns the scopes of a run's agent and labels. */
     public static HoldScopes of(StoredRun run) {
-        return new HoldScopes().agent(run.agent()).labels(run.labels());
+        return new HoldScopes().agent(run.agent()).labels(run.effectiveLabels());
     }
 
     /** Returns the scopes whose holds keep a paused run waiting: its own, and those that stopped its latest attempt. */
@@ -54,7 +55,7 @@ public final class HoldScopes {
         return call.agent(ReservedKeys.HOLDS).key("gate");
     }
 
-    public static Key key(MethodCall call, String scopeHash) {
+    public static Key key(Keyspace call, String scopeHash) {
         return call.agent(ReservedKeys.HOLDS).key(KEY_PREFIX + scopeHash);
     }
 
@@ -97,7 +98,7 @@ public final class HoldScopes {
     }
 
     /** Returns the hold on one of the scopes, or null if there is none. */
-    public @Nullable HoldInfo find(MethodCall call, StateView view) {
+    public @Nullable HoldInfo find(Keyspace call, StateView view) {
         for (String hash : hashes) {
             StoredEntry entry = view.find(key(call, hash));
             if (entry != null && entry.value() != null) {

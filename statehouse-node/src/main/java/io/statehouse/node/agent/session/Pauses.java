@@ -4,6 +4,7 @@ import io.statehouse.node.agent.method.ContractCodec;
 import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
+import io.statehouse.node.agent.method.Keyspace;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.method.Params;
 import io.statehouse.node.reserved.LayerKeys;
@@ -56,7 +57,7 @@ public final class Pauses {
             boolean isDisplaced) {}
 
     /** Returns up to 1,000 of a session's pauses, in no particular order. */
-    public static List<Open> of(MethodCall call, StateView view, String sessionId) {
+    public static List<Open> of(Keyspace call, StateView view, String sessionId) {
         return Keys.entries(view, EventKeys.of(call, sessionId).agent(), LayerKeys.PAUSE, COUNTED_MAX).stream()
                 .map(entry -> parse(sessionId, entry.entry()))
                 .toList();

@@ -69,7 +69,8 @@ public final class RunEvents {
         for (NamedEntry item : view.scan(keys.agent(), request).items()) {
             DocumentBuilder event = Objects.requireNonNull(Keys.document(item.entry()));
             DocumentBuilder payload = event.object("payload");
-            if (!payload.text("run").equals(run.id())) {
+            // A summarizer may call a model before the run records its input.
+            if (!payload.text("run").equals(run.id()) || payload.flag("aside")) {
                 continue;
             }
             if (event.text("type").equals("llm_request")) {

@@ -58,7 +58,15 @@ public final class RunSteps {
     /** The run's events among those up to the sequence number {@code after}. */
     public record Page(List<EventInfo> events, long after, boolean hasMore) {}
 
-    private record Step(EventInfo event, DocumentBuilder payload, long bytes) {}
+    private record Step(EventInfo event, DocumentBuilder payload, long bytes) {
+        boolean isAnswer() {
+            return event.type().equals("llm_response") && !payload.has("parent") && !payload.flag("duplicate");
+        }
+
+        long attempt() {
+            return Math.max(1, payload.number("attempt"));
+        }
+    }
 
     /** Examines up to {@code limit} events of the session. */
     public Page after(long sequence, int limit) {
@@ -75,19 +83,19 @@ public final class RunSteps {
         return new Page(events, number, number < last);
     }
 
-    /** Returns the last model response outside any tool call, or null if the run has none. */
+    /** Returns the last outermost model response, or null. One that an overtaken attempt recorded late does not count. */
     public @Nullable EventInfo result() {
-        for (long number = last; number > Math.max(run.eventsBefore(), last - RESULT_EVENTS_MAX); number--) {
+        EventInfo result = null;
+        long latest = 0;
+        long first = Math.max(run.eventsBefore(), last - RESULT_EVENTS_MAX);
+        for (long number = last; number > first && latest < run.attempt(); number--) {
             Step step = read(number);
-            if (step != null
-                    && isOwn(step)
-                    && step.event.type().equals("llm_response")
-                    && !step.payload.has("parent")
-                    && !step.payload.flag("duplicate")) {
-                return step.event;
+            if (step != null && isOwn(step) && step.isAnswer() && step.attempt() > latest) {
+                result = step.event;
+                latest = step.attempt();
             }
         }
-        return null;
+        return result;
     }
 
     private boolean isOwn(Step step) {

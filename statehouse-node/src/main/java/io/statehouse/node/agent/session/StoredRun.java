@@ -3,6 +3,7 @@ package io.statehouse.node.agent.session;
 import io.statehouse.node.agent.method.ContractCodec;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
+import io.statehouse.node.agent.method.Keyspace;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.proto.agent.HoldContract.HoldInfo;
 import io.statehouse.proto.agent.RawJson;
@@ -15,7 +16,9 @@ import io.statehouse.proto.agent.Word;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonNode.JsonString;
+import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.StateView;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +45,11 @@ public final class StoredRun {
 
     private final DocumentBuilder document;
 
-    private StoredRun(DocumentBuilder document) {
+    /** The document of the run's session; null if the run's first commit creates it. */
+    private final @Nullable StoredEntry session;
+
+    private StoredRun(@Nullable StoredEntry session, DocumentBuilder document) {
+        this.session = session;
         this.document = document;
     }
 
@@ -50,20 +57,22 @@ public final class StoredRun {
      * Returns a run that has had no attempt yet.
      *
      * @param order sorts the runs of a session by their start
-     * @param eventsBefore the session's last sequence number before the run
      */
-    public static StoredRun create(String id, RunSpec spec, long order, long eventsBefore, long nowMillis) {
-        return new StoredRun(DocumentBuilder.empty()
-                .with("id", id)
-                .with("agent", Objects.requireNonNullElse(spec.agent(), ""))
-                .with("labels", SessionDocuments.labels(spec.labels()))
-                .with("version", spec.version())
-                .with("input", spec.input())
-                .with("history", spec.history())
-                .with("instructions", spec.instructions())
-                .with("order", order)
-                .with("events_before", eventsBefore)
-                .with("started_at", DocumentBuilder.time(nowMillis)));
+    public static StoredRun create(
+            StateView view, EventKeys keys, String id, RunSpec spec, long order, long nowMillis) {
+        return new StoredRun(
+                view.find(keys.session()),
+                DocumentBuilder.empty()
+                        .with("id", id)
+                        .with("agent", Objects.requireNonNullElse(spec.agent(), ""))
+                        .with("labels", SessionDocuments.labels(spec.labels()))
+                        .with("version", spec.version())
+                        .with("input", spec.input())
+                        .with("history", spec.history())
+                        .with("instructions", spec.instructions())
+                        .with("order", order)
+                        .with("events_before", Keys.version(view, keys.events()))
+                        .with("started_at", DocumentBuilder.time(nowMillis)));
     }
 
     /** Returns a run by its id, or null if it or its session does not exist. */
@@ -74,11 +83,12 @@ public final class StoredRun {
     /** Like {@link #find}, given the {@link #hash} of the id. */
     public static @Nullable StoredRun byHash(StateView view, EventKeys keys, String hash) {
         DocumentBuilder document = Keys.document(view, keys.run(hash));
-        return document == null || !Keys.hasValue(view, keys.session()) ? null : new StoredRun(document);
+        StoredEntry session = document == null ? null : view.find(keys.session());
+        return document == null || session == null || session.isTombstone() ? null : new StoredRun(session, document);
     }
 
     /** Returns the key that exists for as long as a worker sends heartbeats. */
-    public static Key leaseKey(MethodCall call, String worker) {
+    public static Key leaseKey(Keyspace call, String worker) {
         return call.agent(ReservedKeys.WORKERS).key(EventKeys.hash(worker));
     }
 
@@ -97,6 +107,15 @@ public final class StoredRun {
 
     public Map<String, String> labels() {
         return document.object("labels").texts();
+    }
+
+    /** Returns the run's labels, and those of its session that it does not override. */
+    Map<String, String> effectiveLabels() {
+        DocumentBuilder stored = Keys.document(session);
+        Map<String, String> all = new LinkedHashMap<>(
+                stored == null ? Map.of() : stored.object("labels").texts());
+        all.putAll(labels());
+        return all;
     }
 
     public @Nullable String user() {
@@ -160,17 +179,17 @@ public final class StoredRun {
     }
 
     /** Returns whether the run is running without a lease. A copy that a fork or a merge made has no worker. */
-    public boolean isAbandoned(MethodCall call, StateView view) {
+    public boolean isAbandoned(Keyspace call, StateView view) {
         return status() == RunStatus.RUNNING && !(isOn(call) && Keys.hasValue(view, leaseKey(call, worker())));
     }
 
     /** Returns the hold that keeps the run paused, or null if there is none. */
-    public @Nullable HoldInfo hold(MethodCall call, StateView view) {
+    public @Nullable HoldInfo hold(Keyspace call, StateView view) {
         return status() == RunStatus.PAUSED ? HoldScopes.awaitedBy(this).find(call, view) : null;
     }
 
     /** Returns whether the latest attempt began on the timeline of the call. */
-    public boolean isOn(MethodCall call) {
+    public boolean isOn(Keyspace call) {
         return document.number("timeline") == call.timeline().id();
     }
 

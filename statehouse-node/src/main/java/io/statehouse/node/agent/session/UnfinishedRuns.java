@@ -1,6 +1,7 @@
 package io.statehouse.node.agent.session;
 
 import io.statehouse.node.agent.method.Keys;
+import io.statehouse.node.agent.method.Keyspace;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.Key;
@@ -40,7 +41,7 @@ public final class UnfinishedRuns {
     }
 
     /** Returns the run that an index entry points to, or null if it is gone or has ended. */
-    public static @Nullable Indexed find(MethodCall call, StateView view, NamedEntry indexed) {
+    public static @Nullable Indexed find(Keyspace call, StateView view, NamedEntry indexed) {
         String sessionId = Keys.text(indexed.entry());
         if (sessionId == null) {
             return null;

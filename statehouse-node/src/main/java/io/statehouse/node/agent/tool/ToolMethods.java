@@ -2,6 +2,7 @@ package io.statehouse.node.agent.tool;
 
 import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.agent.method.Keys;
+import io.statehouse.node.agent.method.Keyspace;
 import io.statehouse.node.agent.method.Method;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.session.Recording;
@@ -50,7 +51,7 @@ public final class ToolMethods {
     }
 
     /** Returns the key that holds the record of a call. */
-    public static Key ledgerKey(MethodCall call, String key) {
+    public static Key ledgerKey(Keyspace call, String key) {
         return ToolRecord.ledgerKey(call, key);
     }
 
@@ -154,7 +155,7 @@ public final class ToolMethods {
     }
 
     /** Returns the status of a call, or null if it was never claimed or has expired. */
-    public static @Nullable ToolStatus status(MethodCall call, StateView view, String key) {
+    public static @Nullable ToolStatus status(Keyspace call, StateView view, String key) {
         ToolRecord record = ToolRecord.of(view.find(ledgerKey(call, key)));
         return record == null ? null : record.current(call, view).status();
     }

@@ -3,6 +3,7 @@ package io.statehouse.node.agent.tool;
 import io.statehouse.node.agent.method.ContractCodec;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
+import io.statehouse.node.agent.method.Keyspace;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.method.ToolCallKey;
 import io.statehouse.node.reserved.LayerKeys;
@@ -69,12 +70,12 @@ public final class ToolRecord {
         return record.key().isEmpty() ? null : record;
     }
 
-    public static Key ledgerKey(MethodCall call, String key) {
+    public static Key ledgerKey(Keyspace call, String key) {
         return call.agent(ReservedKeys.TOOLS).key(ToolCallKey.recordName(key));
     }
 
     /** Returns the key that exists for as long as the holder of the claim sends heartbeats. */
-    public static Key heartbeatKey(MethodCall call, String key) {
+    public static Key heartbeatKey(Keyspace call, String key) {
         return call.agent(ReservedKeys.TOOL_CLAIMS).key(ToolCallKey.recordName(key));
     }
 
@@ -176,12 +177,12 @@ public final class ToolRecord {
     }
 
     /** Returns whether the record says running although its heartbeats have stopped. */
-    boolean isAbandoned(MethodCall call, StateView view) {
+    boolean isAbandoned(Keyspace call, StateView view) {
         return status() == ToolStatus.RUNNING && !Keys.hasValue(view, heartbeatKey(call, key()));
     }
 
     /** Makes an abandoned call ambiguous, as readers see it even before that is stored. */
-    public ToolRecord current(MethodCall call, StateView view) {
+    public ToolRecord current(Keyspace call, StateView view) {
         if (isAbandoned(call, view)) {
             document.with("status", ToolStatus.AMBIGUOUS.word())
                     .with("error", "the claimer ended without saying whether the effect happened");

@@ -38,6 +38,26 @@ class HoldTest extends RunFixture {
     }
 
     @Test
+    void labelOfASessionHoldsTheRunsThatDoNotOverrideIt() {
+        call("events.record", "{'session_id':'s','create':{'labels':{'user':'ada'}}}");
+        Attempt run = start("s", "r1");
+        hold("label:user=ada");
+
+        assertThat(run.begin("t1").text("kind")).isEqualTo("hold");
+        assertThat(attempt("events.record", new Attempt("s", "r2").starting())).contains("is on hold");
+        start("s", "r3", user("bob")).execute("t2", "succeeded");
+    }
+
+    @Test
+    void claimMayNameASessionThatDoesNotExist() {
+        for (String session : List.of("", "s".repeat(200))) {
+            call("tools.claim", claiming("s", "k" + session.length(), "'record':null,'session':'" + session + "'"));
+        }
+
+        assertThat(hold("tool:pay").items("in_flight")).hasSize(2);
+    }
+
+    @Test
     void approvalOutlastsAHold() {
         Attempt paused = pausedForApproval("s", "r");
         hold("tool:pay");

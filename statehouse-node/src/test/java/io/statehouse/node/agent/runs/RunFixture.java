@@ -337,6 +337,19 @@ abstract class RunFixture {
         return items.stream().map(item -> item.text(name)).toList();
     }
 
+    double metric(String name) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.httpPort() + "/metrics"))
+                .header("Authorization", "Bearer " + writer)
+                .build();
+        return http.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+                .join()
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(name + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+                .sum();
+    }
+
     /** Advances the log's time. */
     void pass(Duration time) {
         clock.pass(time);

@@ -48,6 +48,22 @@ class RunFollowingTest extends RunFixture {
         assertThat(attempt("runs.follow", run.ref("'status':'running'"))).contains("NOT_FOUND");
     }
 
+    @Test
+    void lateResponseOfAnOvertakenWorkerIsNotTheResult() {
+        Attempt first = start("s", "r");
+        pass(LEASE);
+        Attempt second = resume(first);
+        respond("answer", "'run':'r','attempt':2");
+        respond("late", "'run':'r'");
+        second.release("completed");
+
+        assertThat(call("runs.follow", second.ref())
+                        .object("result")
+                        .object("payload")
+                        .text("key"))
+                .isEqualTo("answer");
+    }
+
     private void respond(String key, String fields) {
         call(
                 "events.record",

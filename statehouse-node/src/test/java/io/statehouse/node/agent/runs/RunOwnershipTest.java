@@ -12,8 +12,8 @@ class RunOwnershipTest extends RunFixture {
     @Test
     void firstEventsStartTheRunWithItsLabelsContextAndInput() {
         Attempt run = new Attempt("s", "r1");
-        String message =
-                "'events':[{'key':'u','type':'user_message','payload':{'run':'r1','message':{'role':'user'}}},";
+        String message = "'events':[{'key':'x','type':'llm_request','payload':{'run':'r1','aside':true}},"
+                + "{'key':'u','type':'user_message','payload':{'run':'r1','message':{'role':'user'}}},";
         call(
                 "events.record",
                 run.starting(user("ada"), "'context':{'plan':'pro'},'version':'7'")
