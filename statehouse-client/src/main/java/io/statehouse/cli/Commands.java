@@ -2,6 +2,7 @@ package io.statehouse.cli;
 
 import io.statehouse.cli.agent.ApprovalCommand;
 import io.statehouse.cli.agent.BudgetCommand;
+import io.statehouse.cli.agent.HoldsCommand;
 import io.statehouse.cli.agent.LeasesCommand;
 import io.statehouse.cli.agent.McpCommand;
 import io.statehouse.cli.agent.RunsCommand;
@@ -95,6 +96,7 @@ public final class Commands {
         ALL.put("sessions", SessionsCommand::new);
         ALL.put("session", SessionCommand::new);
         ALL.put("runs", RunsCommand::new);
+        ALL.put("holds", HoldsCommand::new);
         ALL.put("leases", LeasesCommand::new);
         ALL.put("approval", ApprovalCommand::new);
         ALL.put("budget", BudgetCommand::new);

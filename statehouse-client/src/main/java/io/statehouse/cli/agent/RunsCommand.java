@@ -25,8 +25,14 @@ import picocli.CommandLine.Parameters;
 /** The {@code runs} command, for the runs that agents record. */
 @Command(
         name = "runs",
-        description = "Lists and shows the runs of agents, with their status and owner.",
-        subcommands = {RunsCommand.ListAll.class, RunsCommand.Show.class})
+        description = "Lists, follows, cancels and retries the runs of agents.",
+        subcommands = {
+            RunsCommand.ListAll.class,
+            RunsCommand.Show.class,
+            RunControlCommands.Follow.class,
+            RunControlCommands.Cancel.class,
+            RunControlCommands.Retry.class
+        })
 public final class RunsCommand {
     @Command(
             name = "list",
@@ -44,8 +50,8 @@ public final class RunsCommand {
         @Option(
                 names = "--status",
                 paramLabel = "STATUS",
-                description =
-                        "running, paused, ready or abandoned; with --session also completed, failed or superseded.")
+                description = "running, paused, ready, abandoned or parked; with --session also completed, failed,"
+                        + " cancelled or superseded.")
         @Nullable
         String status;
 
@@ -131,6 +137,7 @@ public final class RunsCommand {
                     .add("Status", run.status().word())
                     .add("Error", run.error())
                     .add("Attempt", Long.toString(run.attempt()))
+                    .add("Crashes", run.crashes() == 0 ? null : Long.toString(run.crashes()))
                     .add("Owner", run.owner())
                     .add("Version", run.version())
                     .add("Labels", DetailLines.labels(run.labels()))
@@ -142,6 +149,14 @@ public final class RunsCommand {
             }
             for (PauseInfo pause : pauses) {
                 lines.add("Paused for", pause.kind().word() + " " + pause.ref() + " (" + pause.status() + ")");
+            }
+            if (run.hold() != null) {
+                lines.add("Paused for", "hold " + run.hold().scope())
+                        .add("Reason", run.hold().reason());
+            }
+            if (run.cancellation() != null) {
+                lines.add("Cancelled by", run.cancellation().by())
+                        .add("Reason", run.cancellation().reason());
             }
             return lines.toList();
         }

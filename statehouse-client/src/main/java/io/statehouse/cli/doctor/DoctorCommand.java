@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
         description = {
             "Diagnoses a cluster, or one node, and suggests fixes. Checks reachability, leadership,"
                     + " quorum, lag, disk space, clocks, versions, settings that differ, old timelines that"
-                    + " hold back history retention, and tool calls whose outcome is unknown.",
+                    + " hold back history retention, stalled runs, and tool calls whose outcome is unknown.",
             "Exit code: 0 healthy, 2 warnings, 3 critical problems."
         },
         footer = {
@@ -52,6 +52,7 @@ public final class DoctorCommand extends CliCommand {
         List<DoctorFinding> findings = new ArrayList<>(Doctor.findings(reports, endpoint.isEmpty()));
         findings.addAll(endpoint.isEmpty() ? forks() : List.of());
         findings.addAll(endpoint.isEmpty() ? toolCalls() : List.of());
+        findings.addAll(endpoint.isEmpty() ? runs() : List.of());
         findings.sort(Comparator.comparing(DoctorFinding::severity).reversed());
         if (session.isJson()) {
             findings.forEach(finding -> session.output().line(json(finding)));
@@ -70,6 +71,15 @@ public final class DoctorCommand extends CliCommand {
                     namespace -> client.history().retention(namespace).policy());
         } catch (StatehouseException e) {
             // Other findings say why a cluster does not respond; an earlier release has no timelines.
+            return List.of();
+        }
+    }
+
+    private List<DoctorFinding> runs() {
+        try {
+            return RunChecks.of(session.client().withTimeout(timeout()));
+        } catch (StatehouseException e) {
+            // Other findings say why a cluster does not respond; an earlier release has no runs.
             return List.of();
         }
     }

@@ -39,6 +39,8 @@ record DoctorFinding(Severity severity, String about, Check check, String what, 
         TIMELINES,
         /** Tool calls whose outcome is unknown. */
         TOOLS,
+        /** Stalled runs, unused approvals and holds. */
+        RUNS,
         /** Erased data that is still on a disk. */
         ERASURE,
         /** The continuous backup. */

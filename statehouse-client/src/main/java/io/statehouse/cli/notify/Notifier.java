@@ -78,13 +78,13 @@ final class Notifier {
     /**
      * Delivers what is due, unless another instance is doing so.
      *
-     * @param withBudgets whether to check the budgets too, which reads all of them
+     * @param withAlerts whether to check the budgets and the unfinished runs too, which reads all of them
      * @return whether more may be due at once
      * @throws IOException if a delivery failed; the next poll retries it
      */
-    boolean poll(boolean withBudgets) throws IOException, InterruptedException {
+    boolean poll(boolean withAlerts) throws IOException, InterruptedException {
         isBehind = false;
-        if (due(withBudgets).isEmpty()) {
+        if (due(withAlerts).isEmpty()) {
             return isBehind;
         }
         Optional<Lease> lease = leases.tryAcquire(LEASE_TTL, AGENT + "/" + name);
@@ -93,7 +93,7 @@ final class Notifier {
         }
         try {
             // Another instance may have delivered them before this one got the lease.
-            for (Step step : due(withBudgets)) {
+            for (Step step : due(withAlerts)) {
                 run(step, lease.get());
             }
         } finally {
@@ -140,10 +140,10 @@ final class Notifier {
         }
     }
 
-    private List<Step> due(boolean withBudgets) {
+    private List<Step> due(boolean withAlerts) {
         List<Step> steps = new ArrayList<>();
         sources.forEach(source -> steps.addAll(due(source)));
-        if (withBudgets) {
+        if (withAlerts) {
             steps.addAll(dueAlerts());
         }
         return steps;
@@ -207,7 +207,9 @@ final class Notifier {
         Set<String> delivered =
                 new HashSet<>(client.keys(Range.of(AGENT).prefix(prefix)).toList());
         List<Step> steps = new ArrayList<>();
-        for (Notification alert : new BudgetAlerts(client).current()) {
+        List<Notification> alerts = new ArrayList<>(new BudgetAlerts(client).current());
+        alerts.addAll(new RunAlerts(client).current());
+        for (Notification alert : alerts) {
             String key = prefix + alert.id();
             if (!delivered.remove(key)) {
                 steps.add(new Step(List.of(alert), commit -> commit.put(AGENT, key, Json.of(alert.summary()))));

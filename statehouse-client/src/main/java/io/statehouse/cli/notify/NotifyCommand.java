@@ -21,7 +21,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "notify",
-        description = "Posts approval requests, unknown tool outcomes and budget alerts to a webhook, until Ctrl-C.",
+        description =
+                "Posts approval requests, unknown tool outcomes, stalled runs and budget alerts to a webhook, until Ctrl-C.",
         footer = {
             "",
             "Each event is delivered at least once and retried until the webhook responds",
@@ -35,7 +36,7 @@ import picocli.CommandLine.Option;
 public final class NotifyCommand extends CliCommand {
     private static final Duration POLL = Duration.ofSeconds(1);
     private static final Duration BACKOFF_MAX = Duration.ofMinutes(1);
-    private static final int POLLS_PER_BUDGET_CHECK = 10;
+    private static final int POLLS_PER_ALERT_CHECK = 10;
 
     /** Retrying cannot fix these. */
     private static final Set<RefusalCode> FATAL =
@@ -104,7 +105,7 @@ public final class NotifyCommand extends CliCommand {
         Duration backoff = POLL;
         for (long polls = 0; !Thread.currentThread().isInterrupted(); ) {
             try {
-                boolean isBehind = notifier.poll(polls % POLLS_PER_BUDGET_CHECK == 0);
+                boolean isBehind = notifier.poll(polls % POLLS_PER_ALERT_CHECK == 0);
                 polls++;
                 backoff = POLL;
                 LockSupport.parkNanos(isBehind ? 0 : POLL.toNanos());

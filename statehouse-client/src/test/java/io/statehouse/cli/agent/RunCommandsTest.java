@@ -8,11 +8,13 @@ import io.statehouse.cli.command.CommandExit;
 import io.statehouse.cli.output.JsonText;
 import io.statehouse.client.AgentClient;
 import io.statehouse.client.Folded;
+import io.statehouse.client.Json;
 import io.statehouse.client.SessionState;
 import io.statehouse.client.StatehouseClient;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,6 +96,74 @@ class RunCommandsTest {
         Map<String, ?> payload = Map.of("v", 1, "key", key, "agent", "support");
         Map<String, ?> event = Map.of("key", key, "type", type, "payload", payload, "metadata", metadata);
         agents.execute("events.record", Map.of("session_id", "billed", "create", Map.of(), "events", List.of(event)));
+    }
+
+    @Test
+    void holdAndCancelListTheCallsInFlight() {
+        run.start("ada", "Refund me");
+        run.begin(Map.of());
+
+        assertThat(shell.run("holds", "set", "label:user=ada", "--reason", "fraud")
+                        .out())
+                .containsPattern("refund@chat +refund +chat");
+        run.release("ready");
+        assertThat(shell.run("holds", "list").out()).containsPattern("label:user=ada .* fraud");
+        assertThat(shell.run("runs", "show", "chat", "r1").out()).contains("Paused for: hold label:user=ada");
+        assertThat(shell.run("doctor").out()).contains("1 hold with 1 waiting run");
+        assertThat(shell.run("holds", "lift", "label:user=ada").out()).contains("Lifted");
+        assertThat(shell.run("runs", "cancel", "chat", "r1", "--by", "dana").out())
+                .contains("Cancelled run r1 at commit", "refund@chat");
+        assertThat(shell.run("runs", "show", "chat", "r1").out()).contains("Cancelled by: dana");
+        assertThat(shell.run("runs", "follow", "chat", "r1").code()).isEqualTo(CommandExit.ERROR);
+    }
+
+    @Test
+    void doctorReportsAStalledRunUntilItIsCancelled() {
+        run.start("ada", "Refund me");
+        run.crash();
+        assertThat(shell.run("doctor").out()).contains("1 abandoned run, the oldest of agent support");
+        run.park();
+        assertThat(shell.run("doctor").out()).contains("WARNING namespace default runs: 1 parked run");
+
+        assertThat(shell.run("runs", "retry", "chat", "r1").out()).contains("Run r1 is ready");
+        run.passSeconds(30);
+        assertThat(shell.run("doctor").out()).contains("1 ready run", "start a worker");
+        shell.run("runs", "cancel", "chat", "r1");
+        assertThat(shell.run("doctor").out()).doesNotContain(" runs: ");
+    }
+
+    @Test
+    void followPrintsTheStepsAfterASequenceNumberUntilTheEnd() {
+        assertThat(shell.run("runs", "follow", "chat", "r1").err()).contains("not found");
+        var following = CompletableFuture.supplyAsync(() -> shell.run("runs", "follow", "chat", "r1", "--wait"));
+        run.start("ada", "Refund me");
+        run.begin(Map.of("approval", true));
+        run.release("completed");
+
+        assertThat(following.join().code()).isEqualTo(CommandExit.OK);
+        assertThat(following.join().out()).containsOnlyOnce("Refund me").contains("waits for approval");
+        assertThat(shell.run("runs", "follow", "chat", "r1", "--after", "1", "--json")
+                        .out()
+                        .lines()
+                        .map(line -> JsonText.text(line, "type")))
+                .containsExactly("approval_requested", "approval_decided");
+    }
+
+    @Test
+    void followAttributesAnEventThatIsStoredInParts() {
+        run.start("ada", "Refund me");
+        for (String id : List.of("other", "r1")) {
+            Json payload =
+                    Json.parse("{\"v\": 1, \"run\":\"" + id + "\",\"message\":[\"" + "x".repeat(1_100_000) + "\"]}");
+            agents.execute("events.append", Map.of("session_id", "chat", "type", "llm_response", "payload", payload));
+        }
+        run.release("completed");
+
+        assertThat(shell.run("runs", "follow", "chat", "r1", "--json")
+                        .out()
+                        .lines()
+                        .map(line -> JsonText.field(line, "sequence_number")))
+                .containsExactly("1", "3");
     }
 
     @Test

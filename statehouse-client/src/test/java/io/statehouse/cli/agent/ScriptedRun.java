@@ -65,6 +65,40 @@ public record ScriptedRun(AgentClient agents, String session, String id) {
         agents.execute("guard.finish", params);
     }
 
+    /** Lets the worker's lease expire, on a node whose clock advances with each commit. */
+    public void crash() {
+        agents.execute("runs.heartbeat", Map.of("worker", "worker of " + id, "lease_ms", 1));
+        passSeconds(1);
+    }
+
+    /** Resumes and crashes an abandoned run until it is parked. */
+    public void park() {
+        for (String attempt : List.of("second", "third")) {
+            agents.execute(
+                    "runs.acquire",
+                    Map.of(
+                            "session_id",
+                            session,
+                            "id",
+                            id,
+                            "mode",
+                            "resume",
+                            "worker",
+                            attempt,
+                            "invocation",
+                            attempt,
+                            "lease_ms",
+                            1));
+            passSeconds(1);
+        }
+    }
+
+    public void passSeconds(int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            agents.execute("runs.heartbeat", Map.of("worker", "clock", "lease_ms", HOUR_MS));
+        }
+    }
+
     public void release(String status) {
         agents.execute("runs.release", Map.of("session_id", session, "id", id, "invocation", id, "status", status));
     }

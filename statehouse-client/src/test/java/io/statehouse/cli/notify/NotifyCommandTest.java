@@ -98,7 +98,7 @@ class NotifyCommandTest {
     @Test
     void firstRunReportsWhatIsOpenAndLaterRunsWhatHappenedSince() {
         var approvals = client.inNamespace("shop").agentLayer().approvals("support");
-        approvals.approve(approvals.request("old", "refund", Json.of(1), "", DAY), "dana", "");
+        approvals.refuse(approvals.request("old", "refund", Json.of(1), "", DAY), "dana", "");
         approvals.request("a&b", "refund", Json.of("confidential"), "", DAY);
 
         notifyOnce("shop", "--dashboard", "https://ops.example/statehouse");
@@ -112,7 +112,7 @@ class NotifyCommandTest {
                 .as("an idle notifier writes nothing")
                 .isEqualTo(commits);
 
-        approvals.approve(approvals.request("brief", "delete", Json.of(1), "", DAY), "dana", "");
+        approvals.refuse(approvals.request("brief", "delete", Json.of(1), "", DAY), "dana", "");
         notifyOnce("shop");
         assertThat(received("summary")).containsExactly("support requests approval for delete.");
     }
@@ -130,6 +130,30 @@ class NotifyCommandTest {
         assertThat(received("type")).containsExactly("approval.withdrawn");
         assertThat(received("summary"))
                 .containsExactly("The approval for refund was withdrawn: its run completed without it.");
+    }
+
+    @Test
+    void stalledRunsAndUnusedApprovalsAreReportedOnceEach() {
+        AgentClient agents = client.inNamespace("stalled").agentLayer();
+        ScriptedRun run = new ScriptedRun(agents, "chat", "r1");
+        run.start("ada", "Refund me");
+        run.begin(Map.of("approval", true));
+        run.crash();
+        notifyOnce("stalled");
+        assertThat(received("type")).containsExactly("approval.requested", "run.abandoned");
+
+        run.park();
+        notifyOnce("stalled");
+        assertThat(received("summary")).containsExactly("A run of support is parked after 3 crashes.");
+        assertThat(received("url")).containsExactly("http://127.0.0.1:3030/ui/runs?ns=stalled&session=chat");
+
+        agents.execute("runs.retry", Map.of("session_id", "chat", "id", "r1"));
+        agents.execute("approval.decide", Map.of("id", "refund@chat", "decision", "approved", "by", "dana"));
+        run.passSeconds(30);
+        notifyOnce("stalled");
+        assertThat(received("type")).containsExactly("run.unserved", "approval.unused");
+        notifyOnce("stalled");
+        assertThat(RECEIVED).isEmpty();
     }
 
     @Test

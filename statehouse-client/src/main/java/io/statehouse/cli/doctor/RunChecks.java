@@ -1,0 +1,109 @@
+package io.statehouse.cli.doctor;
+
+import io.statehouse.cli.doctor.DoctorFinding.Check;
+import io.statehouse.cli.doctor.DoctorFinding.Severity;
+import io.statehouse.cli.output.Plural;
+import io.statehouse.cli.output.ShellWord;
+import io.statehouse.client.Json;
+import io.statehouse.client.StatehouseClient;
+import io.statehouse.proto.agent.AgentJson;
+import io.statehouse.proto.agent.RunControlContract;
+import io.statehouse.proto.agent.RunControlContract.AttentionCounts;
+import io.statehouse.proto.agent.RunControlContract.AttentionSummary;
+import io.statehouse.proto.agent.RunControlContract.GetAttention;
+import io.statehouse.proto.agent.RunControlContract.StalledRun;
+import io.statehouse.proto.agent.RunControlContract.UnusedApproval;
+import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Looks for runs that no worker continues, approvals that were granted but not executed, and holds. */
+final class RunChecks {
+    /** Bounds the time of the check. */
+    private static final int NAMESPACES_MAX = 500;
+
+    private final String namespace;
+    private final List<DoctorFinding> findings;
+
+    private RunChecks(String namespace, List<DoctorFinding> findings) {
+        this.namespace = namespace;
+        this.findings = findings;
+    }
+
+    static List<DoctorFinding> of(StatehouseClient client) {
+        List<DoctorFinding> findings = new ArrayList<>();
+        int checked = 0;
+        for (String namespace : client.namespaces()) {
+            var checks = new RunChecks(namespace, findings);
+            if (checked++ == NAMESPACES_MAX) {
+                checks.add(
+                        Severity.NOTICE,
+                        "the search for stalled runs stopped here after " + NAMESPACES_MAX + " namespaces",
+                        "check this and later namespaces with",
+                        "runs list");
+                break;
+            }
+            Json summary = client.inNamespace(namespace)
+                    .agentLayer()
+                    .query(RunControlContract.ATTENTION.name(), AgentJson.params(new GetAttention(null, 1L)));
+            checks.report(AgentJson.result(RunControlContract.ATTENTION, summary.text()));
+        }
+        return findings;
+    }
+
+    /** The summary lists only the oldest item of each kind. */
+    private void report(AttentionSummary summary) {
+        AttentionCounts counts = summary.counts();
+        for (StalledRun run : summary.runs()) {
+            if (run.status() == RunStatus.PARKED) {
+                addRuns(counts.parked(), run, "fix what crashes the workers, then use runs retry or runs cancel");
+            } else {
+                addRuns(
+                        run.status() == RunStatus.READY ? counts.unserved() : counts.abandoned(),
+                        run,
+                        "start a worker that serves the agent, or use runs cancel");
+            }
+        }
+        for (UnusedApproval approval : summary.approvals()) {
+            add(
+                    Severity.NOTICE,
+                    Plural.of(counts.unusedApprovals(), "approval") + " granted but not executed, the oldest since "
+                            + approval.since(),
+                    "resume the agent before the approval expires; see",
+                    "approval show " + ShellWord.of(approval.id()));
+        }
+        if (!summary.holds().isEmpty()) {
+            add(
+                    Severity.NOTICE,
+                    Plural.of(summary.holds().size(), "hold") + " with " + Plural.of(counts.held(), "waiting run"),
+                    "use holds lift when the incident is over; see",
+                    "holds list");
+        }
+        if (summary.isPartial()) {
+            add(
+                    Severity.NOTICE,
+                    "there are too many unfinished runs or approvals to examine them all",
+                    "see",
+                    "runs list");
+        }
+    }
+
+    private void addRuns(long count, StalledRun oldest, String remedy) {
+        String status = oldest.status().word();
+        add(
+                Severity.WARNING,
+                Plural.of(count, status + " run") + ", the oldest of agent " + ShellWord.of(oldest.agent()) + " since "
+                        + oldest.since(),
+                remedy + "; see",
+                "runs list --status " + status);
+    }
+
+    private void add(Severity severity, String what, String advice, String command) {
+        findings.add(new DoctorFinding(
+                severity,
+                "namespace " + namespace,
+                Check.RUNS,
+                what,
+                advice + " statehousectl " + command + " --namespace " + ShellWord.of(namespace)));
+    }
+}
