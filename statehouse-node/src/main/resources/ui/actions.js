@@ -62,6 +62,22 @@ export const decide = (ns, { id, digest, status }, decision, reason) =>
 export const settle = (ns, { key, attempt, claim }, outcome) => execute(ns, "tools.reconcile", { key, attempt, claim, by: by(), ...outcome });
 
 /**
+ * @param {string} ns
+ * @param {any} run
+ * @param {string} reason
+ */
+export const cancelRun = (ns, { session_id, id }, reason) => execute(ns, "runs.cancel", { session_id, id, by: by(), reason: reason || undefined });
+
+/** @type {(ns: string, run: any) => Promise<any>} */
+export const retryRun = (ns, { session_id, id }) => execute(ns, "runs.retry", { session_id, id });
+
+/** @type {(ns: string, scope: string, reason: string) => Promise<any>} */
+export const setHold = (ns, scope, reason) => execute(ns, "holds.set", { scope, by: by(), reason: reason || undefined });
+
+/** @type {(ns: string, scope: string) => Promise<any>} */
+export const liftHold = (ns, scope) => execute(ns, "holds.lift", { scope });
+
+/**
  * Forks a namespace at a commit, and returns the new timeline's number.
  *
  * @param {string} namespace

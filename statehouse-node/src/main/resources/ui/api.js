@@ -82,7 +82,7 @@ function serialize(name, request) {
     const placed = { ...request };
     if (ON_ONE_TIMELINE.has(name)) {
         placed.options = { timeline, ...request.options };
-    } else if (name === "agentLayer" || name === "watch") {
+    } else if (name === "agentLayer" || name === "watch" || request.method?.startsWith("runs.")) {
         placed.timeline = timeline;
     } else {
         for (const part of ["before", "after", "version"]) {

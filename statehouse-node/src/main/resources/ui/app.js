@@ -22,6 +22,7 @@ const PAGES = {
     session: async () => (await import("./pages/session.js")).Session,
     live: async () => (await import("./pages/live.js")).Live,
     timelines: async () => (await import("./pages/timelines.js")).Timelines,
+    runs: async () => (await import("./pages/runs.js")).Runs,
     leases: async () => (await import("./pages/leases.js")).Leases,
     approvals: async () => (await import("./pages/approvals.js")).Approvals,
     budgets: async () => (await import("./pages/budgets.js")).Budgets,

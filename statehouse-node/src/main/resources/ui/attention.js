@@ -1,4 +1,4 @@
-/** Finds what needs a person: pending approvals, tool calls with an unknown outcome, and budgets near their limit. */
+/** Finds what needs a person: pending approvals, tool calls with an unknown outcome, stalled runs, holds, and budgets near their limit. */
 import { eachOf, query } from "./api.js";
 
 /** `statehousectl notify` reports `budget.low` at the same share. */
@@ -52,11 +52,12 @@ export async function loadAttention(namespaces, signal) {
         const lists = await eachOf(namespaces, ns => collect(ns, method, params, itemsOf, signal));
         return { items: lists.flatMap(list => list.items), more: namespaces.filter((_, index) => lists[index].hasMore) };
     };
-    const [approvals, calls, budgets] = await Promise.all([
+    const [approvals, calls, budgets, stalled] = await Promise.all([
         everywhere("approval.list", { limit: WANTED }, page => page.approvals),
         everywhere("tools.list", { status: "ambiguous", limit: WANTED }, page => page.calls),
         everywhere("budget.list", { limit: 1_000 }, page => page.budgets.filter((/** @type {any} */ budget) => tightestLimit(budget)?.share >= NEAR_LIMIT)),
+        eachOf(namespaces, async ns => ({ ns, ...(await query(ns, "runs.attention", { limit: WANTED }, signal)) })),
     ]);
     approvals.items.sort((one, other) => Date.parse(one.item.requested_at) - Date.parse(other.item.requested_at));
-    return { approvals, calls, budgets };
+    return { approvals, calls, budgets, stalled };
 }

@@ -8,7 +8,7 @@ import { signal } from "./signal.js";
 /** @typedef {import("./command.js").Command} Command */
 
 /** Pages that show the data of a timeline. */
-export const ON_TIMELINES = /^(agents?|sessions?|conversation|influence|live)$/;
+export const ON_TIMELINES = /^(agents?|sessions?|conversation|influence|runs|live)$/;
 
 /** The namespace's timelines other than main, as TimelineInfo messages. */
 export const timelines = signal(/** @type {any[]} */ ([]));

@@ -50,11 +50,12 @@ export const NameField = () =>
  * @template T
  * @param {T[]} items
  * @param {(item: T) => string} keyOf
+ * @param {number} [max] later items are left out
  * @returns {{ key: string, item: T, isListed: boolean }[]}
  */
-export function useStableList(items, keyOf) {
+export function useStableList(items, keyOf, max = Infinity) {
     const seen = useRef(/** @type {Map<string, T>} */ (new Map())).current;
     const listed = new Set(items.map(keyOf));
-    items.forEach(item => seen.set(keyOf(item), item));
+    items.forEach(item => (seen.size < max || seen.has(keyOf(item))) && seen.set(keyOf(item), item));
     return [...seen].map(([key, item]) => ({ key, item, isListed: listed.has(key) }));
 }

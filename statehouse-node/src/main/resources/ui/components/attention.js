@@ -4,10 +4,10 @@ import { useRequest } from "../hooks.js";
 import { printable } from "../json.js";
 import { href } from "../router.js";
 import { digits, plural } from "../time.js";
-import { html, useState } from "../vendor/preact.js";
+import { html, useRef, useState } from "../vendor/preact.js";
 import { useStableList } from "./action.js";
 import { Approval } from "./approval.js";
-import { Loaded } from "./states.js";
+import { ErrorState, LOAD_FAILURE, Loaded } from "./states.js";
 import { ToolCall } from "./toolcall.js";
 
 const LIVE_MS = 5_000;
@@ -51,12 +51,17 @@ function Budget({ ns, budget }) {
 /** @param {{ namespaces: string[] }} props */
 export function Attention({ namespaces }) {
     const response = useRequest(`attention ${JSON.stringify(namespaces)}`, signal => loadAttention(namespaces, signal), LIVE_MS);
-    return html`<aside class="attention" aria-label="Needs attention"><${Loaded} response=${response}>${(/** @type {Awaited<ReturnType<typeof loadAttention>>} */ { approvals, calls, budgets }) => html`
+    const isStalled = response.data?.stalled.some((/** @type {any} */ one) => one.is_partial || one.runs.length + one.approvals.length + one.holds.length > 0);
+    const hasStalled = useRef(false);
+    hasStalled.current ||= isStalled;
+    const cards = useRequest(hasStalled.current ? "module" : "", () => import("./stalled.js"));
+    return html`<aside class="attention" aria-label="Needs attention"><${Loaded} response=${response}>${(/** @type {Awaited<ReturnType<typeof loadAttention>>} */ { approvals, calls, budgets, stalled }) => html`
         <${Group} noun="pending approval" page="approvals" found=${approvals} keyOf=${(/** @type {Entry} */ { ns, item }) => `${ns}/${item.id}`}
             render=${(/** @type {Entry} */ { ns, item }, /** @type {boolean} */ isListed, /** @type {string} */ key) => html`<${Approval} key=${key} ns=${ns} id=${item.id} known=${item} isListed=${isListed} />`} />
         <${Group} noun="unknown outcome" found=${calls} keyOf=${(/** @type {Entry} */ { ns, item }) => `${ns}/${item.key}`}
             render=${(/** @type {Entry} */ { ns, item }, /** @type {boolean} */ isListed, /** @type {string} */ key) => html`<${ToolCall} key=${key} ns=${ns} name=${item.key} known=${item} isListed=${isListed} />`} />
+        ${cards.data ? html`<${cards.data.Stalled} summaries=${stalled} Group=${Group} />` : cards.problem && html`<${ErrorState} response=${LOAD_FAILURE} />`}
         <${Group} noun="low budget" page="budgets" found=${budgets} keyOf=${(/** @type {Entry} */ { ns, item }) => `${ns}/${item.period}/${item.budget}`}
             render=${(/** @type {Entry} */ { ns, item }, /** @type {boolean} */ isListed, /** @type {string} */ key) => isListed && html`<${Budget} key=${key} ns=${ns} budget=${item} />`} />
-        ${[approvals, calls, budgets].every(group => group.items.length + group.more.length === 0) && html`<section class="card request calm"><h2>Nothing needs attention</h2><p class="soft">Pending approvals, tool calls with an unknown outcome and low budgets appear here.</p></section>`}`}<//></aside>`;
+        ${!isStalled && [approvals, calls, budgets].every(group => group.items.length + group.more.length === 0) && html`<section class="card request calm"><h2>Nothing needs attention</h2><p class="soft">Pending approvals, tool calls with an unknown outcome, stalled runs, holds and low budgets appear here.</p></section>`}`}<//></aside>`;
 }

@@ -18,6 +18,7 @@ import { Search } from "./search.js";
 /** Each link's page and title, and the pages on which it is the current one. */
 const PAGES = [
     ["", "Home", ["", "conversation", "influence", "tool"]],
+    ["runs", "Runs", ["runs"]],
     ["approvals", "Approvals", ["approvals"]],
     ["budgets", "Budgets", ["budgets"]],
     ["agents", "Agents", ["agents", "agent", "transaction"]],

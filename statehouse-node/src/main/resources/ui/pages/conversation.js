@@ -99,7 +99,7 @@ function SessionPage({ ns, id, query }) {
     const isMissing = /NOT_FOUND/.test(session.problem?.kind ?? "");
     const isRecorded = events.data?.some((/** @type {any} */ event) => event.payload?.v === 1);
     const head = html`<${Title} ns=${ns} name=${session.data?.name || id} />${session.data && !isMissing && html`<${Totals} session=${session.data} />`}`;
-    const tools = session.data && !isMissing && html`<a class="button" href=${href("session", { ns, id })}>Raw events</a>${isRecorded && html`<${DownloadTest} cache=${cache} count=${count} />`}`;
+    const tools = session.data && !isMissing && html`<a class="button" href=${href("session", { ns, id })}>Raw events</a>${isRecorded && html`<a class="button" href=${href("runs", { ns, session: id })}>Runs</a><${DownloadTest} cache=${cache} count=${count} />`}`;
     return html`<${Layout} title=${id} head=${head} tools=${tools} link=${href("conversation", { ...query, ns })} words=${["session events", [id]]}>
         ${isMissing ? html`<${NotFound} ns=${ns} id=${id} />` : html`<${Loaded} response=${session.problem ? session : events} isLive=${true}>${() => html`<${Body} ...${{ ns, id, steps, cache, onEarlier }} position=${query.step} />`}<//>`}<//>`;
 }

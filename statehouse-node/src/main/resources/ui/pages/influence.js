@@ -1,6 +1,7 @@
 /** The conversations that read a stored value, such as a memory, for each of its versions. */
 import { Ago } from "../components/controls.js";
 import { Layout } from "../components/layout.js";
+import { UnfinishedReaders } from "../components/readers.js";
 import { Empty, Loaded } from "../components/states.js";
 import { briefValue, influenced } from "../conversations/reads.js";
 import { useCall, useRequest } from "../hooks.js";
@@ -14,9 +15,12 @@ const VERSIONS = 50;
 /** @param {{ version: any }} props a VersionRef */
 function Readers({ version }) {
     const [pages, setPages] = useState(1);
+    const [isOpen, setOpen] = useState(false);
     const response = useRequest(`readers ${pages}`, signal => influenced(version, pages, signal));
     return html`<section class="card panel"><${Loaded} response=${response}>${(/** @type {Awaited<ReturnType<typeof influenced>>} */ { conversations, others, hasMore }) => html`
-        <header><h2>${plural(conversations.length, "conversation", hasMore)} read version ${version.version}</h2>${others > 0 && html`<span class="soft">and ${plural(others, "other commit")}</span>`}</header>
+        <header><h2>${plural(conversations.length, "conversation", hasMore)} read version ${version.version}</h2>${others > 0 && html`<span class="soft">and ${plural(others, "other commit")}</span>`}
+            <span class="grow" /><button class="button" onClick=${() => setOpen(true)}>Unfinished runs…</button></header>
+        ${isOpen && html`<${UnfinishedReaders} version=${version} onClose=${() => setOpen(false)} />`}
         <div class="scroll"><ul>${conversations.map(({ id, link, ms }) => html`<li><a class="row-conversation" href=${link}><b class="name">${printable(id)}</b><span class="soft when"><${Ago} ms=${ms} /></span></a></li>`)}</ul>
             ${conversations.length === 0 && !hasMore && html`<${Empty}>No conversation recorded a read of this version.<//>`}
             ${hasMore && html`<div class="steps"><button class="button" onClick=${() => setPages(pages + 1)}>Show more</button></div>`}</div>`}<//></section>`;

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 /** The dashboard's files: their headers, size and imports, and who may change something through it. */
 class DashboardFilesTest {
     /** Over the wire, in bytes. */
-    private static final int ALL_BYTES_MAX = 160 << 10;
+    private static final int ALL_BYTES_MAX = 176 << 10;
 
     private static final int FIRST_VIEW_BYTES_MAX = 96 << 10;
 

@@ -1,0 +1,32 @@
+/** The stalled runs, unused approvals and holds on the home page. This module loads once there are some. */
+import { printable } from "../json.js";
+import { href } from "../router.js";
+import { html } from "../vendor/preact.js";
+import { Ago } from "./controls.js";
+import { Hold, Run, runKey } from "./run.js";
+
+/** @typedef {import("./attention.js").Entry} Entry */
+
+/** @param {{ ns: string, approval: any, isListed: boolean }} props */
+const UnusedApproval = ({ ns, approval, isListed }) => html`<a class="card request" href=${href("approvals", { ns, id: approval.id })}>
+    <header><b class="mono">${printable(approval.action)}</b><span class=${`chip ${isListed ? "past" : ""}`}>${isListed ? "granted but not executed" : "resolved"}</span></header>
+    <p class="soft">Approved <${Ago} ms=${Date.parse(approval.since)} /> in ${printable(approval.session ?? ns)}</p></a>`;
+
+/** @param {{ summaries: any[], Group: Function }} props summaries = the result of `runs.attention` for each `ns` */
+export function Stalled({ summaries, Group }) {
+    /** @type {(itemsOf: (summary: any) => any[], count?: string) => { items: Entry[], more: string[] }} */
+    const group = (itemsOf, count) => ({
+        items: summaries.flatMap(summary => itemsOf(summary).map(item => ({ ns: summary.ns, item }))),
+        more: summaries.filter(summary => count && (summary.is_partial || summary.counts[count] > itemsOf(summary).length)).map(summary => summary.ns),
+    });
+    const ofStatus = (/** @type {string} */ status, count = status) => group(summary => summary.runs.filter((/** @type {any} */ run) => run.status === status), count);
+    const runs = { parked: ofStatus("parked"), abandoned: ofStatus("abandoned"), unserved: ofStatus("ready", "unserved") };
+    const unused = group(summary => summary.approvals, "unused_approvals");
+    const holds = group(summary => summary.holds);
+    return html`${Object.entries(runs).map(([kind, found]) => html`<${Group} noun=${`${kind} run`} page="runs" found=${found} keyOf=${(/** @type {Entry} */ { ns, item }) => runKey(ns, item)}
+            render=${(/** @type {Entry} */ { ns, item }, /** @type {boolean} */ isListed, /** @type {string} */ key) => html`<${Run} key=${key} ns=${ns} known=${item} isListed=${isListed} />`} />`)}
+        <${Group} noun="unused approval" page="approvals" found=${unused} keyOf=${(/** @type {Entry} */ { ns, item }) => `${ns}/${item.id}`}
+            render=${(/** @type {Entry} */ { ns, item }, /** @type {boolean} */ isListed, /** @type {string} */ key) => html`<${UnusedApproval} key=${key} ns=${ns} approval=${item} isListed=${isListed} />`} />
+        <${Group} noun="hold" found=${holds} keyOf=${(/** @type {Entry} */ { ns, item }) => `${ns}/${item.scope}/${item.set_at}`}
+            render=${(/** @type {Entry} */ { ns, item }, /** @type {boolean} */ isListed, /** @type {string} */ key) => html`<${Hold} key=${key} ns=${ns} hold=${item} isListed=${isListed} />`} />`;
+}

@@ -1,0 +1,61 @@
+/** Lists runs, and finds the unfinished ones that read a version. */
+import { eachOf, query, read } from "../api.js";
+import { parsePlain } from "../json.js";
+import { asList } from "./messages.js";
+
+/**
+ * Reads pages of `runs.list` until it has the wanted number of runs.
+ *
+ * @param {string} ns
+ * @param {object} filter
+ * @param {number} wanted
+ * @param {AbortSignal} signal
+ */
+export async function listRuns(ns, filter, wanted, signal) {
+    const runs = [];
+    let after;
+    while (runs.length < wanted && after !== null) {
+        const page = await query(ns, "runs.list", { ...filter, after }, signal);
+        runs.push(...page.runs);
+        after = page.next ?? null;
+    }
+    return { runs, hasMore: after !== null };
+}
+
+/**
+ * Returns whether a run recorded a read of a version; null if that depends on an event that is too large to examine.
+ *
+ * @param {string} ns
+ * @param {any} run
+ * @param {any} ref a VersionRef
+ * @param {AbortSignal} signal
+ */
+async function hasRead(ns, { session_id, id }, ref, signal) {
+    const matches = (/** @type {any} */ one) => one?.namespace === ref.namespace && one.agent === ref.agentId && one.key === ref.key && String(one.version) === String(ref.version);
+    let isCertain = true;
+    for (let after = 0; ; ) {
+        /** @type {{ events: any[], after: number }} */
+        const page = await query(ns, "runs.follow", { session_id, id, after }, signal);
+        if (page.events.some(event => asList(parsePlain(event.payload ?? "null")?.reads).some(matches))) {
+            return true;
+        }
+        isCertain &&= !page.events.some(event => event.payload_parts);
+        if (Number(page.after) === after) {
+            return isCertain ? false : null;
+        }
+        after = Number(page.after);
+    }
+}
+
+/**
+ * Starts from the unfinished runs of every readable namespace, because a version may have any number of past readers.
+ *
+ * @param {any} ref a VersionRef
+ * @param {AbortSignal} signal
+ */
+export async function unfinishedReaders(ref, signal) {
+    const { namespaces } = await read("namespaces", {}, signal);
+    const lists = await eachOf(namespaces, async (/** @type {string} */ ns) => (await listRuns(ns, {}, Infinity, signal)).runs.map(run => ({ ns, run })));
+    const examined = await eachOf(lists.flat(), async ({ ns, run }) => ({ ns, run, isReader: await hasRead(ns, run, ref, signal) }));
+    return { readers: examined.filter(one => one.isReader), uncertain: examined.filter(one => one.isReader === null) };
+}
