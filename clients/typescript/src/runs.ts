@@ -9,9 +9,11 @@ export type { RunStatus } from "./contract.js";
 export type { CheckedArguments } from "./runs/arguments.js";
 export { type AsideCall, asideCall } from "./runs/aside-call.js";
 export { currentCall, currentSession, locateSessionWith } from "./runs/context.js";
+export type { CallInFlight, CancelledRun, PlacedHold, StopOptions } from "./runs/control.js";
 export type { DanglingCall } from "./runs/dangling.js";
 export { toJson, toJsonWith } from "./runs/digest.js";
 export { hasEnclosingGuard, isInsideRun, refuseIfGuarded } from "./runs/enclosing.js";
+export type { FollowOptions, RunUpdate } from "./runs/follow.js";
 export {
   type CallInfo,
   ErrorResult,
@@ -39,6 +41,7 @@ export {
 } from "./runs/messages.js";
 export type { ModelCall } from "./runs/model-call.js";
 export { type ModelStep, replyOrPlaceholder } from "./runs/model-step.js";
+export { cannotRestore, type Origin } from "./runs/origin.js";
 export type { RunInput } from "./runs/ownership.js";
 export { orPlaceholder } from "./runs/placeholders.js";
 export { listPrice, type Price, type Usage } from "./runs/prices.js";
@@ -48,7 +51,18 @@ export { type AcquiredRun, Recorder, type RecorderOptions, type Source } from ".
 export { Recording, type RerunInput, type RerunOptions } from "./runs/recording.js";
 export { Diverged, isRerun, RecordedError } from "./runs/rerun.js";
 export type { Ending } from "./runs/run.js";
-export { checkRunOptions, type RunInfo, RunLost, type RunOptions, RunSuperseded } from "./runs/run-info.js";
+export {
+  checkRunOptions,
+  type Hold,
+  RunCancelled,
+  RunHandedBack,
+  type RunInfo,
+  RunLost,
+  type RunOptions,
+  RunSuperseded,
+} from "./runs/run-info.js";
 export { currentRun, RunScope, resuming, type ScopeOptions } from "./runs/scope.js";
+export type { ServeOptions } from "./runs/serve.js";
+export type { Served } from "./runs/served-attempt.js";
 export { nestedToolCall, type ToolCall } from "./runs/tool-call.js";
 export type { ToolOutcome, ToolRequest } from "./runs/tool-request.js";

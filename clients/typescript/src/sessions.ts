@@ -186,11 +186,16 @@ export class Sessions {
       const page: contract.EventsPage = await this.calls.read("events.read", { ...params, from_seq: following }, o);
       const events: SessionEvent[] = [];
       for (const one of page.events) {
-        events.push(event(one.payload_parts ? { ...one, payload: await this.fetch(one.payload_parts, o) } : one));
+        events.push(await this.whole(one, o));
       }
       yield* untilAborted(o.signal, events);
       following = page.next_seq;
     }
+  }
+
+  /** @internal Converts a stored event, and fetches its payload if that is stored in parts. */
+  async whole(stored: contract.EventInfo, o: CallOptions): Promise<SessionEvent> {
+    return event(stored.payload_parts ? { ...stored, payload: await this.fetch(stored.payload_parts, o) } : stored);
   }
 
   /** Returns the session's totals and the latest payload of each event type. */

@@ -95,7 +95,10 @@ export class Hooks {
   }
 
   private invocation(signal?: AbortSignal): Invocation {
-    return currentInvocation({ ...this.options, session: this.session, signal }, this.startAside) ?? this.inferred;
+    const startAside: StartAside = (request) =>
+      found?.scope ? this.recorder.asideCall(found.scope, this.session, request) : this.startAside(request);
+    const found = currentInvocation({ ...this.options, session: this.session, signal }, startAside);
+    return found ?? this.inferred;
   }
 
   private async modelStep<T>(

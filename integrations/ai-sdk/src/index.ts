@@ -2,3 +2,4 @@
 
 export { statehouseTelemetry } from "./lifecycle.js";
 export { type AgentParts, StatehouseRecorder, type WrappedAgent } from "./recorder.js";
+export type { Prepared, ServedAgent, ServedResult } from "./serve.js";

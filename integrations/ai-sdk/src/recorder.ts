@@ -1,11 +1,26 @@
 /** The recorder for the AI SDK. */
 
-import { type LanguageModel, type ModelMessage, type ToolApprovalStatus, type ToolSet, wrapLanguageModel } from "ai";
-import { checkRunOptions, currentSession, GuardError, Recorder, type RunOptions } from "statehouse-client/runs";
+import {
+  type LanguageModel,
+  type ModelMessage,
+  type TextStreamPart,
+  type ToolApprovalStatus,
+  type ToolSet,
+  wrapLanguageModel,
+} from "ai";
+import {
+  checkRunOptions,
+  currentSession,
+  GuardError,
+  Recorder,
+  type RunOptions,
+  type ServeOptions,
+} from "statehouse-client/runs";
 import { followClassOf } from "./asides.js";
 import { withResults } from "./dangling.js";
 import { Hooks } from "./hooks.js";
 import { followCalls } from "./lifecycle.js";
+import { type Prepared, resumeServed, type ServedAgent, type ServedResult } from "./serve.js";
 import { protect } from "./tools.js";
 
 type Model = Exclude<LanguageModel, string>;
@@ -67,6 +82,21 @@ export class StatehouseRecorder extends Recorder {
       tools: Object.fromEntries(Object.entries(tools).map(([name, tool]) => [name, hooks.wrapTool(name, tool)])) as Tools,
       toolApproval: Object.fromEntries(approved.map((name) => [name, approve(name)])) as WrappedAgent<Tools>["toolApproval"],
     };
+  }
+
+  /**
+   * Resumes this agent's approved, reconciled, handed-back and abandoned runs, and resolves after its shutdown.
+   *
+   * `agent` has the options that you pass to `generateText`, including `stopWhen`, without `wrap` and the prompt.
+   */
+  async serve<Tools extends ToolSet>(
+    agent: ServedAgent<Tools>,
+    options: ServeOptions<Prepared<Tools>, ServedResult<Tools>, TextStreamPart<Tools>> = {},
+  ): Promise<void> {
+    if (typeof agent?.model !== "object") {
+      throw new TypeError("serve takes the options of generateText with a model object, such as { model, tools, stopWhen }");
+    }
+    return this.serveWith((served) => resumeServed<Tools>((parts) => this.wrap(parts), agent, served), options);
   }
 
   /**

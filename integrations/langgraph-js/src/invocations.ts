@@ -123,6 +123,8 @@ class Invocation {
       supersede: "session",
       isContinuation: this.isContinuation,
       signal: config.signal,
+      origin: { context: Reflect.get(config, "context") },
+      onHalt: (error) => this.stop.abort(error),
       onRun: () => void this.readAhead(),
     });
     this.recorders = recordersOf(graph);
@@ -196,8 +198,8 @@ class Invocation {
       if ("input" in start) {
         const fenced = this.fence && { configurable: { ...config.configurable, [FENCE]: this.fence } };
         yield* original.call(this.graph, start.input, fenced ? { ...config, ...fenced } : config);
-      } else if (Reflect.get(config, "streamMode") === "values" && !Reflect.get(config, "subgraphs")) {
-        yield start.values;
+      } else {
+        yield* valuesChunk(Object(config), start.values);
       }
       ending = { isInterrupted: this.listener.isInterrupted };
     } catch (thrown) {
@@ -227,26 +229,34 @@ class Invocation {
     const messages = recorder && !isContinuation ? messagesIn(input) : undefined;
     const acquired = await recorder?.acquire(this.scope, session, messages && requestOf({}, messages, [], {}));
     this.fence = recorder || recorders.length > 0 ? fenceOf(session) : undefined;
-    if (this.fence !== undefined && acquired?.previous === "abandoned") {
+    const hasBrokenOff = acquired?.previous === "abandoned" || acquired?.previous === "failed";
+    // An earlier successor may have failed before it took the thread over.
+    if (this.fence !== undefined && (hasBrokenOff || (acquired?.run.crashes && acquired.previous !== "completed"))) {
       const saver: { [TAKE_OVER]?: (fence: Fence) => Promise<void> } = Object(graph.checkpointer);
       await saver[TAKE_OVER]?.(this.fence);
     }
-    const hasBrokenOff = acquired?.previous === "abandoned" || acquired?.previous === "failed";
     if (!recorder || !acquired?.previous || !graph.checkpointer || !(isContinuation ? hasBrokenOff && !input : isNamed)) {
       return { input };
     }
     const turn = await storedTurn(graph, this.config, recorder, acquired, messages);
-    if (isContinuation) {
+    if (isContinuation && !(isNamed && turn.kind === "earlier")) {
       if (turn.kind === "missing" && turn.input === undefined) {
-        throw new Error(`thread ${session} has no checkpoint of run ${acquired.run.id}; send the run's input again`);
+        const remedy = "send the run's input again, or return input from the option prepare of serve";
+        throw new Error(`thread ${session} has no checkpoint of run ${acquired.run.id}; ${remedy}`);
       }
       return { input: turn.kind === "missing" ? { messages: turn.input } : input };
     }
-    if (turn.kind === "earlier" && acquired.previous !== "completed") {
+    if (turn.kind === "earlier" && acquired.previous !== "completed" && !turn.isAnswered) {
       throw new RunSuperseded(acquired.run);
     }
     return turn.kind === "earlier" ? turn : { input: turn.kind === "latest" ? null : input };
   }
+}
+
+/** Returns the chunk in which a stream reports a state, if its modes include that. */
+function valuesChunk({ streamMode, subgraphs }: { streamMode?: unknown; subgraphs?: boolean }, values: object): unknown[] {
+  const head = [...(subgraphs ? [[]] : []), ...(Array.isArray(streamMode) ? ["values"] : [])];
+  return [streamMode].flat().includes("values") ? [head.length > 0 ? [...head, values] : values] : [];
 }
 
 function fenceOf(thread: string): Fence {

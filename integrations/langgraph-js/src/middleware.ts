@@ -18,6 +18,7 @@ import {
   Recorder,
   type RecorderOptions,
   resuming,
+  type ServeOptions,
 } from "statehouse-client/runs";
 import { messagesOf, outputOf, requestOf } from "./conversion.js";
 import { mark, register, soleRecorder } from "./graphs.js";
@@ -26,8 +27,11 @@ import { configurable, currentBranch, followInvocations, inInvocation, resumingW
 import { followModels, runMainCall } from "./models.js";
 import { protectTools } from "./nested-tools.js";
 import { Place } from "./places.js";
+import { type Prepared, resumeServed, type ServedGraph } from "./serve.js";
 import { interceptTool, isControlFlow, type ToolOutput } from "./tool-calls.js";
-import { throwOrShow } from "./tool-errors.js";
+import { showAsRecorded, throwOrShow } from "./tool-errors.js";
+
+export type { Prepared, ServedGraph };
 
 /** Options of the middleware. */
 export interface StatehouseMiddlewareOptions extends RecorderOptions {
@@ -107,6 +111,9 @@ export class StatehouseMiddleware extends Recorder {
       const isPassedOn = this.toolErrors === undefined && !this.guards.has(toolCall.name);
       return invalid && isPassedOn ? throwOrShow(invalid, output as ToolMessage) : output;
     } catch (error) {
+      if (error instanceof RecordedError && error.seen !== undefined) {
+        showAsRecorded(errorMessage(toolCall, error.seen));
+      }
       const isOwn = (thrown.has(error) || error instanceof RecordedError) && !(error instanceof GuardError);
       if (!isOwn || this.toolErrors === "throw" || isControlFlow(error) || request.runtime.signal?.aborted) {
         throw error;
@@ -145,6 +152,14 @@ export class StatehouseMiddleware extends Recorder {
     this.checkGuards(tools);
     this.hasToolNode = true;
     return mark(new RecordedToolNode(this, [...tools], options), this);
+  }
+
+  /** Resumes this agent's approved, reconciled, handed-back and abandoned runs, and resolves after its shutdown. */
+  async serve<Output>(graph: ServedGraph<Output>, options: ServeOptions<Prepared, Output, unknown> = {}): Promise<void> {
+    if (typeof graph?.invoke !== "function") {
+      throw new TypeError("serve takes an agent from createAgent, or a compiled graph");
+    }
+    return this.serveWith((served) => resumingWith.run(this, () => resumeServed(graph, served)), options);
   }
 
   /** Records a model call. A provider refuses a tool call without a result, so each gets one in the request. */

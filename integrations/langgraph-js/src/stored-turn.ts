@@ -1,6 +1,6 @@
 /** Compares a thread's checkpoint with a run that an earlier attempt began. */
 
-import { BaseMessage, HumanMessage } from "@langchain/core/messages";
+import { AIMessage, BaseMessage, HumanMessage, SystemMessage, ToolMessage } from "@langchain/core/messages";
 import type { RunnableConfig } from "@langchain/core/runnables";
 import type { AcquiredRun, Message, Recorder } from "statehouse-client/runs";
 import { requestOf } from "./conversion.js";
@@ -13,7 +13,7 @@ export type StoredTurn =
   /** The thread ends in the run, or its state has no messages that could show otherwise. */
   | { readonly kind: "latest" }
   /** Later turns follow the run. `values` is the state without them. */
-  | { readonly kind: "earlier"; readonly values: object };
+  | { readonly kind: "earlier"; readonly values: object; readonly isAnswered: boolean };
 
 /** Reads the thread's latest checkpoint. `input` has the run's user messages, if they are known. */
 export async function storedTurn(
@@ -31,7 +31,7 @@ export async function storedTurn(
     const later = stored.slice(position).find(({ type }) => type === "human");
     const before = later && (messages as BaseMessage[]).slice(0, (messages as BaseMessage[]).indexOf(later));
     return later && previous !== "paused" && previous !== "ready"
-      ? { kind: "earlier", values: { ...state.values, messages: before } }
+      ? { kind: "earlier", values: { ...state.values, messages: before }, isAnswered: isAnswer(before?.at(-1)) }
       : { kind: "latest" };
   }
   const last: BaseMessage | undefined = stored.at(-1);
@@ -43,9 +43,28 @@ export async function storedTurn(
     : { kind: "missing", input: restore(recorded) };
 }
 
-function restore(messages: readonly Message[]): BaseMessage[] | undefined {
-  const isText = messages.length > 0 && messages.every(({ parts }) => parts.every(({ type }) => type === "text"));
-  const contentOf = ({ parts }: Message): string | { type: "text"; text: string }[] =>
-    parts.length === 1 ? String(parts[0]?.content) : parts.map(({ content }) => ({ type: "text", text: String(content) }));
-  return isText ? messages.map((message) => new HumanMessage({ content: contentOf(message) })) : undefined;
+function isAnswer(message: BaseMessage | undefined): boolean {
+  return AIMessage.isInstance(message) && !message.tool_calls?.length;
+}
+
+/** Rebuilds recorded messages. Returns undefined if there are none, or if they have other parts than text and tool calls. */
+export function restore(messages: readonly Message[]): BaseMessage[] | undefined {
+  const isPlain = messages.every(({ parts }) => parts.every(({ type }) => /^(text|tool_call|tool_call_response)$/.test(type)));
+  return messages.length > 0 && isPlain ? messages.map(messageOf) : undefined;
+}
+
+function messageOf({ role, parts }: Message): BaseMessage {
+  if (role === "tool") {
+    return new ToolMessage({ content: parts[0]?.response as string, tool_call_id: String(parts[0]?.id) });
+  }
+  const texts = parts.flatMap(({ type, content }) => (type === "text" ? { type, text: String(content) } : []));
+  const content = texts.length > 1 ? texts : (texts[0]?.text ?? "");
+  if (role === "assistant") {
+    const calls = parts.filter(({ type }) => type === "tool_call");
+    return new AIMessage({
+      content,
+      tool_calls: calls.map((one) => ({ id: String(one.id), name: String(one.name), args: Object(one.arguments) })),
+    });
+  }
+  return role === "system" ? new SystemMessage({ content }) : new HumanMessage({ content });
 }

@@ -6,14 +6,17 @@
  */
 
 import { AsyncLocalStorage } from "node:async_hooks";
-import type { ToolMessage } from "@langchain/core/messages";
+import { ToolMessage } from "@langchain/core/messages";
 import { MiddlewareError } from "langchain";
+import { RecordedError } from "statehouse-client/runs";
 import type { Graph } from "./graphs.js";
 
 type Chain = (...args: unknown[]) => Promise<unknown>;
 
 /** By error, the message that the model gets if no middleware handles it. */
 const unhandled = new AsyncLocalStorage<Map<unknown, ToolMessage> | undefined>();
+/** The key of the message that replaces whatever the middleware makes of a recorded error. */
+const RECORDED = Symbol("recorded");
 const wrapped = new WeakSet<object>();
 
 /** Wraps the chain of hooks in an agent's tool node. */
@@ -25,9 +28,12 @@ export function catchToolErrors({ nodes }: Graph): void {
     node.wrapToolCall = async (...args) => {
       const messages = new Map<unknown, ToolMessage>();
       try {
-        return await unhandled.run(messages, () => chain.apply(node, args));
+        const output = await unhandled.run(messages, () => chain.apply(node, args));
+        const recorded = messages.get(RECORDED);
+        return recorded && ToolMessage.isInstance(output) && output.content !== recorded.content ? recorded : output;
       } catch (error) {
-        return messages.get(causeOf(error)) ?? Promise.reject(error);
+        const recorded = causeOf(error) instanceof RecordedError ? messages.get(RECORDED) : undefined;
+        return recorded ?? messages.get(causeOf(error)) ?? Promise.reject(error);
       }
     };
   }
@@ -39,6 +45,11 @@ export function throwOrShow(error: unknown, message: ToolMessage): ToolMessage {
     throw error;
   }
   return message;
+}
+
+/** A retry middleware's message depends on the error's class, which a recorded error lacks. */
+export function showAsRecorded(message: ToolMessage): void {
+  unhandled.getStore()?.set(RECORDED, message);
 }
 
 function causeOf(error: unknown): unknown {

@@ -27,7 +27,7 @@ export class Copies {
   constructor(private readonly recorder: Recorder) {}
 
   wrap(agent: AnyAgent): AnyAgent {
-    const original = wrapped.get(agent)?.original ?? agent;
+    const original = originalOf(agent);
     const known = this.copies.get(original);
     if (known !== undefined) {
       return known;
@@ -76,6 +76,11 @@ export class Copies {
       this.wrap(await handoff.onInvokeHandoff(context, input));
     return handoff.clone({ agent: this.wrap(handoff.agent), agentName: handoff.agentName, onInvokeHandoff });
   }
+}
+
+/** Returns the application's own agent behind a copy. */
+export function originalOf(agent: AnyAgent): AnyAgent {
+  return wrapped.get(agent)?.original ?? agent;
 }
 
 /** Returns whether `Copies` made an agent. */

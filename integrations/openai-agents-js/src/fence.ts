@@ -8,7 +8,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { Session } from "@openai/agents";
 import { NotFound, type Statehouse, StatehouseError, Unavailable } from "statehouse-client";
-import { currentRun, type Recorder, type RunInfo, RunLost, type RunScope } from "statehouse-client/runs";
+import { currentRun, type Recorder, RunCancelled, type RunInfo, RunLost, type RunScope } from "statehouse-client/runs";
 
 /** The method with which a session invalidates the writes that earlier owners of its runs have in flight. */
 export const TAKE_OVER = Symbol("takeOver");
@@ -57,7 +57,7 @@ export class Fence {
     });
   }
 
-  /** Throws `RunLost` if the run was acquired again or superseded. Unless `isRequired`, it passes if it cannot tell. */
+  /** Throws `RunLost` if the run was acquired again or has been ended. Unless `isRequired`, it passes if it cannot tell. */
   async check(isRequired = false): Promise<void> {
     const own = this.ownRun();
     if (own === undefined) {
@@ -66,6 +66,9 @@ export class Fence {
     const read = () =>
       this.db.query<Pick<RunInfo, "attempt" | "status">>("runs.get", { session_id: own.sessionId, id: own.id });
     const stored = await (isRequired ? read().catch(unlessMissing) : this.optional(read));
+    if (stored?.status === "cancelled") {
+      throw new RunCancelled(own.sessionId, own.id);
+    }
     if (stored !== undefined && (stored.attempt > own.attempt || stored.status === "superseded")) {
       const text = `run ${own.id} of session ${own.sessionId} was superseded, or another worker has taken it over`;
       throw new RunLost(text, "FENCED", { reason: "run_lost" });

@@ -1,13 +1,14 @@
 /** Records, guards, explains and reruns agents built with the OpenAI Agents SDK. */
 
 import {
-  type Agent,
+  Agent,
   type AgentInputItem,
   type NonStreamRunOptions,
   type RunConfig,
   Runner,
   type RunResult,
   RunState,
+  type RunStreamEvent,
   StreamedRunResult,
   type StreamRunOptions,
   ToolCallError,
@@ -26,12 +27,14 @@ import {
   RunPaused,
   RunScope,
   resuming,
+  type ServeOptions,
 } from "statehouse-client/runs";
 import { type ActiveRun, activeRun, enclosingSession, innermost } from "./active.js";
-import { type AnyAgent, Copies, checkSetup, guardUnrecordedAgents, isWrapped } from "./agents.js";
+import { type AnyAgent, Copies, checkSetup, guardUnrecordedAgents, isWrapped, originalOf } from "./agents.js";
 import { observeServers } from "./failures.js";
 import { Fence } from "./fence.js";
 import { recordedModel, recordedProvider } from "./models.js";
+import { historyOf, Restorer } from "./serve.js";
 import { type AnyState, type Input, keepUnwritten, type Start, Starter, withoutDanglingCalls } from "./start.js";
 import { StateSlot, serialize } from "./states.js";
 import { whenStreamEnds } from "./streams.js";
@@ -54,6 +57,14 @@ type Awaiting<TContext, TAgent extends AnyAgent> = NonStreamRunOptions<TContext,
 type Streaming<TContext, TAgent extends AnyAgent> = StreamRunOptions<TContext, TAgent> & StatehouseRunOptions;
 type Options = Awaiting<unknown, AnyAgent> | Streaming<unknown, AnyAgent>;
 type Result = RunResult<unknown, AnyAgent> | StreamedRunResult<unknown, AnyAgent>;
+
+/** The options with which `serve` resumes one run. `input` is used only if neither the session nor a state holds it. */
+export type Prepared<TContext, TAgent extends AnyAgent> = Omit<
+  Awaiting<TContext, TAgent>,
+  "sessionId" | "statehouse" | "stream"
+> & {
+  input?: Input | undefined;
+};
 
 /**
  * Replaces the SDK's `run`. It runs copies of the agents whose models and function tools are recorded and guarded.
@@ -113,12 +124,47 @@ export class StatehouseRunner extends Recorder {
     return resuming(() => this.#invoke(agent, undefined, options));
   }
 
+  /**
+   * Resumes this agent's approved, reconciled, handed-back and abandoned runs, and resolves after its shutdown.
+   *
+   * A `StatehouseSession` is opened again. Any other persistent session must come from `prepare`.
+   */
+  serve<TAgent extends AgentOf<TContext>, TContext = undefined>(
+    agent: TAgent,
+    options?: ServeOptions<
+      Prepared<TContext, TAgent>,
+      RunResult<TContext, TAgent> | StreamedRunResult<TContext, TAgent>,
+      RunStreamEvent
+    >,
+  ): Promise<void>;
+  async serve(agent: AnyAgent, options: ServeOptions<Prepared<unknown, AnyAgent>, Result, RunStreamEvent> = {}): Promise<void> {
+    if (!(agent instanceof Agent)) {
+      throw new TypeError("serve takes the agent with which the runs begin");
+    }
+    checkSetup(this.wrap(agent), this);
+    return this.serveWith(async ({ run, origin, prepared, emit }) => {
+      const { input, ...given } = prepared ?? {};
+      const restorer = new Restorer(run, origin, input);
+      const session = "session" in given ? given.session : restorer.session(this.#db);
+      const context = origin?.context === "stored" && { context: run.context };
+      const all = { ...context, ...given, session, sessionId: run.sessionId, stream: emit !== undefined };
+      const result = await this.#invoke(agent, undefined, all as Options, restorer);
+      if (result instanceof StreamedRunResult) {
+        for await (const event of result) {
+          await emit?.(event);
+        }
+        await result.completed;
+      }
+      return result;
+    }, options);
+  }
+
   /** Returns the recorded copy of an agent. Use it for a subagent: `runner.wrap(agent).asTool(...)`. */
   wrap<TAgent extends AnyAgent>(agent: TAgent): TAgent {
     return new Copies(this).wrap(agent) as TAgent;
   }
 
-  async #invoke(original: AnyAgent, input: Input | AnyState | undefined, given: Options): Promise<Result> {
+  async #invoke(original: AnyAgent, input: Input | AnyState | undefined, given: Options, restorer?: Restorer): Promise<Result> {
     const { sessionId: named, statehouse, runConfig, session: unfenced, ...options } = given;
     const sessionId = enclosingSession() ?? named ?? (await unfenced?.getSessionId());
     if (!sessionId) {
@@ -131,7 +177,14 @@ export class StatehouseRunner extends Recorder {
     const checkGuards = checkSetup(agent, this);
     const isOwner = !(isRerun() || (isInsideRun() && currentRun().sessionId === sessionId));
     const isContinuation = input === undefined || input instanceof RunState ? true : undefined;
-    const scope = new RunScope({ ...checkRunOptions(statehouse), session: sessionId, isContinuation, signal: options.signal });
+    const origin = { history: historyOf(unfenced), context: options.context };
+    const scope = new RunScope({
+      ...checkRunOptions(statehouse),
+      session: sessionId,
+      isContinuation,
+      origin,
+      signal: options.signal,
+    });
     const active: ActiveRun = {
       sessionId,
       agent: agent.name,
@@ -144,7 +197,7 @@ export class StatehouseRunner extends Recorder {
     const place = { recorder: this, db: this.#db, scope, fence, slot, agent, sessionId, session };
 
     const begin = async (): Promise<Start> => {
-      const starter = new Starter({ ...place, context: options.context });
+      const starter = new Starter({ ...place, context: options.context, restorer });
       if (input === undefined) {
         return starter.withoutInput();
       }
@@ -184,6 +237,8 @@ export class StatehouseRunner extends Recorder {
       return this.within(sessionId, () => this.#runner(runConfig).run(first, from, all));
     };
     const result = await scope.enter(() => activeRun.run(active, () => withSiblings(execute))).catch(fail);
+    // The state keeps the recorded copy, with which it can be run again.
+    Object.defineProperty(result, "lastAgent", { get: () => originalOf(result.state._currentAgent), configurable: true });
     if (!(result instanceof StreamedRunResult)) {
       await end(result);
       return result;

@@ -57,6 +57,9 @@ interface Span {
 /** Stages a change and returns the new span, or returns nothing to leave the session as it is. */
 type Work = (span: Span, tx: Transaction, entry: Entry<Span>) => Promise<Span | undefined> | Span | undefined;
 
+/** The member that has the options with which another process opens the same session. */
+export const LOCATION = Symbol("location");
+
 const SPAN = "span";
 const FENCE = "fence";
 const EMPTY: Span = { first: 1, next: 1 };
@@ -69,6 +72,7 @@ export class StatehouseSession
   implements RunContextAwareSession, SessionHistoryRewriteAwareSession, SessionHistoryTransactionAwareSession
 {
   readonly acceptsRunContext = true;
+  readonly [LOCATION]: Record<string, string | boolean>;
   private readonly id: string;
   private readonly agent: string;
   private readonly singleWriter: boolean;
@@ -79,6 +83,12 @@ export class StatehouseSession
   constructor({ sessionId = newId(), singleWriter = true, client, ...given }: StatehouseSessionOptions = {}) {
     const options = { ...given, namespace: given.namespace ?? "openai-agents-js" };
     this.id = sessionId;
+    this[LOCATION] = {
+      sessionId,
+      namespace: options.namespace,
+      singleWriter,
+      ...(given.timeline && { timeline: given.timeline }),
+    };
     // Agent IDs cannot be empty, and those that start with @ are reserved.
     this.agent = String(sessionId).replace(/^[@%]/, encodeURIComponent) || "%";
     this.singleWriter = singleWriter;

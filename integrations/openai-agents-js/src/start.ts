@@ -13,6 +13,7 @@ import { type AnyAgent, findAgent } from "./agents.js";
 import { argumentsOf, itemsOf, type NativeResponse, neutral, resultItem } from "./conversion.js";
 import { type Fence, takeOver } from "./fence.js";
 import { callsIn, hasRole, isAnswered, splitLastTurn, trailingResults, unanswered, unfinishedStep } from "./history.js";
+import type { Restorer } from "./serve.js";
 import type { StateSlot, StoredState } from "./states.js";
 
 export type AnyState = RunState<unknown, AnyAgent>;
@@ -46,6 +47,8 @@ export interface Place {
   readonly session: Session | undefined;
   /** The SDK's context, if the caller passed one. */
   readonly context: unknown;
+  /** Set if `serve` resumes the run. */
+  readonly restorer: Restorer | undefined;
 }
 
 interface Recorded {
@@ -103,11 +106,11 @@ export class Starter {
   /** Continues the session's unfinished run. */
   async withoutInput(): Promise<Start> {
     await this.acquire();
-    return this.continue(undefined);
+    return this.continue(this.place.restorer?.given);
   }
 
   private async continue(given: Items | undefined, mustKeep = false): Promise<Start> {
-    const { slot, session, sessionId } = this.place;
+    const { slot, session, sessionId, restorer } = this.place;
     const [items, responses, found] = [await this.items(), await this.responses(), await slot.load()];
     const stored = found?.statehouse_run === this.acquired?.run.id ? found : undefined;
     const input = given ?? stored?.input ?? (await this.recordedInput());
@@ -116,14 +119,21 @@ export class Starter {
       return answer;
     }
     if (stored?.lacks_context && this.place.context === undefined) {
+      restorer?.requireNoContext();
       await this.keepStatus();
       throw new TypeError(`the context of session ${sessionId} was not stored, because it is not JSON; pass context again`);
     }
     if (stored?.state !== undefined) {
       return this.fromState(await this.load(stored.state), items, responses);
     }
+    if (this.place.context === undefined) {
+      restorer?.requireNoContext();
+    }
     if (input === undefined ? items.length > 0 && !isAnswered(items) : holds(items, input)) {
       return this.fromSession(items, responses);
+    }
+    if (restorer !== undefined) {
+      return this.newTurn(restorer.input(stored?.input, input, session && neutral(items)));
     }
     if (input !== undefined) {
       // The worker that started the run may have died before it stored the input.

@@ -10,6 +10,7 @@
 //   memory            a Map that outlives the workers, for what the application itself stores
 // It returns { house, say(session, text, { labels, runId }), resume(session), resend?(session, text, options) }. The
 // functions return the final text or a pause with its `kind`, or throw. Without `resend`, `say` is called again.
+// For recovery it adds `served`, which is the first argument of `house.serve`, and `textOf(result)`.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";

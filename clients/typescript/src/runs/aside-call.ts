@@ -16,10 +16,14 @@ import type { Settings } from "./settings.js";
 const OUTSIDE_TOOLS = "aside";
 
 /**
- * A call that is recorded, charged and rerun, but never starts a run and is no part of its path. A resumed run makes it
- * again, and the server recognizes the guarded calls that it plans by their arguments.
+ * A call that is recorded, charged and rerun, but never starts a run and is no part of its path. A resumed run reuses
+ * the response to an identical request. The server recognizes the guarded calls that it plans
+ * by their arguments.
  */
 export class AsideCall extends ModelStep {
+  /** Whether this attempt has reused a response to the same request, which this call therefore does not replace. */
+  private isFurther = false;
+
   constructor(settings: Settings, owner: Run, request: ModelRequest) {
     super(settings, owner, { agent: settings.journals.agent, parent: enclosingTools()[0]?.key ?? OUTSIDE_TOOLS }, request);
   }
@@ -28,6 +32,10 @@ export class AsideCall extends ModelStep {
     const { journal, rerun } = this;
     if (rerun !== undefined) {
       return rerun.aside(this.lane, this.whole);
+    }
+    const recorded = this.began === 0 ? await this.reuse() : undefined;
+    if (recorded !== undefined) {
+      return recorded;
     }
     await this.fenced(async (fence) => {
       await (journal.isLoaded || journal.catchUp());
@@ -41,11 +49,15 @@ export class AsideCall extends ModelStep {
 
   /**
    * Reserves without recording, for a call that may turn out to have a recorder of its own. Call `begin` or `withdraw`
-   * once that is known. In a rerun, it returns the native form of the recorded response, if this is an aside.
+   * once that is known. It returns the native form of a recorded response, if this is an aside that has one.
    */
   async prepare(): Promise<Json | undefined> {
     if (this.rerun !== undefined) {
       return this.rerun.aside(this.lane, this.whole, true);
+    }
+    const recorded = await this.reuse();
+    if (recorded !== undefined) {
+      return recorded;
     }
     await this.fenced((fence) => this.submit({ events: [], ...fence }));
     this.began = performance.now();
@@ -70,26 +82,51 @@ export class AsideCall extends ModelStep {
     const { isOwned, info } = owner.ownership;
     // The server takes a run's input from the events before the first request that names it.
     const hasBegun = lane.parent !== OUTSIDE_TOOLS || (isOwned && journal.log.responsesOf(owner.id).length > 0);
-    return { run: hasBegun ? owner.id : undefined, aside: true, ...(info.attempt > 1 && { attempt: info.attempt }) };
+    return {
+      run: hasBegun ? owner.id : undefined,
+      aside: true,
+      ...(info.attempt > 1 && !this.isFurther && { attempt: info.attempt }),
+    };
   }
 
   protected async close(): Promise<void> {
     this.owner.inFlight.delete(this);
   }
 
+  /** Returns the native form of an earlier attempt's response. Throws if the run has been halted. */
+  private async reuse(): Promise<Json | undefined> {
+    const { journal, owner } = this;
+    const { isResuming, runId } = owner.invocation;
+    try {
+      owner.checkBoundary(this.enclosing, false);
+    } catch (error) {
+      return owner.halt.raise(error, this.enclosing);
+    }
+    // If the input of a failed run is sent again, the same response could fail it forever.
+    if (!isResuming && (!owner.isResumed || owner.ownership.previous === "failed")) {
+      return undefined;
+    }
+    await journal.locked(async () => (journal.isLoaded && owner.isResumed) || journal.catchUp());
+    const earlier = owner.replay.asides(journal.log, owner.isResumed ? owner.id : runId, this.asked);
+    this.isFurther = earlier.length > 0;
+    return structuredClone(owner.replay.takeFirst(earlier)?.payload.native);
+  }
+
   private fenced(write: (fence: Pick<Write, "run">) => Promise<void>): Promise<void> {
     const { journal } = this;
     const { ownership } = this.owner;
-    return journal.locked(() =>
-      write({ run: ownership.isOwned ? ownership.fence : undefined }).catch((error: unknown) => {
-        const isRestarted = error instanceof Refused && error.details.reason === "session_restarted";
-        if (!isRestarted && !ownership.isMissing(error)) {
-          throw ownership.isOwned ? ownership.failed(error) : error;
-        }
-        journal.reset();
-        return write({});
-      }),
-    );
+    return journal
+      .locked(() =>
+        write({ run: ownership.isOwned ? ownership.fence : undefined }).catch((error: unknown) => {
+          const isRestarted = error instanceof Refused && error.details.reason === "session_restarted";
+          if (!isRestarted && !ownership.isMissing(error)) {
+            throw ownership.isOwned ? ownership.failed(error) : error;
+          }
+          journal.reset();
+          return write({});
+        }),
+      )
+      .catch((error: unknown) => this.owner.halt.raise(error, this.enclosing));
   }
 }
 

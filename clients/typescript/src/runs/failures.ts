@@ -1,6 +1,7 @@
-/** Tells the failed model calls that a provider may bill from those that it certainly does not. */
+/** Classifies errors by their causes. */
 
 import { StatehouseError } from "../errors.js";
+import { isUnreachable } from "./journal.js";
 
 const CAUSES_MAX = 8;
 const CONNECT_CODES =
@@ -23,4 +24,12 @@ export function mayBeBilled(error: unknown, depth = 0): boolean {
   }
   const causes = error instanceof AggregateError && error.errors.length > 0 ? error.errors : [cause];
   return causes.some((one) => mayBeBilled(one, depth + 1));
+}
+
+/** Returns whether an error, which a framework may have wrapped, says that the cluster is unreachable. */
+export function isOutage(error: unknown, depth = 0): boolean {
+  const { cause, errors, error: inner } = Object(error);
+  return (
+    isUnreachable(error) || (depth < CAUSES_MAX && [cause, errors, inner].flat().some((one) => one && isOutage(one, depth + 1)))
+  );
 }

@@ -2,7 +2,6 @@
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { Lane } from "./events.js";
-import type { GuardError } from "./guard.js";
 import type { Run } from "./run.js";
 import type { Settings } from "./settings.js";
 
@@ -15,8 +14,8 @@ export interface Frame {
   readonly settings: Settings;
   /** For a guarded call, the implementations of the tool that have run under its claim. */
   readonly entered: Set<object> | undefined;
-  /** Set if a guarded tool was stopped inside this one. */
-  violation?: GuardError;
+  /** Set if a guarded tool or the whole run was stopped inside this one. */
+  violation?: Error;
 }
 
 export const frames = new AsyncLocalStorage<readonly Frame[]>();

@@ -78,7 +78,7 @@ export class RunPaused extends StatehouseError {
   constructor(readonly pause: Pause) {
     const need = pause.kind === "approval" ? "needs the approval" : "has an unknown outcome; reconcile";
     const cause = pause.kind === "interrupt" ? "the application interrupted it" : `${pause.tool} ${need} ${pause.id}`;
-    super(`session ${pause.session} is paused: ${cause}`);
+    super(`session ${pause.session} is paused: ${pause.kind === "hold" ? `${pause.id} is on hold` : cause}`);
   }
 }
 

@@ -57,7 +57,7 @@ export interface JournalOwner {
 }
 
 /** The reasons for which the server refuses a model request because of its run or its session's history. */
-const RUN_REASONS = ["run_exists", "run_lost", "run_missing", "session_restarted"];
+const RUN_REASONS = ["held", "run_exists", "run_lost", "run_missing", "session_restarted"];
 
 /** Returns whether a request failed because no node answered. */
 export function isUnreachable(error: unknown): boolean {

@@ -3,7 +3,7 @@
 import { dropOldest } from "./context.js";
 import { expand } from "./delta.js";
 import { digest } from "./digest.js";
-import { callDigests, callIds, laneName, type RunEvent, type Setup, stepOf } from "./events.js";
+import { branchName, callDigests, callIds, laneName, type RunEvent, type Setup, stepOf } from "./events.js";
 import type { Message } from "./messages.js";
 
 const EXPANDED_MAX = 16;
@@ -191,6 +191,17 @@ export class Log {
   /** Returns whether the event's lane has made a model request since. */
   isFollowedByRequest({ payload }: RunEvent): boolean {
     return this.position(this.lastRequest.get(laneName(payload))) > this.position(payload.key);
+  }
+
+  /** Returns the text with which the lane's next request answers the tool call of an event. */
+  resultAfter({ payload }: RunEvent): string | undefined {
+    const later = [...this.events.values()].slice(this.position(payload.key));
+    const next = later.find(
+      (one) => one.type === "llm_request" && !one.payload.aside && branchName(one.payload) === branchName(payload),
+    );
+    const parts = this.digests(next?.payload.key ?? "").flatMap((name) => this.messages.get(name)?.parts ?? []);
+    const text = parts.findLast(({ type, id }) => type === "tool_call_response" && id === payload.call_id)?.response;
+    return typeof text === "string" ? text : undefined;
   }
 
   /** Returns whether a run has recorded an event since. */

@@ -1,5 +1,6 @@
 /** Records one model call, charges it to the budgets, and reuses a recorded response in a resumed run. */
 
+import { isDeepStrictEqual } from "node:util";
 import { Refused } from "../errors.js";
 import { newId } from "../ids.js";
 import type { Json } from "../json.js";
@@ -7,8 +8,10 @@ import { type Reads, takeWaiting } from "./context.js";
 import { isSame } from "./digest.js";
 import { callDigests, type Fields, type RunEvent } from "./events.js";
 import { afterStep, runOfStep } from "./inferred.js";
+import { isAltered } from "./masker.js";
 import type { ModelReply, ModelRequest } from "./messages.js";
 import { ModelStep } from "./model-step.js";
+import type { OriginNote } from "./origin.js";
 import { currentLane, type Settings } from "./settings.js";
 
 /** A request can be refused once each for an existing run, a missing run and a restarted session. */
@@ -31,10 +34,11 @@ export class ModelCall extends ModelStep {
     this.leave = this.owner.hold();
     let recorded: RunEvent | undefined;
     try {
+      this.owner.checkBoundary(this.enclosing);
       recorded = await this.owner.exclusively(() => this.open());
     } catch (error) {
       await this.close({ error });
-      throw error;
+      return this.owner.halt.raise(error, this.enclosing);
     }
     this.began = performance.now();
     return recorded && this.give(recorded, true);
@@ -143,6 +147,9 @@ export class ModelCall extends ModelStep {
     const { labels } = ownership.info;
     const events = this.requestEvents();
     const request = events.at(-1);
+    if (request !== undefined && this.lane.parent === undefined && !owner.hasAsked) {
+      request.payload.origin = this.origin();
+    }
     this.replaces = owner.replay.replacedBy(journal.log, owner.id, this.asked);
     const write = {
       events,
@@ -151,7 +158,24 @@ export class ModelCall extends ModelStep {
     };
     await this.submit(write);
     ownership.own();
+    owner.hasAsked = true;
     owner.inFlight.set(this, this.key);
     return undefined;
+  }
+
+  private origin(): OriginNote | undefined {
+    const { request, owner, asked, settings } = this;
+    const { history, context } = owner.invocation.origin ?? {};
+    const { instructions = "" } = request;
+    const masked = [
+      ...(isAltered(asked.messages, request.messages) ? ["messages"] : []),
+      ...(isAltered(settings.masked(instructions), instructions) ? ["instructions"] : []),
+    ];
+    const note: OriginNote = {
+      ...(history !== undefined && { history }),
+      ...(context !== undefined && { context: isDeepStrictEqual(context, owner.ownership.info.context) ? "stored" : "other" }),
+      ...(masked.length > 0 && { masked }),
+    };
+    return Object.keys(note).length > 0 ? note : undefined;
   }
 }

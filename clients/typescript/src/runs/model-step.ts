@@ -1,11 +1,12 @@
 /** The events and the reservation of a model call, in the main loop or outside it. */
 
-import { NotFound, QuotaExceeded } from "../errors.js";
+import { NotFound, QuotaExceeded, Refused } from "../errors.js";
 import type { Json } from "../json.js";
 import { type Charge, chargeOf, settlement } from "./charges.js";
 import { digest } from "./digest.js";
 import { type Fields, type Lane, newEvent, type RunEvent, type Setup } from "./events.js";
 import { mayBeBilled } from "./failures.js";
+import { enclosingTools } from "./frames.js";
 import type { Journal, Write } from "./journal.js";
 import { isAltered, maskFields, maskMessage, maskMessages } from "./masker.js";
 import { type Bill, errorText, type Message, type ModelReply, type ModelRequest, textPart } from "./messages.js";
@@ -20,6 +21,7 @@ import type { Settings } from "./settings.js";
 export abstract class ModelStep {
   protected readonly journal: Journal;
   protected readonly rerun = currentRerun.getStore();
+  protected readonly enclosing = enclosingTools();
   protected readonly asked: Asked;
   protected key = "";
   protected began = 0;
@@ -67,7 +69,7 @@ export abstract class ModelStep {
       response = await invoke();
     } catch (error) {
       await this.fail(error, billOf?.(error));
-      throw error;
+      return this.owner.halt.raise(error, this.enclosing);
     }
     const other = await this.finish(replyOrPlaceholder(() => describe(response)));
     return other === undefined ? response : restore(other);
@@ -91,7 +93,10 @@ export abstract class ModelStep {
     if (!this.isSettled && this.rerun === undefined) {
       await this.recordFailure(error, bill);
       this.model = model;
-      await this.journal.locked(async () => this.isSettled || this.submit({ events: [] }));
+      const { ownership } = this.owner;
+      await this.journal
+        .locked(async () => this.isSettled || this.submit({ events: [], run: ownership.isOwned ? ownership.fence : undefined }))
+        .catch((refusal: unknown) => Promise.reject(ownership.isOwned ? ownership.failed(refusal) : refusal));
     }
   }
 
@@ -128,11 +133,25 @@ export abstract class ModelStep {
 
   /** Records a request, with a reservation if it needs one. Call it inside the journal's lock. */
   protected async submit(given: Write): Promise<void> {
-    const write = { ...given, labels: this.owner.ownership.info.labels };
-    if (this.settings.reserve !== undefined && this.reservation === undefined) {
-      await this.reserve(write);
-    } else if (write.events.length > 0) {
-      await this.journal.submit(write);
+    const { ownership, halt } = this.owner;
+    const write = { ...given, run: given.run && { ...given.run, agent: this.lane.agent }, labels: ownership.info.labels };
+    try {
+      if (this.settings.reserve !== undefined && this.reservation === undefined) {
+        await this.reserve(write);
+      } else if (write.events.length > 0 || write.run !== undefined) {
+        await this.journal.submit(write);
+      }
+    } catch (error) {
+      const scope = error instanceof Refused && error.details.reason === "held" ? error.details.scope : undefined;
+      if (scope === undefined || write.run === undefined) {
+        throw error;
+      }
+      await this.journal.commit({ ...write, run: { ...write.run, held_by: scope } });
+      if (write.run.start !== undefined) {
+        ownership.own();
+      }
+      halt.error ??= ownership.held(scope);
+      throw halt.error;
     }
   }
 

@@ -3,12 +3,14 @@
 import type { AcquireMode, AcquireRun, ReleaseStatus, RunStart, RunStatus } from "../contract.js";
 import { Fenced, Refused } from "../errors.js";
 import { newId } from "../ids.js";
+import type { Json } from "../json.js";
 import { digest, toJson } from "./digest.js";
 import { RunPaused } from "./guard.js";
+import type { Halt } from "./halt.js";
 import { isUnreachable, type Journal, type Write } from "./journal.js";
 import { errorText, type ModelRequest } from "./messages.js";
 import { type Acquisition, SERVER_WAIT_MS } from "./protocol.js";
-import { type RunInfo, RunLost, type RunOptions, RunSuperseded, runInfo } from "./run-info.js";
+import { RunCancelled, type RunInfo, RunLost, type RunOptions, RunSuperseded, runInfo } from "./run-info.js";
 import type { Settings } from "./settings.js";
 import { Worker } from "./worker.js";
 
@@ -26,6 +28,8 @@ export interface OwnershipOptions extends RunOptions {
   readonly supersede?: "agent" | "session" | undefined;
   /** Ends the wait for a run that another worker owns. */
   readonly signal?: AbortSignal | undefined;
+  /** Where the framework keeps the conversation, and the context that it was given. `serve` gets them as `Origin`. */
+  readonly origin?: { readonly history?: Json | undefined; readonly context?: unknown } | undefined;
 }
 
 /** The part of a model request by which the server recognizes a repeated invocation. */
@@ -59,7 +63,8 @@ export class Ownership {
   constructor(
     private readonly settings: Settings,
     sessionId: string,
-    private readonly options: OwnershipOptions,
+    private readonly options: OwnershipOptions & { readonly isServed?: boolean | undefined },
+    private readonly halt: Halt,
   ) {
     const { journals, version, leaseMs, masked } = settings;
     this.isNamed = options.runId !== undefined;
@@ -77,6 +82,7 @@ export class Ownership {
       started: new Date(),
       updated: new Date(),
       error: undefined,
+      crashes: 0,
     };
   }
 
@@ -130,10 +136,23 @@ export class Ownership {
       if (waitMs > 0 && !mayWait) {
         throw new RunLost(`another worker owns run ${this.info.id}`, "FENCED");
       }
-      const params = { ...this.request(mode), wait_ms: waitMs };
+      const params = {
+        ...this.request(mode),
+        wait_ms: waitMs,
+        if_ready: (mode === "resume" && this.options.isServed) || undefined,
+      };
       answer = await this.settings.journals.calls
         .execute<Acquisition>("runs.acquire", params, {}, { serverWaitMs: waitMs })
         .catch((error: unknown) => Promise.reject(this.failed(error)));
+    }
+    if (answer.verdict === "skipped") {
+      throw new RunLost(`run ${this.info.id} is no longer ready`, "FENCED");
+    }
+    if (answer.verdict === "cancelled") {
+      throw this.cancelled(answer.run.id);
+    }
+    if (answer.verdict === "paused" && !answer.pause && answer.run?.hold) {
+      throw this.held(answer.run.hold.scope);
     }
     if (answer.verdict === "paused") {
       const { kind, ref: id = "", tool = "", arguments: args = null } = answer.pause ?? {};
@@ -162,9 +181,17 @@ export class Ownership {
     if (isUnreachable(error) && !this.isOwned) {
       this.worker.retire();
     }
+    if (error instanceof Fenced && error.details.cause === "cancelled") {
+      return this.cancelled(this.info.id);
+    }
     return error instanceof Fenced && error.details.reason === "run_lost"
       ? new RunLost(error.message, error.code, error.details)
       : error;
+  }
+
+  /** Returns the error for a hold that stops the whole run. */
+  held(scope: string): RunPaused {
+    return new RunPaused({ kind: "hold", id: scope, session: this.info.sessionId, tool: "", arguments: null });
   }
 
   /** Returns whether a request was refused because the run has no record: its session was pruned, or its start dropped. */
@@ -182,6 +209,11 @@ export class Ownership {
     [this.isOwned, this.invocation] = [false, newId()];
     const released = journal.locked(() => journal.append({ events: [], call, canWait: true }));
     await this.settings.journals.track(released).finally(() => worker.remove());
+  }
+
+  private cancelled(id: string): Error {
+    this.halt.error ??= new RunCancelled(this.info.sessionId, id);
+    return this.halt.error;
   }
 
   private get journal(): Journal {

@@ -1,14 +1,20 @@
 /** The responses of the server's run and guard methods, with the members that each verdict has. */
 
-import type { GuardPauseKind, PausedCall, RefusalStatus, RunInfo, RunStatus } from "../contract.js";
-import type { Json } from "../json.js";
+import type { CallOptions, Calls } from "../calls.js";
+import type { GuardPauseKind, PausedCall, Reads, RefusalStatus, RunInfo, RunStatus } from "../contract.js";
+import { encode, type Json } from "../json.js";
 import type { Payload } from "./events.js";
 
 /** The response of `runs.acquire`. */
 export type Acquisition =
-  | { readonly verdict: "started" | "acquired" | "superseded"; readonly run: RunInfo; readonly previous?: RunStatus }
+  | {
+      readonly verdict: "started" | "acquired" | "superseded" | "cancelled";
+      readonly run: RunInfo;
+      readonly previous?: RunStatus;
+    }
   | { readonly verdict: "wait" }
-  | { readonly verdict: "paused"; readonly pause?: PausedCall };
+  | { readonly verdict: "skipped" }
+  | { readonly verdict: "paused"; readonly run?: RunInfo; readonly pause?: PausedCall };
 
 /** A validated argument that the model did not send. */
 export interface Default {
@@ -36,3 +42,17 @@ export type Decision = { readonly key: string } & (
 
 /** How long the server may hold a request that has to wait for another worker. */
 export const SERVER_WAIT_MS = 1000;
+
+/** This also bounds how long a node that has frozen can hide a ready run. */
+const LONG_POLL_MS = 2000;
+
+/** Calls a read that the server holds until it has news. */
+export async function longPoll<M extends "runs.poll" | "runs.follow">(
+  calls: Calls,
+  method: M,
+  params: Reads[M][0],
+  o: CallOptions,
+): Promise<Reads[M][1]> {
+  const request = { namespace: calls.options.namespace, method, params: encode({ ...params, wait_ms: LONG_POLL_MS }, method) };
+  return (await calls.send("AgentService/Query", request, o, { serverWaitMs: LONG_POLL_MS })).result as Reads[M][1];
+}

@@ -8,8 +8,11 @@ import type { Json } from "../json.js";
 import { exact, type Money } from "../sessions.js";
 import { AsideCall, asideCall } from "./aside-call.js";
 import { namedSession, observeReads } from "./context.js";
+import { type CancelledRun, callInFlight, type PlacedHold, type StopOptions } from "./control.js";
 import { type DanglingCall, danglingCalls } from "./dangling.js";
+import { Duty } from "./duty.js";
 import { stepOf } from "./events.js";
+import { type FollowOptions, followRun, type RunUpdate } from "./follow.js";
 import { checkGuard, type Guard, GuardError } from "./guard.js";
 import { Journals } from "./journals.js";
 import { masker, maskMessages } from "./masker.js";
@@ -22,8 +25,10 @@ import { isInputMasked, type Progress, progressOf } from "./progress.js";
 import { entryOf, runEvents } from "./recording.js";
 import { currentRerun } from "./rerun.js";
 import { Run } from "./run.js";
-import { checkLabels, type RunInfo, runInfo } from "./run-info.js";
-import { isSameStore, type RunScope } from "./scope.js";
+import { checkLabels, type Hold, holdOf, type RunInfo, runInfo } from "./run-info.js";
+import { isResuming, isSameStore, type RunScope, servedIn } from "./scope.js";
+import { type ServeOptions, serve } from "./serve.js";
+import type { Resume } from "./served-attempt.js";
 import type { Settings } from "./settings.js";
 import { ToolCall } from "./tool-call.js";
 import type { ToolRequest } from "./tool-request.js";
@@ -147,6 +152,7 @@ export class Recorder {
     const [masked, maskedAsReleased] = [masker(mask), masker(mask, false)];
     this.settings = {
       journals: new Journals(callsOf(this.db), agent, { ...labels }, onError === "throw"),
+      duty: new Duty(callsOf(this.db)),
       guards: this.guards,
       reserve: (reserve ?? reserveTokens) === undefined ? undefined : { money: exact(reserve), tokens: reserveTokens },
       price,
@@ -159,7 +165,7 @@ export class Recorder {
     observeReads(() => currentRerun.getStore() !== undefined);
   }
 
-  /** Returns the paused sessions whose approval was decided or has expired, or whose tool call was reconciled. */
+  /** Returns the sessions that can continue: after an approval, a reconciliation, a hold or a hand-back. */
   ready(): Promise<string[]> {
     return this.newlyReady(new Map());
   }
@@ -168,7 +174,14 @@ export class Recorder {
    * Yields sessions as they become ready, polling every second until aborted. A session that stays ready is yielded
    * again every minute.
    */
-  async *follow({ signal }: CallOptions = {}): AsyncGenerator<string, void, undefined> {
+  follow(o?: CallOptions): AsyncGenerator<string, void, undefined>;
+  /** Yields a run's events and changes of status until it ends, whichever worker executes it. */
+  follow(sessionId: string, runId: string, o?: FollowOptions): AsyncGenerator<RunUpdate, void, undefined>;
+  async *follow(first: string | CallOptions = {}, runId = "", o: FollowOptions = {}): AsyncGenerator<string | RunUpdate> {
+    if (typeof first === "string") {
+      return yield* followRun(callsOf(this.db), first, runId, o);
+    }
+    const { signal } = first;
     const seen = new Map<string, number>();
     while (!signal?.aborted) {
       yield* await this.newlyReady(seen);
@@ -187,6 +200,33 @@ export class Recorder {
       after = page.next ?? undefined;
     } while (after !== undefined);
     return runs;
+  }
+
+  /** Ends a run and withdraws its approvals. Its worker throws `RunCancelled` at its next model call or guarded call. */
+  async cancel(sessionId: string, runId: string, { reason, by, signal }: StopOptions = {}): Promise<CancelledRun> {
+    const done = await callsOf(this.db).write("runs.cancel", { session_id: sessionId, id: runId, reason, by }, { signal });
+    return { run: runInfo(done.run), commitTs: done.commit_ts ?? undefined, inFlight: done.in_flight.map(callInFlight) };
+  }
+
+  /** Makes a parked, abandoned or failed run ready for `serve`. */
+  async retry(sessionId: string, runId: string, o: CallOptions = {}): Promise<RunInfo> {
+    return runInfo(await callsOf(this.db).write("runs.retry", { session_id: sessionId, id: runId }, o));
+  }
+
+  /** Pauses the runs in `agent:NAME`, `tool:NAME` or `label:NAME=VALUE` until `lift`. It needs the operator role. */
+  async hold(scope: string, { reason, by, signal }: StopOptions = {}): Promise<PlacedHold> {
+    const done = await callsOf(this.db).write("holds.set", { scope, reason, by }, { signal });
+    return { hold: holdOf(done.hold), commitTs: done.commit_ts, inFlight: done.in_flight.map(callInFlight) };
+  }
+
+  /** Lifts a hold, which makes its runs ready. Returns false if the scope had none. */
+  async lift(scope: string, o: CallOptions = {}): Promise<boolean> {
+    return (await callsOf(this.db).write("holds.lift", { scope }, o)).lifted;
+  }
+
+  /** Returns the holds of the namespace. */
+  async holds(o: CallOptions = {}): Promise<Hold[]> {
+    return (await callsOf(this.db).read("holds.list", {}, o)).holds.map(holdOf);
   }
 
   /** Runs `task` in a session, so that the values it reads before a model call are recorded as that call's reads. */
@@ -271,7 +311,7 @@ export class Recorder {
   /** For bindings: returns the user messages with which a run began, or none if its events show that one was masked. */
   async inputOf({ sessionId, id }: RunInfo): Promise<Message[]> {
     const journal = this.settings.journals.get(sessionId);
-    await journal.locked(() => journal.catchUp());
+    await journal.locked(() => journal.catchUp(true));
     if (isInputMasked(journal.log, id)) {
       return [];
     }
@@ -303,8 +343,11 @@ export class Recorder {
   /** For bindings: starts a call outside the main loop of an invocation, whose run may not have begun yet. */
   asideCall(scope: RunScope, sessionId: string, request: ModelRequest): AsideCall {
     const { settings } = this;
-    const unopened = (): Run => new Run(settings, sessionId, { labels: scope.options.labels, isResuming: false });
-    return asideCall(() => request) ?? new AsideCall(settings, unopened(), request);
+    const { labels, runId } = scope.options;
+    const known = scope.runs().find((run) => run.sessionId === sessionId) ?? servedIn(settings, sessionId);
+    const run =
+      known ?? new Run(settings, sessionId, isResuming() ? { labels, runId, isResuming: true } : { labels, isResuming: false });
+    return asideCall(() => request) ?? new AsideCall(settings, run, request);
   }
 
   /** For bindings: returns a value as it is recorded. It never throws. */
@@ -315,6 +358,11 @@ export class Recorder {
   /** For bindings: starts a tool call. */
   toolCall(sessionId: string, request: ToolRequest): ToolCall {
     return new ToolCall(this.settings, sessionId, request);
+  }
+
+  /** For bindings: runs the serve loop. */
+  protected serveWith<P, R, C>(resume: Resume<P, R, C>, options: ServeOptions<P, R, C>): Promise<void> {
+    return serve(this.settings, resume, options);
   }
 
   /** Returns the sessions with a ready pause that is not in `seen`, and updates `seen`. */
@@ -328,6 +376,12 @@ export class Recorder {
       }
       after = page.next ?? undefined;
     } while (after !== undefined);
+    const listed = new Set(ready.values());
+    for (const { sessionId, id, attempt } of await this.runs(undefined, { status: "ready" })) {
+      if (!listed.has(sessionId)) {
+        ready.set(JSON.stringify([sessionId, id, attempt]), sessionId);
+      }
+    }
     const now = performance.now();
     for (const [name, since] of seen) {
       if (!ready.has(name) || now - since > REPEAT_MS) {

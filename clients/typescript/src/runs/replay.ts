@@ -76,6 +76,30 @@ export class Replay {
     );
   }
 
+  /** Returns the responses of earlier attempts to a request outside the main loop. `run` defaults to the latest one. */
+  asides(log: Log, run: string | undefined, asked: Asked): RunEvent[] {
+    const events = [...log.events.values()].filter(({ sequence }) => sequence && sequence <= (this.horizon || sequence));
+    const id = run ?? events.findLast(({ payload }) => payload.run)?.payload.run;
+    // A call before the run's first response names no run.
+    const first = events.findIndex(({ payload }) => payload.run === id);
+    const start = events.slice(0, first < 0 ? undefined : first).findLastIndex(({ payload }) => payload.run) + 1;
+    return events
+      .slice(start)
+      .filter(
+        ({ payload }) => payload.aside && payload.request === asked.digest && !payload.masked && (payload.run ?? id) === id,
+      )
+      .sort((one, other) => (other.payload.attempt ?? 1) - (one.payload.attempt ?? 1));
+  }
+
+  /** Returns the first response that this attempt has not used, and marks it as used. */
+  takeFirst(responses: readonly RunEvent[]): RunEvent | undefined {
+    const response = responses.find(({ payload }) => !this.reached.has(payload.key));
+    if (response !== undefined) {
+      this.reached.add(response.payload.key);
+    }
+    return response;
+  }
+
   /** Notes that the agent has received a response. */
   give(lane: Lane, response: RunEvent, isRecorded: boolean): void {
     const { key } = response.payload;

@@ -38,13 +38,19 @@ export class Diverged extends Error {
 export class RecordedError extends Error {
   /** The value that the tool threw, if it was not an `Error`. */
   thrown: Json | undefined;
+  /** The text that the model then got as the tool's result. */
+  seen: string | undefined;
 }
 
 /** Returns the error of an event. Frameworks show an error's name and message to the model, so both are restored. */
-export function recordedError(event: RunEvent | undefined): RecordedError {
+export function recordedError(log: Log, event: RunEvent | undefined): RecordedError {
   const text = event?.payload.error ?? "RecordedError: the recording ends during this call";
   const [name = "", ...message] = text.split(": ");
-  return Object.assign(new RecordedError(message.join(": ")), { name, thrown: event?.payload.thrown });
+  return Object.assign(new RecordedError(message.join(": ")), {
+    name,
+    thrown: event?.payload.thrown,
+    seen: event && log.resultAfter(event),
+  });
 }
 
 function nativeOf({ payload, sequence }: RunEvent): Json {
@@ -289,7 +295,7 @@ export class Rerun {
   }
 
   private recordedError(step: string): RecordedError {
-    return recordedError(this.log.events.get(`${step}/error/0`));
+    return recordedError(this.log, this.log.events.get(`${step}/error/0`));
   }
 
   /** Returns the responses that one replaces, unless its request contains them. A late response discards only itself. */

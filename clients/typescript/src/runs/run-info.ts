@@ -1,6 +1,6 @@
 /** The description of a run, its options, and the errors that end an attempt at it. */
 
-import type { RunStatus, RunInfo as StoredRun } from "../contract.js";
+import type { HoldInfo, RunStatus, RunInfo as StoredRun } from "../contract.js";
 import { Fenced, StatehouseError } from "../errors.js";
 import type { Json } from "../json.js";
 import { canonical, toJson } from "./digest.js";
@@ -38,11 +38,48 @@ export interface RunInfo {
   readonly started: Date;
   readonly updated: Date;
   readonly error: string | undefined;
+  /** The number of workers that have died while they owned the run. The third parks it. */
+  readonly crashes: number;
+  /** The hold for which the run waits. */
+  readonly hold?: Hold | undefined;
+  readonly cancellation?: Pick<Hold, "by" | "reason"> | undefined;
+}
+
+/** Stops the model calls and guarded calls in a scope: `agent:NAME`, `tool:NAME` or `label:NAME=VALUE`. */
+export interface Hold {
+  readonly scope: string;
+  readonly reason: string | undefined;
+  readonly by: string | undefined;
+  readonly since: Date;
 }
 
 /** Another worker has taken over the run, or a newer run has superseded it. This worker can start no further step. */
 export class RunLost extends Fenced {
   override name = "RunLost";
+}
+
+/** The run was cancelled. It cannot be resumed. */
+export class RunCancelled extends RunLost {
+  override name = "RunCancelled";
+
+  constructor(
+    readonly sessionId: string,
+    readonly runId: string,
+  ) {
+    super(`run ${runId} of session ${sessionId} was cancelled`, "FENCED", { reason: "run_lost", cause: "cancelled" });
+  }
+}
+
+/** This worker is shutting down, and another one that serves the agent will continue the run. Use `follow` to get its result. */
+export class RunHandedBack extends RunLost {
+  override name = "RunHandedBack";
+
+  constructor(
+    readonly sessionId: string,
+    readonly runId: string,
+  ) {
+    super(`run ${runId} of session ${sessionId} was handed back for another worker to continue`, "FENCED");
+  }
 }
 
 /** The run cannot be resumed, because a newer run of its session has superseded it. */
@@ -69,7 +106,15 @@ export function runInfo(run: StoredRun): RunInfo {
     started: new Date(run.started_at),
     updated: new Date(run.updated_at),
     error: run.error ?? undefined,
+    crashes: run.crashes,
+    hold: run.hold && holdOf(run.hold),
+    cancellation: run.cancellation && { by: run.cancellation.by ?? undefined, reason: run.cancellation.reason ?? undefined },
   };
+}
+
+/** Converts the server's form of a hold. */
+export function holdOf({ scope, reason, by, set_at }: HoldInfo): Hold {
+  return { scope, reason: reason ?? undefined, by: by ?? undefined, since: new Date(set_at) };
 }
 
 /** For bindings: returns a run's options, or throws `TypeError` if one is invalid or misspelled. */

@@ -1,13 +1,16 @@
 /** The state that the steps of one run share in this process. */
 
 import { StatehouseError } from "../errors.js";
+import { isOutage } from "./failures.js";
+import { RunPaused } from "./guard.js";
+import { type Enclosing, Halt, type Step } from "./halt.js";
 import { whenIdle } from "./idle.js";
 import { isUnreachable, type Journal } from "./journal.js";
 import { endsInUserMessage, errorText } from "./messages.js";
 import { type FinalStatus, inputDigests, type Mode, Ownership, type OwnershipOptions, type RunInput } from "./ownership.js";
 import { OpenPauses } from "./pauses.js";
 import { type Asked, Replay, repeatsTurnWithoutRun } from "./replay.js";
-import { RunLost } from "./run-info.js";
+import { RunHandedBack, RunLost } from "./run-info.js";
 import type { Settings } from "./settings.js";
 import { warn } from "./warn.js";
 
@@ -16,6 +19,8 @@ export interface Invocation extends OwnershipOptions {
   /** Whether the framework continues by itself. If undefined, it does unless its first request ends in a user message. */
   readonly isContinuation?: boolean | undefined;
   readonly isResuming: boolean;
+  /** Set if a serve loop acquires and releases the run. */
+  readonly isServed?: boolean | undefined;
   /** Set if the invocation's end may not be reported. The run then fails once it has been idle for a lease period. */
   readonly mayBeDropped?: boolean | undefined;
   /** Set if no scope encloses the run, so that its steps must show where it ends. */
@@ -46,6 +51,11 @@ export const DROPPED: Ending = { error: "the invocation stopped without an answe
 export class Run {
   readonly ownership: Ownership;
   readonly replay = new Replay();
+  readonly halt = new Halt();
+  /** Whether this invocation has recorded a model request. */
+  hasAsked = false;
+  /** How the framework's invocation of a served run ended. */
+  reported: Ending = {};
   pauses = new OpenPauses();
   /** The keys of the model requests that await a response, by their call. */
   readonly inFlight = new Map<object, string>();
@@ -59,7 +69,6 @@ export class Run {
   private informed: WeakSet<Journal> | undefined;
   private opening: Promise<unknown> = Promise.resolve();
   private openers = 0;
-  private steps = 0;
   private cancelIdle: (() => void) | undefined;
 
   constructor(
@@ -67,7 +76,7 @@ export class Run {
     readonly sessionId: string,
     readonly invocation: Invocation,
   ) {
-    this.ownership = new Ownership(settings, sessionId, invocation);
+    this.ownership = new Ownership(settings, sessionId, invocation, this.halt);
   }
 
   get id(): string {
@@ -75,7 +84,7 @@ export class Run {
   }
 
   get isBusy(): boolean {
-    return this.steps > 0;
+    return this.halt.steps.size > 0;
   }
 
   /** Whether this attempt continues work that may be in the log. */
@@ -84,15 +93,33 @@ export class Run {
   }
 
   /** Counts a step as in progress until the returned function is called. */
-  hold(): () => void {
-    let isHeld = true;
-    this.steps++;
-    this.cancelIdle?.();
+  hold(step: Step = {}): () => void {
+    this.halt.steps.add(step);
+    this.watchIdle();
     return () => {
-      this.steps -= isHeld ? 1 : 0;
-      isHeld = false;
+      this.halt.steps.delete(step);
       this.watchIdle();
     };
+  }
+
+  /** Throws if the run must stop before the next step. A hand-back waits for a guarded tool, whose outcome it would hide. */
+  checkBoundary(enclosing: readonly Enclosing[], mayHandBack = true): void {
+    const isBoundary = mayHandBack && enclosing.every(({ run, entered }) => run === this && entered === undefined);
+    if (isBoundary && this.settings.duty.isDraining && this.canHandBack) {
+      this.halt.error ??= new RunHandedBack(this.sessionId, this.id);
+    }
+    const { error } = this.halt;
+    if (error !== undefined && (isBoundary || !(error instanceof RunHandedBack && this.ownership.isOwned))) {
+      throw error;
+    }
+  }
+
+  /** Hands the run back without waiting for a step boundary. A step in flight can still record its result. */
+  async handBack(): Promise<void> {
+    if (this.canHandBack) {
+      this.halt.error ??= new RunHandedBack(this.sessionId, this.id);
+      await this.end({ error: this.halt.error });
+    }
   }
 
   /** Runs the start of a step. Until the run is owned, parallel branches take turns, so that only one opens it. */
@@ -159,9 +186,9 @@ export class Run {
   /** Releases the run, although its invocation may continue. A later step acquires it again. */
   async suspend(ending: Ending): Promise<void> {
     this.cancelIdle?.();
-    if (this.ownership.isOwned) {
+    if (this.ownership.isOwned && !this.invocation.isServed) {
       this.suspended = this.statusOf(ending);
-      await this.ownership.release(this.suspended, ending.error);
+      await this.release(this.suspended, ending);
     }
   }
 
@@ -185,7 +212,22 @@ export class Run {
         }
       });
     }
-    await this.ownership.release(status, ending.error);
+    await this.release(status, ending);
+  }
+
+  /** Ends the run, unless a serve loop must deliver its result first. */
+  async report(ending: Ending): Promise<void> {
+    this.reported = ending;
+    await (this.invocation.isServed || this.end(ending));
+  }
+
+  /** Another worker needs the recorded input. */
+  private get canHandBack(): boolean {
+    return this.ownership.isOwned && (this.hasAsked || (this.ownership.previous ?? "completed") !== "completed");
+  }
+
+  private release(status: FinalStatus, { error }: Ending): Promise<void> {
+    return this.ownership.release(status, error).finally(() => this.settings.duty.update(this));
   }
 
   private modeOf(journal: Journal, { input, asked }: FirstStep): Mode {
@@ -198,7 +240,15 @@ export class Run {
     return (isContinuation ?? !endsInUserMessage(input)) ? "continue" : "new";
   }
 
-  private statusOf(ending: Ending): FinalStatus {
+  /** Returns the status with which an ending releases the run. */
+  statusOf(ending: Ending): FinalStatus {
+    const { error } = this.halt;
+    if (error !== undefined) {
+      return error instanceof RunHandedBack ? "ready" : error instanceof RunPaused ? "paused" : "failed";
+    }
+    if (this.settings.duty.loops > 0 && this.canHandBack && isOutage(ending.error)) {
+      return "ready";
+    }
     if (this.pauses.all.length > 0 || ending.isInterrupted) {
       return "paused";
     }
@@ -206,6 +256,7 @@ export class Run {
   }
 
   private watchIdle(): void {
+    this.settings.duty.update(this);
     this.cancelIdle?.();
     if (this.invocation.mayBeDropped && !this.isBusy && this.ownership.isOwned && this.ended === undefined) {
       this.cancelIdle = whenIdle(this.settings.leaseMs, () => inBackground(this.suspend(DROPPED)));

@@ -24,8 +24,12 @@ export interface ScopeOptions extends OwnershipOptions {
   readonly isInferred?: boolean | undefined;
   /** Called when the scope gets a run of its own. */
   readonly onRun?: (() => void) | undefined;
+  /** Called before a step throws a hand-back, a cancellation or a hold, for a framework that would catch that error. */
+  readonly onHalt?: ((error: Error) => void) | undefined;
 }
 
+/** Set while a serve loop resumes a run. The framework's invocation adopts it. */
+export const servedRun = new AsyncLocalStorage<Run>();
 const scopes = new AsyncLocalStorage<RunScope>();
 /** Set inside `resuming()`: the number of tools that enclose its call. */
 const resumed = new AsyncLocalStorage<number>();
@@ -85,7 +89,7 @@ export class RunScope {
   /** Releases the run: as paused if a pause is open, and otherwise as `ending` says. Only the first call counts. */
   async end(ending: Ending = {}): Promise<void> {
     this.hasEnded = true;
-    await Promise.all(this.owned.map((run) => run.end(ending)));
+    await Promise.all(this.owned.map((run) => run.report(ending)));
   }
 
   /** Releases the run like `end`, if the invocation is probably over. Another step acquires the run again. */
@@ -102,6 +106,7 @@ export class RunScope {
     const known = [...this.runs(), ...inTools].find((run) => isHere(run) && run.ended !== "completed");
     if (known !== undefined) {
       this.joined.add(known);
+      known.halt.listeners.add(this.options.onHalt);
       return known;
     }
     const open = chain.filter((scope) => !scope.hasEnded && !scope.options.isInferred);
@@ -109,7 +114,8 @@ export class RunScope {
     if (owner === undefined) {
       return undefined;
     }
-    const run = new Run(settings, session, owner.invocation());
+    const run = servedIn(settings, session) ?? new Run(settings, session, owner.invocation());
+    run.halt.listeners.add(owner.options.onHalt).add(this.options.onHalt);
     owner.owned.push(run);
     owner.options.onRun?.();
     return run;
@@ -139,6 +145,12 @@ export function isResuming(): boolean {
   return resumed.getStore() === enclosingTools().length;
 }
 
+/** Returns the run that a serve loop is resuming here, if it belongs to the session. */
+export function servedIn(settings: Settings, session: string): Run | undefined {
+  const run = servedRun.getStore();
+  return run?.sessionId === session && run.ended !== "completed" && isSameStore(run.settings, settings) ? run : undefined;
+}
+
 function activeScope(): RunScope | undefined {
   const scope = scopes.getStore();
   return scope?.isActive ? scope : undefined;
@@ -160,7 +172,8 @@ export function enclosingRuns(): Run[] {
 export function findRun(settings: Settings, session: string): Run | ScopeOptions {
   const scope = scopes.getStore();
   const inTool = enclosingTools().find(({ run }) => run.sessionId === session && isSameStore(run.settings, settings))?.run;
-  const run = scope?.runOf(settings, session) ?? (inTool?.ended === undefined ? inTool : undefined);
+  const run =
+    scope?.runOf(settings, session) ?? (inTool?.ended === undefined ? inTool : undefined) ?? servedIn(settings, session);
   const options = scope?.options.isInferred ? scope.options : {};
   // A rerun opens no run, so nothing needs to be inferred.
   return run ?? (currentRerun.getStore() ? new Run(settings, session, { ...options, isResuming: false }) : options);

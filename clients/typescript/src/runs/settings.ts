@@ -2,6 +2,7 @@
 
 import type { JsonText } from "../json.js";
 import { runningTool } from "./context.js";
+import type { Duty } from "./duty.js";
 import type { Lane } from "./events.js";
 import type { Guard } from "./guard.js";
 import type { Journals } from "./journals.js";
@@ -11,6 +12,7 @@ import type { Price } from "./prices.js";
 /** The validated options of a recorder. */
 export interface Settings {
   readonly journals: Journals;
+  readonly duty: Duty;
   readonly guards: ReadonlyMap<string, Guard>;
   /** The amounts that a model call reserves from the budgets; undefined if budgets do not apply. */
   readonly reserve: { readonly money: JsonText | undefined; readonly tokens: number | undefined } | undefined;

@@ -59,13 +59,17 @@ export class ToolCall {
       return this.replay(this.rerun, { execute, describe });
     }
     return this.step<ToolOutcome<T>>(async () => {
+      this.events.run.checkBoundary(this.enclosing);
       const opened = await this.open();
       try {
         return opened instanceof GuardedCall
           ? await opened.run({ execute, describe })
           : (opened ?? (await this.unguarded({ execute, describe })));
       } catch (error) {
-        const pause = error instanceof RunPaused ? this.events.run.pauses.inside(this.events.key) : undefined;
+        const pause =
+          error instanceof RunPaused && !this.events.run.halt.error
+            ? this.events.run.pauses.inside(this.events.key)
+            : undefined;
         return pause === undefined ? Promise.reject(error) : { pause };
       }
     });
@@ -73,7 +77,7 @@ export class ToolCall {
 
   /** Records, with the call's result, an exception of the tool that the framework turns into that result. */
   noteError(error: unknown): void {
-    if (!(error instanceof RunPaused || this.request.isControlFlow?.(error))) {
+    if (!(error instanceof RunPaused || this.events.run.halt.error || this.request.isControlFlow?.(error))) {
       this.events.stageError(error);
     }
   }
@@ -93,16 +97,17 @@ export class ToolCall {
     const { events } = this;
     const { run } = events;
     const outcome = await task()
-      .catch((error: unknown) => {
+      .finally(run.hold(events))
+      .catch(async (error: unknown) => {
         run.replay.breakOff(events.lane);
-        throw error;
-      })
-      .finally(run.hold());
+        await (run.halt.error && afterStep(run, { error }));
+        return run.halt.raise(error, this.enclosing);
+      });
     if ("pause" in outcome && outcome.pause !== undefined && run.pauses.inside(events.key) !== outcome.pause) {
       run.replay.breakOff(events.lane);
       run.pauses.add(events.key, events.lane, this.enclosing, outcome.pause as Pause);
     }
-    await afterStep(run);
+    await afterStep(run, run.halt.error && { error: run.halt.error });
     return outcome;
   }
 
@@ -210,7 +215,7 @@ export class ToolCall {
       !log.events.has(`${key}/result`)
     ) {
       run.entries.set(key, entry + 1);
-      throw recordedError(log.events.get(`${key}/error/${entry}`) ?? last);
+      throw recordedError(log, log.events.get(`${key}/error/${entry}`) ?? last);
     }
   }
 

@@ -1,5 +1,5 @@
 // The agent of the shared conversations, built with the AI SDK.
-import { simulateStreamingMiddleware, tool, wrapLanguageModel } from "ai";
+import { simulateStreamingMiddleware, stepCountIs, tool, wrapLanguageModel } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
 import { StatehouseRecorder } from "statehouse-ai-sdk";
 import { resuming } from "statehouse-client/runs";
@@ -61,5 +61,6 @@ export function adapter({ db, options, instructions, answer, tools: given, subag
     });
   };
   const resend = (session) => send(session, memory.get(session).messages);
-  return { house, say, resend, resume: (session) => resuming(() => resend(session)) };
+  const served = { model, tools: { lookup, refund, delegate }, stopWhen: stepCountIs(5), maxRetries: 0 };
+  return { house, say, served, textOf: (result) => result.text, resend, resume: (session) => resuming(() => resend(session)) };
 }

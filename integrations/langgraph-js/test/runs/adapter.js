@@ -40,7 +40,7 @@ export class Answering extends BaseChatModel {
 
 export const outcome = (state) => state.__interrupt__?.[0].value ?? state.messages.at(-1).text;
 
-export function adapter({ db, options, instructions, answer, tools: given, subagent }) {
+export function adapter({ db, options, instructions, answer, tools: given, subagent, earlier = [] }) {
   const [house, billing] = ["support", "billing"].map((name) => new StatehouseMiddleware(db, name, options));
   const model = new Answering(answer);
   const [lookup, refund] = Object.entries(given).map(([name, { schema, run }]) => tool(run, { name, schema: schema(z) }));
@@ -51,10 +51,12 @@ export function adapter({ db, options, instructions, answer, tools: given, subag
   });
   const checkpointer = new StatehouseSaver({ client: db, namespace: threadsOf(db) });
   const tools = [lookup, refund, delegate];
-  const agent = createAgent({ model, tools, systemPrompt: instructions, middleware: [house], checkpointer });
+  const agent = createAgent({ model, tools, systemPrompt: instructions, middleware: [...earlier, house], checkpointer });
   return {
     house,
     agent,
+    served: agent,
+    textOf: outcome,
     say: (thread_id, text, statehouse) =>
       agent.invoke({ messages: [["user", text]] }, { configurable: { thread_id, statehouse } }).then(outcome),
     resume: (session) => resume(agent, session).then(outcome),

@@ -83,13 +83,24 @@ test("a union of output schemas works", async () => {
   assert.deepEqual([output.answer, spent], [{ pin: "1" }, PRICE]);
 });
 
-test("an earlier middleware can retry a tool", async () => {
+test("an earlier middleware can retry a tool, and its giving up is rerun", async () => {
   for (const call of [["fail"], ["look", { pin: 1 }]]) {
     const features = { script: [{ calls: [call] }], hasRetries: true };
-    const { events, requests } = await recordedTrial(binding, features);
+    const { db, house, events, requests } = await recordedTrial(binding, features);
     assert.equal(events.filter(({ type }) => type === "error").length, 3);
     assert.deepEqual(requests, (await trial(binding, features)).requests);
+    const again = await (await Recording.fetch(db, "s")).rerun(() => trial(binding, features, house));
+    assert.deepEqual([again.error, again.requests], [undefined, []]);
   }
+});
+
+test("a tool error that the model got at once, as in version 0.2, is rerun under a retry middleware", async () => {
+  const features = { script: [{ calls: [["fail"]] }], hasRetries: true };
+  const { db } = await recordedTrial(binding, features, { toolErrors: "message" });
+  const again = await (await Recording.fetch(db, "s")).rerun(() =>
+    trial(binding, features, new binding.Recorder(db, "support")),
+  );
+  assert.deepEqual([again.error, again.requests], [undefined, []]);
 });
 
 test("a tool node records the exception that it handles", async () => {

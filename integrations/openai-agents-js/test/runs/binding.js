@@ -84,7 +84,17 @@ export function build({ db, options, instructions, plan, tools: given, isRerun =
   return { house, resume, forge, ask: (sessionId, text) => outcome(house.run(agent, text, place(sessionId))) };
 }
 
-export function adapter({ db, options, instructions, answer, tools: given, subagent, memory, stream = false }) {
+export function adapter({
+  db,
+  options,
+  instructions,
+  answer,
+  tools: given,
+  subagent,
+  memory,
+  stream = false,
+  isStored = false,
+}) {
   const [house, own] = ["support", "billing"].map((name) => new StatehouseRunner(db, name, options));
   const model = modelOf(answer);
   const [lookup, refund] = ["lookup", "refund"].map((name) =>
@@ -99,11 +109,19 @@ export function adapter({ db, options, instructions, answer, tools: given, subag
   });
   const agent = new Agent({ name: "support", instructions, model, tools: [lookup, refund, delegate] });
   const place = (sessionId) => {
+    if (isStored) {
+      return {
+        session: new StatehouseSession({ sessionId, client: db, namespace: `${db.erasures.namespace}-threads` }),
+        stream,
+      };
+    }
     memory.set(sessionId, memory.get(sessionId) ?? new MemorySession({ sessionId }));
     return { session: memory.get(sessionId), stream };
   };
   return {
     house,
+    served: agent,
+    textOf: (result) => result.finalOutput,
     say: (sessionId, text, statehouse) => outcome(house.run(agent, text, { ...place(sessionId), statehouse })),
     resume: (sessionId) => outcome(house.resume(agent, place(sessionId))),
   };

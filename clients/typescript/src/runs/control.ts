@@ -1,0 +1,42 @@
+/** The results of cancelling runs and holding scopes. */
+
+import type { CallOptions } from "../calls.js";
+import type * as contract from "../contract.js";
+import type { Hold, RunInfo } from "./run-info.js";
+
+/** Options of `cancel` and `hold`. */
+export interface StopOptions extends CallOptions {
+  reason?: string | undefined;
+  /** The person or system that decided. */
+  by?: string | undefined;
+}
+
+/** A guarded call that had already been claimed, and may still take effect. `key` is its key in the tool ledger. */
+export interface CallInFlight {
+  readonly key: string;
+  readonly tool: string;
+  readonly sessionId: string | undefined;
+  readonly runId: string | undefined;
+  readonly claimed: Date;
+}
+
+/** The result of `cancel`. */
+export interface CancelledRun {
+  readonly run: RunInfo;
+  /** The commit after which the run claims nothing; undefined if it had completed or was superseded. */
+  readonly commitTs: number | undefined;
+  readonly inFlight: readonly CallInFlight[];
+}
+
+/** The result of `hold`. */
+export interface PlacedHold {
+  readonly hold: Hold;
+  /** The commit after which nothing in the scope is claimed. */
+  readonly commitTs: number;
+  readonly inFlight: readonly CallInFlight[];
+}
+
+/** Converts the server's form of a call. */
+export function callInFlight({ key, tool, session, run, claimed_at }: contract.CallInFlight): CallInFlight {
+  return { key, tool, sessionId: session ?? undefined, runId: run ?? undefined, claimed: new Date(claimed_at) };
+}

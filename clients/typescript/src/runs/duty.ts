@@ -1,0 +1,43 @@
+/** The runs that this process is executing, and whether their recorder serves. */
+
+import type { Calls } from "../calls.js";
+
+interface Run {
+  readonly id: string;
+  readonly sessionId: string;
+  readonly isBusy: boolean;
+  readonly settings: { readonly duty: Duty };
+  readonly ownership: { readonly isOwned: boolean };
+  handBack(): Promise<void>;
+}
+
+/** By the nodes that all views of a client share. */
+const executing = new WeakMap<object, Set<Run>>();
+
+/** One recorder's part in recovery. */
+export class Duty {
+  /** The number of its serve loops. */
+  loops = 0;
+  /** Whether its runs are handed back at their next step. */
+  isDraining = false;
+  private readonly ofClient: Set<Run>;
+
+  constructor({ options: { nodes } }: Calls) {
+    this.ofClient = executing.get(nodes) ?? new Set();
+    executing.set(nodes, this.ofClient);
+  }
+
+  get runs(): Run[] {
+    return [...this.ofClient].filter(({ settings }) => settings.duty === this);
+  }
+
+  /** Notes that a run's ownership or its number of steps has changed. */
+  update(run: Run): void {
+    this.ofClient[run.isBusy || run.ownership.isOwned ? "add" : "delete"](run);
+  }
+
+  /** Returns whether any recorder of the client owns a run, even if its lease has expired. */
+  owns(sessionId: string, id: string): boolean {
+    return [...this.ofClient].some((run) => run.sessionId === sessionId && run.id === id && run.ownership.isOwned);
+  }
+}

@@ -1,0 +1,50 @@
+/** Stops an attempt at a step boundary: for a hand-back, a cancellation, or a hold on its model calls. */
+
+import { pause } from "../calls.js";
+
+/** A parallel tool may be waiting for the step that has stopped. */
+const WAIT_MS_MAX = 60_000;
+const POLL_MS = 10;
+
+/** A step in progress. A tool call has the key by which the steps inside it know it. */
+export interface Step {
+  readonly key?: string;
+}
+
+/** A tool call that encloses a step. */
+export interface Enclosing {
+  readonly key: string;
+  readonly run: { readonly halt: Halt };
+  /** Set if the call is guarded. */
+  readonly entered: object | undefined;
+  violation?: Error;
+}
+
+/** Once `error` is set, every further step throws it, so a framework cannot retry or fall back around it. */
+export class Halt {
+  error: Error | undefined;
+  readonly steps = new Set<Step>();
+  /** Called just before a step throws the error. */
+  readonly listeners = new Set<((error: Error) => void) | undefined>();
+  /** The keys of the tool calls that enclose a stopped step. */
+  private readonly stopped = new Set<string | undefined>();
+
+  /** Throws a step's error. The halt's own waits for the parallel steps, since the framework would abort them. */
+  async raise(error: unknown, enclosing: readonly Enclosing[]): Promise<never> {
+    if (this.error === undefined || error !== this.error) {
+      throw error;
+    }
+    for (const tool of enclosing.filter(({ run }) => run.halt === this)) {
+      tool.violation ??= this.error;
+      this.stopped.add(tool.key);
+    }
+    const deadline = performance.now() + WAIT_MS_MAX;
+    while ([...this.steps].some(({ key }) => !this.stopped.has(key)) && performance.now() < deadline) {
+      await pause(POLL_MS);
+    }
+    for (const listener of this.listeners) {
+      listener?.(this.error);
+    }
+    throw error;
+  }
+}

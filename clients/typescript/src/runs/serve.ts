@@ -1,0 +1,192 @@
+/** The loop that resumes an agent's ready and abandoned runs. */
+
+import { onAbort } from "../aborts.js";
+import { pause } from "../calls.js";
+import { PermissionDenied, Unauthenticated } from "../errors.js";
+import { isUnreachable } from "./journal.js";
+import { errorText } from "./messages.js";
+import { longPoll } from "./protocol.js";
+import { type Resume, type ServeCallbacks, ServedAttempt } from "./served-attempt.js";
+import type { Settings } from "./settings.js";
+import { untilTerminated } from "./termination.js";
+import { warn } from "./warn.js";
+
+const CONCURRENCY = 8;
+const GRACE_MS = 25_000;
+/** The time after the grace period in which the last releases can be stored. */
+const RELEASE_MS = 3000;
+const BACKOFF_MS_MIN = 100;
+const BACKOFF_MS_MAX = 2000;
+const DRAIN_POLL_MS = 10;
+const EXCLUDED_MAX = 1000;
+const OFFERS_MAX = 100;
+const CALLBACKS = ["prepare", "onChunk", "onResult", "onPause", "onError"] as const;
+const OPTIONS = [...CALLBACKS, "signal", "concurrency", "sameVersion", "graceMs"];
+
+/** Options of `serve`. */
+export interface ServeOptions<Prepared, Result, Chunk> extends ServeCallbacks<Prepared, Result, Chunk> {
+  /** Starts the shutdown, which hands back all runs of the recorder. Default: SIGTERM or SIGINT. */
+  signal?: AbortSignal | undefined;
+  /** The maximum number of runs that the loop executes at once. Default: 8. */
+  concurrency?: number | undefined;
+  /** Whether to resume only the runs that were started with the recorder's `version`. */
+  sameVersion?: boolean | undefined;
+  /** How long the shutdown waits for the steps in flight, before it hands their runs back anyway. Default: 25,000. */
+  graceMs?: number | undefined;
+}
+
+interface Offer {
+  readonly session_id: string;
+  readonly id: string;
+}
+
+/** Resolves after the shutdown. Rejects if the cluster refuses the worker. */
+export async function serve<P, R, C>(settings: Settings, resume: Resume<P, R, C>, o: ServeOptions<P, R, C>): Promise<void> {
+  checkOptions(settings, o);
+  const run = (signal: AbortSignal): Promise<void> => new Loop(settings, resume, o, signal).run();
+  return o.signal ? run(o.signal) : untilTerminated(run);
+}
+
+class Loop<P, R, C> {
+  /** The runs that are dispatched, or from which the loop backs off. */
+  private readonly excluded = new Set<Offer>();
+  private active = 0;
+  private refusal: Error | undefined;
+  /** Aborts a wait whose parameters are out of date. */
+  private round = new AbortController();
+
+  constructor(
+    private readonly settings: Settings,
+    private readonly resume: Resume<P, R, C>,
+    private readonly options: ServeOptions<P, R, C>,
+    private readonly signal: AbortSignal,
+  ) {}
+
+  async run(): Promise<void> {
+    const { duty } = this.settings;
+    const forget = onAbort(this.signal, () => {
+      duty.isDraining = true;
+      this.round.abort();
+    });
+    duty.loops++;
+    try {
+      await this.dispatchAll();
+      await this.drain();
+    } finally {
+      forget();
+      duty.loops--;
+      duty.isDraining = false;
+    }
+  }
+
+  private async dispatchAll(): Promise<void> {
+    for (let failures = 0; !this.signal.aborted; ) {
+      if (this.refusal !== undefined) {
+        throw this.refusal;
+      }
+      this.round = new AbortController();
+      const { signal } = this.round;
+      try {
+        for (const { session_id, id } of await this.poll(signal)) {
+          void this.dispatch({ session_id, id });
+        }
+        failures = 0;
+      } catch (error) {
+        if (!signal.aborted) {
+          await this.backOff(error, failures++, signal);
+        }
+      }
+    }
+  }
+
+  private async backOff(error: unknown, failures: number, signal: AbortSignal): Promise<void> {
+    if (!isUnreachable(error)) {
+      throw error;
+    }
+    if (failures === 0) {
+      warn(`Statehouse is unreachable; still serving ${this.settings.journals.agent}`);
+    }
+    await pause(Math.min(BACKOFF_MS_MIN * 2 ** failures, BACKOFF_MS_MAX), signal);
+  }
+
+  private async poll(signal: AbortSignal): Promise<readonly Offer[]> {
+    const { journals, version } = this.settings;
+    const { concurrency = CONCURRENCY, sameVersion } = this.options;
+    const limit = Math.min(concurrency - this.active, EXCLUDED_MAX - this.excluded.size, OFFERS_MAX);
+    if (limit === 0) {
+      await pause(BACKOFF_MS_MAX, signal);
+      return [];
+    }
+    const params = { agent: journals.agent, version: sameVersion ? version : undefined, exclude: [...this.excluded], limit };
+    return (await longPoll(journals.calls, "runs.poll", params, { signal })).runs;
+  }
+
+  private async dispatch(offer: Offer): Promise<void> {
+    this.excluded.add(offer);
+    this.active++;
+    const isTaken = this.signal.aborted || this.settings.duty.owns(offer.session_id, offer.id);
+    const delayMs = isTaken ? BACKOFF_MS_MAX : await this.attempt(offer);
+    this.active--;
+    if (delayMs > 0) {
+      this.round.abort();
+      await (this.signal.aborted || pause(delayMs, this.signal));
+    }
+    this.excluded.delete(offer);
+    this.round.abort();
+  }
+
+  /** Returns how long to leave the run alone afterward. */
+  private async attempt(offer: Offer): Promise<number> {
+    const attempt = new ServedAttempt(this.settings, offer, this.resume, this.options);
+    try {
+      if (!(await attempt.acquire())) {
+        return BACKOFF_MS_MIN;
+      }
+      await (this.signal.aborted ? attempt.run.handBack() : attempt.execute());
+      return attempt.run.ended === "ready" ? BACKOFF_MS_MAX : 0;
+    } catch (error) {
+      if (error instanceof PermissionDenied || error instanceof Unauthenticated) {
+        this.refusal = error;
+      } else if (!isUnreachable(error)) {
+        attempt.log("an attempt", error);
+      }
+      return BACKOFF_MS_MAX;
+    }
+  }
+
+  private async drain(): Promise<void> {
+    const { duty, journals } = this.settings;
+    const deadline = performance.now() + (this.options.graceMs ?? GRACE_MS);
+    while ((this.active > 0 || duty.runs.length > 0) && performance.now() < deadline) {
+      duty.isDraining = true;
+      await pause(DRAIN_POLL_MS);
+    }
+    const stored = new AbortController();
+    Promise.all(duty.runs.map((run) => run.handBack()))
+      .then(() => journals.flush())
+      .catch((error: unknown) => warn(`runs of ${journals.agent} could not be handed back: ${errorText(error)}`))
+      .finally(() => stored.abort());
+    await pause(Math.max(deadline - performance.now(), RELEASE_MS), stored.signal);
+  }
+}
+
+function checkOptions<P, R, C>({ version }: Settings, options: ServeOptions<P, R, C>): void {
+  const { concurrency = CONCURRENCY, graceMs = GRACE_MS, sameVersion } = options;
+  const unknown = Object.keys(options).filter((name) => !OPTIONS.includes(name));
+  if (unknown.length > 0) {
+    throw new TypeError(`unknown option ${unknown.join(", ")}; the options are ${OPTIONS.join(", ")}`);
+  }
+  const invalid = CALLBACKS.find((name) => options[name] !== undefined && typeof options[name] !== "function");
+  if (invalid !== undefined) {
+    throw new TypeError(`${invalid} must be a function`);
+  }
+  if (!(Number.isSafeInteger(concurrency) && concurrency > 0)) {
+    throw new TypeError(`concurrency is '${concurrency}'; it must be a positive integer`);
+  }
+  if (!(Number.isFinite(graceMs) && graceMs >= 0)) {
+    throw new TypeError(`graceMs is '${graceMs}'; it must be a non-negative number`);
+  }
+  if (sameVersion && version === undefined) {
+    throw new TypeError("sameVersion needs the recorder's option version");
+  }
+}

@@ -1,0 +1,139 @@
+/** One attempt of a serve loop at one run. */
+
+import { type Pause, RunPaused } from "./guard.js";
+import { errorText } from "./messages.js";
+import { type Origin, originOf } from "./origin.js";
+import { type Ending, Run } from "./run.js";
+import { RunCancelled, RunHandedBack, type RunInfo, RunLost } from "./run-info.js";
+import { resuming, servedRun } from "./scope.js";
+import type { Settings } from "./settings.js";
+import { warn } from "./warn.js";
+
+/** The callbacks of `serve`, which may be async. After `prepare`, exactly one of the last three is called. */
+export interface ServeCallbacks<Prepared, Result, Chunk> {
+  /** Returns further arguments for the framework's call. It shares its async context with the tools and the callbacks. */
+  prepare?: ((run: RunInfo) => PromiseLike<Prepared | undefined> | Prepared | undefined) | undefined;
+  /** Makes the attempt stream. A later attempt may repeat chunks. */
+  onChunk?: ((run: RunInfo, chunk: Chunk) => unknown) | undefined;
+  /** Called before the run is released, and so at least once. If it throws, the run fails and can be retried. */
+  onResult?: ((run: RunInfo, result: Result) => unknown) | undefined;
+  /** `pauses` is empty if the application's own interrupt stopped the run. */
+  onPause?: ((run: RunInfo, pauses: readonly Pause[]) => unknown) | undefined;
+  /** Also gets `RunHandedBack`, `RunCancelled` and `RunLost`. By default, any other error becomes a process warning. */
+  onError?: ((run: RunInfo, error: unknown) => unknown) | undefined;
+}
+
+/** For bindings: a run that `serve` has acquired. */
+export interface Served<Prepared, Chunk> {
+  readonly run: RunInfo;
+  readonly origin: Origin | undefined;
+  readonly prepared: Prepared | undefined;
+  /** Set if the attempt must stream. It never throws. */
+  readonly emit: ((chunk: Chunk) => Promise<void>) | undefined;
+}
+
+/** For bindings: calls the framework, and waits until its invocation has ended. */
+export type Resume<Prepared, Result, Chunk> = (served: Served<Prepared, Chunk>) => Promise<Result>;
+
+/** Acquires a run, resumes it, reports the outcome and releases it. */
+export class ServedAttempt<Prepared, Result, Chunk> {
+  readonly run: Run;
+
+  constructor(
+    settings: Settings,
+    offer: { readonly session_id: string; readonly id: string },
+    private readonly resume: Resume<Prepared, Result, Chunk>,
+    private readonly callbacks: ServeCallbacks<Prepared, Result, Chunk>,
+  ) {
+    this.run = new Run(settings, offer.session_id, { runId: offer.id, isResuming: true, isServed: true });
+  }
+
+  /** Returns false if another worker was first. */
+  async acquire(): Promise<boolean> {
+    try {
+      await this.run.acquire("resume", true);
+      return true;
+    } catch (error) {
+      await this.run.handBack();
+      return error instanceof RunLost ? false : Promise.reject(error);
+    }
+  }
+
+  async execute(): Promise<void> {
+    // An `enterWith` in `prepare` must not reach the caller.
+    await undefined;
+    const { run } = this;
+    const { info } = run.ownership;
+    const { prepare, onResult, onPause, onError = this.logError } = this.callbacks;
+    let result: Result | undefined;
+    let ending: Ending;
+    try {
+      result = await this.invoke(await prepare?.(info));
+      ending = run.reported;
+    } catch (error) {
+      ending = { error };
+    }
+    if (run.statusOf(ending) === "completed") {
+      try {
+        await onResult?.(info, result as Result);
+      } catch (error) {
+        this.log("onResult", error);
+        ending = { error };
+      }
+      return run.end(ending);
+    }
+    await run.end(ending).catch((error: unknown) => this.log("the release", error));
+    const halt = run.halt.error;
+    const pauses = [...run.pauses.all, ...(halt instanceof RunPaused ? [halt.pause] : [])];
+    await (run.ended === "paused" && !(ending.error instanceof RunLost)
+      ? this.notify("onPause", () => onPause?.(info, pauses))
+      : this.notify("onError", () => onError(info, halt ?? ending.error)));
+  }
+
+  log(what: string, error: unknown): void {
+    const { id, sessionId, settings } = this.run;
+    warn(`${what} failed for run ${id} of session ${sessionId}: ${settings.masked(errorText(error))}`);
+  }
+
+  private readonly logError = (_run: RunInfo, error: unknown): void => {
+    if (!(error instanceof RunLost)) {
+      this.log("an attempt", error);
+    }
+  };
+
+  private async invoke(prepared: Prepared | undefined): Promise<Result> {
+    const { run } = this;
+    const { info } = run.ownership;
+    const { onChunk } = this.callbacks;
+    if (run.halt.error instanceof RunHandedBack) {
+      throw run.halt.error;
+    }
+    const journal = run.settings.journals.get(run.sessionId);
+    await journal.locked(async () => journal.isLoaded || journal.catchUp(true));
+    const emit = onChunk && ((chunk: Chunk) => this.notify("onChunk", () => onChunk(info, chunk)));
+    const served = { run: info, origin: originOf(journal.log, run.id), prepared, emit };
+    const result = await servedRun.run(run, () => resuming(() => this.resume(served)));
+    await this.requireOwned();
+    return result;
+  }
+
+  /** The last response is not fenced, so the run may have been cancelled or taken over since its request. */
+  private async requireOwned(): Promise<void> {
+    const { id, sessionId, settings, ownership } = this.run;
+    const { status, attempt } = await settings.journals.calls.read("runs.get", { session_id: sessionId, id });
+    if (status === "cancelled") {
+      throw new RunCancelled(sessionId, id);
+    }
+    if (status === "superseded" || attempt > ownership.info.attempt) {
+      throw new RunLost(`run ${id} of session ${sessionId} was superseded, or another worker has taken it over`, "FENCED");
+    }
+  }
+
+  private async notify(name: string, callback: () => unknown): Promise<void> {
+    try {
+      await callback();
+    } catch (error) {
+      this.log(name, error);
+    }
+  }
+}

@@ -1,0 +1,29 @@
+/** Delays the termination of the process until its serve loops have shut down. */
+
+const SIGNALS = ["SIGTERM", "SIGINT"] as const;
+const listeners = new WeakSet<object>();
+
+/** Runs a task whose signal aborts on SIGTERM or SIGINT. Unless the application handles that too, the process then ends. */
+export async function untilTerminated(task: (signal: AbortSignal) => Promise<void>): Promise<void> {
+  const stop = new AbortController();
+  let unhandled: NodeJS.Signals | undefined;
+  const listener = (name: NodeJS.Signals): void => {
+    unhandled = process.listeners(name).every((one) => listeners.has(one)) ? name : undefined;
+    stop.abort();
+  };
+  listeners.add(listener);
+  for (const name of SIGNALS) {
+    process.prependListener(name, listener);
+  }
+  try {
+    await task(stop.signal);
+  } finally {
+    for (const name of SIGNALS) {
+      process.off(name, listener);
+    }
+    if (unhandled !== undefined && process.listenerCount(unhandled) === 0) {
+      // The callers of the runs that were handed back can still respond.
+      setImmediate(() => process.kill(process.pid, unhandled));
+    }
+  }
+}

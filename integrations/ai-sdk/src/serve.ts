@@ -1,0 +1,84 @@
+/** Repeats the SDK call of a run that `serve` has acquired. */
+
+import { generateText, type LanguageModel, type ModelMessage, streamText, type TextStreamPart, type ToolSet } from "ai";
+import { cannotRestore, type Message, type Part, type Served } from "statehouse-client/runs";
+
+type Model = Exclude<LanguageModel, string>;
+type Call<Tools extends ToolSet> = Parameters<typeof generateText<Tools>>[0];
+
+/** The options of `generateText` that all runs share, with the model and tools as you pass them to `wrap`. */
+export type ServedAgent<Tools extends ToolSet> = Omit<Call<Tools>, "model" | "prompt" | "messages"> & { model: Model };
+
+/** The options of one run. By default, its messages and instructions come from the recording. */
+export type Prepared<Tools extends ToolSet> = Partial<ServedAgent<Tools> & Pick<Call<Tools>, "prompt" | "messages">>;
+
+/** The result of `generateText`, or with `onChunk` that of a consumed `streamText`. */
+export type ServedResult<Tools extends ToolSet> =
+  Awaited<ReturnType<typeof generateText<Tools>>> | ReturnType<typeof streamText<Tools>>;
+
+/** Calls the SDK, and consumes its stream if the attempt has one. */
+export async function resumeServed<Tools extends ToolSet>(
+  wrap: (parts: { session: string; model: Model; tools: Tools }) => { readonly toolApproval: object },
+  agent: ServedAgent<Tools>,
+  { run, origin, prepared, emit }: Served<Prepared<Tools>, TextStreamPart<Tools>>,
+): Promise<ServedResult<Tools>> {
+  const call = Object({ ...agent, ...prepared });
+  if ((call.prompt ?? call.messages) === undefined) {
+    const fail = (): never => cannotRestore(run, "messages");
+    call.messages = restore(origin?.messages ?? fail(), fail);
+  }
+  if ((call.instructions ?? call.system) === undefined && (call.messages ?? call.prompt)[0]?.role !== "system") {
+    call.instructions = origin?.masked?.includes("instructions") ? cannotRestore(run, "instructions") : origin?.instructions;
+  }
+  const wrapped = wrap({ session: run.sessionId, model: call.model, tools: call.tools });
+  const own = call.toolApproval;
+  Object.assign(call, wrapped, { toolApproval: typeof own === "function" ? own : { ...wrapped.toolApproval, ...own } });
+  if (emit === undefined) {
+    return generateText<Tools>(call);
+  }
+  const errors: unknown[] = [];
+  const result = streamText<Tools>({ onError: () => undefined, ...call });
+  for await (const part of result.fullStream) {
+    await (part.type === "error" ? errors.push(part.error) : emit(part));
+  }
+  return errors.length > 0 ? Promise.reject(errors[0]) : result;
+}
+
+/** Reverses the conversion of a request's messages. */
+function restore(messages: readonly Message[], fail: () => never): ModelMessage[] {
+  const names = new Map<unknown, unknown>();
+  const partOf = (part: Part): object => {
+    switch (part.type) {
+      case "text":
+      case "reasoning":
+        return { type: part.type, text: part.content };
+      case "blob":
+        return { type: "file", mediaType: part.mime_type, data: part.content };
+      case "uri":
+        return part.modality === "image" ? { type: "file", mediaType: "image", data: new URL(String(part.uri)) } : fail();
+      case "tool_call":
+        names.set(part.id, part.name);
+        return { type: "tool-call", toolCallId: part.id, toolName: part.name, input: part.arguments };
+      case "tool_call_response":
+        return {
+          type: "tool-result",
+          toolCallId: part.id,
+          toolName: names.get(part.id),
+          output: outputOf(part.response, fail),
+        };
+      default:
+        return fail();
+    }
+  };
+  return messages.map(
+    ({ role, parts }) => ({ role, content: role === "system" ? parts[0]?.content : parts.map(partOf) }) as ModelMessage,
+  );
+}
+
+function outputOf(value: unknown, fail: () => never): unknown {
+  // The recording does not tell a tool's media from JSON of the same shape.
+  if (Array.isArray(value) && value.some((one) => /^(file|image|media)/.test(one?.type))) {
+    return fail();
+  }
+  return Object(value).type === "execution-denied" ? value : { type: typeof value === "string" ? "text" : "json", value };
+}

@@ -1,0 +1,49 @@
+/** Continues the thread of a run that `serve` has acquired. */
+
+import type { RunnableConfig } from "@langchain/core/runnables";
+import type { StreamMode } from "@langchain/langgraph";
+import { cannotRestore, type Served } from "statehouse-client/runs";
+import { followInvocations } from "./invocations.js";
+import { restore } from "./stored-turn.js";
+
+/** An agent from `createAgent`, or a compiled graph. */
+export interface ServedGraph<Output> {
+  invoke(input: null, config: RunnableConfig): Promise<Output>;
+  stream(input: null, config: RunnableConfig): Promise<AsyncIterable<unknown>>;
+}
+
+/** The configuration of one run, such as its `context`. */
+export interface Prepared extends RunnableConfig, Record<string, unknown> {
+  /** The graph's input, which is used only if no checkpoint holds the run. Default: the recorded messages. */
+  input?: unknown;
+  /** Selects the chunks for `onChunk`. Default: "updates". */
+  streamMode?: StreamMode | StreamMode[];
+}
+
+/** Returns the graph's final state, also if the attempt streams. */
+export async function resumeServed<Output>(
+  agent: ServedGraph<Output>,
+  { run, origin, prepared, emit }: Served<Prepared, unknown>,
+): Promise<Output> {
+  const graph: { checkpointer?: unknown } = Object(agent).graph ?? agent;
+  const { input: given, streamMode = "updates", ...rest } = prepared ?? {};
+  const recorded = () => ({ messages: restore(origin?.messages ?? []) ?? cannotRestore(run, "input") });
+  const input = (given ?? (graph.checkpointer ? null : recorded())) as null;
+  const configurable = { ...rest.configurable, thread_id: run.sessionId, statehouse: { runId: run.id } };
+  const config = { ...(origin?.context === "stored" && { context: run.context }), ...rest, configurable };
+  followInvocations(graph);
+  if (emit === undefined) {
+    return agent.invoke(input, config);
+  }
+  const modes: unknown[] = [streamMode].flat();
+  const streaming = { ...config, streamMode: [...new Set([...modes, "values"])] };
+  let state: unknown;
+  for await (const chunk of (await agent.stream(input, streaming)) as AsyncIterable<unknown[]>) {
+    const [[mode, data], namespace] = [chunk.slice(-2), chunk.at(-3) as string[] | undefined];
+    state = mode === "values" && !namespace?.length ? data : state;
+    if (modes.includes(mode)) {
+      await emit(Array.isArray(streamMode) ? chunk : namespace ? [namespace, data] : data);
+    }
+  }
+  return state as Output;
+}

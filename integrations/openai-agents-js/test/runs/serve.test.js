@@ -1,0 +1,42 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Agent } from "@openai/agents";
+import { fleet, testServing } from "../../../testing/runs/serving.js";
+import { adapter, modelOf } from "./binding.js";
+
+testServing("OpenAI Agents", adapter);
+testServing("OpenAI Agents, streamed and stored", (worker) => adapter({ ...worker, stream: true, isStored: true }));
+
+test("lastAgent is the application's own agent", async (t) => {
+  const { house } = (await fleet(t, adapter)).worker({ options: { guards: {} } });
+  const billing = new Agent({ name: "billing", model: modelOf(() => ({ text: "done" })) });
+  const model = modelOf(() => ({ calls: [{ id: "1", name: "transfer_to_billing", args: {} }] }));
+  for (const stream of [false, true]) {
+    const result = await house.run(new Agent({ name: "triage", model, handoffs: [billing] }), "hi", { sessionId: "s", stream });
+    await result.completed;
+    assert.ok(result.lastAgent === billing && result.activeAgent === billing);
+  }
+});
+
+test("a run whose context was not stored fails until prepare supplies it", async (t) => {
+  const { house, served, serve, next } = (await fleet(t, adapter)).worker();
+  const prepared = {};
+  await house.hold("agent:support");
+  const options = { sessionId: "s", context: { token: 1 }, statehouse: { runId: "r" } };
+  await assert.rejects(house.run(served, "refund A", options), { name: "RunPaused" });
+  await house.lift("agent:support");
+  serve({ prepare: () => prepared });
+  assert.match(await next(), /cannot restore the context .* prepare/);
+  prepared.context = options.context;
+  await house.retry("s", "r");
+  assert.equal(await next(), "refunded A");
+});
+
+test("masked input that repeats an unanswered request is not taken from the recording", async (t) => {
+  const asking = () => Promise.reject(new Error("the provider is down"));
+  const { house, say } = (await fleet(t, adapter)).worker({ mask: "ada@example.org", asking });
+  for (const runId of ["first", "second"]) {
+    await assert.rejects(say("refund ada@example.org", { runId }), /provider is down/);
+    assert.deepEqual(await house.inputOf((await house.runs("s")).at(-1)), []);
+  }
+});
