@@ -62,6 +62,19 @@ class ErasedRunsTest extends ErasureFixture {
     }
 
     @Test
+    void forgettingErasesACancellationAndKeepsTheHold() {
+        ScriptedRun run = start(SESSION, SECRET);
+        ok("holds", "set", "tool:refund");
+        run.begin(Map.of("id", "refund@1"));
+        ok("runs", "cancel", SESSION, run.id(), "--reason", SECRET);
+
+        forget();
+
+        assertThat(find(MARKER)).isEmpty();
+        assertThat(start("other", "bob").begin(Map.of()).get("kind")).isEqualTo("hold");
+    }
+
+    @Test
     void forgottenSessionKeepsNoWithdrawnApprovalAndStartsAgain() {
         ScriptedRun run = start(SESSION, SECRET);
         run.begin(Map.of("approval", true, "id", "refund@1"));
