@@ -146,7 +146,11 @@ public final class StatehouseNode implements AutoCloseable {
                         config.self().id(), Clock.systemUTC(), System::nanoTime, new SecureRandom()));
         reducers = Reducers.load(config.agents().reducers());
         AgentEngine engine = new AgentEngine(
-                new Decisions(state, new KeyRemovals(log, threads.feeds()::of), new ValueStarts(log).acrossParts()),
+                new Decisions(
+                        state,
+                        new KeyRemovals(log, threads.feeds()::of),
+                        new ValueStarts(log).acrossParts(),
+                        isClosed::get),
                 new AgentEngine.Dependencies(policy, guard, log.logTime().withZone(ZoneOffset.UTC), new SecureRandom()),
                 reducers,
                 config.agents().isStrict());

@@ -40,6 +40,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -62,11 +63,13 @@ public final class Decisions {
     private final StateService state;
     private final KeyRemovals removals;
     private final ValueStarts starts;
+    private final BooleanSupplier isStopping;
 
-    public Decisions(StateService state, KeyRemovals removals, ValueStarts starts) {
+    public Decisions(StateService state, KeyRemovals removals, ValueStarts starts, BooleanSupplier isStopping) {
         this.state = state;
         this.removals = removals;
         this.starts = starts;
+        this.isStopping = isStopping;
     }
 
     /**
@@ -187,6 +190,11 @@ public final class Decisions {
      */
     public record Decision<T>(
             Function<StateView, Step<T>> decide, Function<Done, T> answer, BiFunction<Done, StateView, T> repeated) {}
+
+    /** Returns whether this node has begun to stop, and waits for its calls to end. */
+    public boolean isStopping() {
+        return isStopping.getAsBoolean();
+    }
 
     /** Returns the feature level that all members support. */
     public int featureLevel() {

@@ -83,6 +83,22 @@ class WaitingCallsTest {
         }
     }
 
+    @Test
+    void pollIsRefusedWhenItsNodeStops() throws Exception {
+        TestNode node = TestNode.start(Map.of(), counted.log());
+        try (Rpc rpc = new Rpc(node.httpPort());
+                var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            Future<String> poll;
+            try (node) {
+                long before = counted.calls(READS);
+                poll = threads.submit(() -> rpc.error("runs.poll", "{\"agent\":\"a\",\"wait_ms\":600000}"));
+                await().atMost(PATIENCE).until(() -> counted.calls(READS) > before);
+            }
+
+            assertThat(poll.get()).contains("this node is stopping");
+        }
+    }
+
     private static String lease(String holder, int waitMillis) {
         return "{\"resources\":[\"x\"],\"ttl_ms\":600000,\"holder\":\"" + holder + "\",\"wait_ms\":" + waitMillis + "}";
     }

@@ -146,6 +146,10 @@ public final class MethodCall implements Keyspace {
         return decisions.begin(request, point, reader(question));
     }
 
+    public boolean isNodeStopping() {
+        return decisions.isStopping();
+    }
+
     /** Returns the feature level that the cluster uses. */
     public int featureLevel() {
         return decisions.featureLevel();

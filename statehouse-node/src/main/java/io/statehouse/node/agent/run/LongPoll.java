@@ -41,6 +41,9 @@ final class LongPoll {
         long pause = Math.clamp(PAUSE_FACTOR * (System.nanoTime() - beganNanos), PAUSE_NANOS_MIN, IDLE_NANOS_MAX);
         while (endNanos - System.nanoTime() > 0) {
             sleep(Math.min(pause, endNanos - System.nanoTime()));
+            if (call.isNodeStopping()) {
+                throw Refusals.notReady("this node is stopping");
+            }
             boolean isDue = System.nanoTime() - confirmedNanos > IDLE_NANOS_MAX;
             CommitTs at = call.query(isDue ? ReadPoint.NOW : ReadPoint.HERE, StateView::at);
             if (isDue || !at.equals(seen)) {
