@@ -3,12 +3,14 @@ package io.statehouse.springai;
 import io.statehouse.client.runs.GuardException;
 import io.statehouse.client.runs.Recorder;
 import io.statehouse.client.runs.RunInfo;
+import io.statehouse.client.runs.RunPausedException;
 import io.statehouse.client.runs.RunServer;
 import io.statehouse.client.runs.ServeOptions;
 import io.statehouse.client.runs.ServedRun;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.ai.chat.client.ChatClient;
 import org.springframework.ai.chat.client.ChatClientRequest;
@@ -17,6 +19,7 @@ import org.springframework.ai.chat.client.advisor.api.CallAdvisor;
 import org.springframework.ai.chat.client.advisor.api.CallAdvisorChain;
 import org.springframework.ai.chat.client.advisor.api.StreamAdvisor;
 import org.springframework.ai.chat.client.advisor.api.StreamAdvisorChain;
+import org.springframework.ai.chat.messages.Message;
 import org.springframework.ai.chat.model.ChatResponse;
 import org.springframework.ai.chat.model.MessageAggregator;
 import org.springframework.context.SmartLifecycle;
@@ -35,6 +38,8 @@ public final class ChatWorker implements SmartLifecycle, AutoCloseable {
     private BiConsumer<RunInfo, ChatClient.ChatClientRequestSpec> onRequest = (run, request) -> {};
     private BiConsumer<RunInfo, ChatResponse> onResult = (run, response) -> {};
     private @Nullable BiConsumer<RunInfo, ChatResponse> onChunk;
+    private Function<RunInfo, List<Message>> messages = run -> List.of();
+    private BiConsumer<RunInfo, RunPausedException> onPause = (run, pause) -> {};
     private volatile @Nullable RunServer server;
 
     ChatWorker(ChatClient chat, Recorder recorder) {
@@ -86,6 +91,28 @@ public final class ChatWorker implements SmartLifecycle, AutoCloseable {
         return this;
     }
 
+    /**
+     * Reports the runs that pause again.
+     *
+     * @param callback gets the run and its pause
+     * @return this worker
+     */
+    public ChatWorker onPause(BiConsumer<RunInfo, RunPausedException> callback) {
+        onPause = callback;
+        return this;
+    }
+
+    /**
+     * Supplies the messages of each run's original request. Without them, a run whose prompt was masked fails.
+     *
+     * @param source returns the messages, or none to use the recorded ones
+     * @return this worker
+     */
+    public ChatWorker messages(Function<RunInfo, List<Message>> source) {
+        messages = source;
+        return this;
+    }
+
     @Override
     public synchronized void start() {
         if (server == null) {
@@ -113,10 +140,17 @@ public final class ChatWorker implements SmartLifecycle, AutoCloseable {
     }
 
     private void resume(ServedRun served) {
-        var request = new RestoredPrompt(recorder, served).request(chat).advisors(new RecorderCheck());
+        var request = new RestoredPrompt(recorder, served)
+                .request(chat, messages.apply(served.info()))
+                .advisors(new RecorderCheck());
         onRequest.accept(served.info(), request);
-        ChatResponse response =
-                onChunk == null ? request.call().chatResponse() : stream(served.info(), request, onChunk);
+        ChatResponse response;
+        try {
+            response = onChunk == null ? request.call().chatResponse() : stream(served.info(), request, onChunk);
+        } catch (RunPausedException pause) {
+            onPause.accept(served.info(), pause);
+            throw pause;
+        }
         served.requireOwned();
         onResult.accept(served.info(), response == null ? new ChatResponse(List.of()) : response);
     }

@@ -8,6 +8,7 @@ import java.net.URLConnection;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
@@ -42,10 +43,9 @@ final class RestoredPrompt {
                 .lastIndexOf("user");
     }
 
-    /** Returns a request with the user's message, which the chat client's advisors then process again. */
-    ChatClient.ChatClientRequestSpec request(ChatClient chat) {
-        List<Message> input = decode(messages.subList(lastUser, messages.size()));
-        input.set(0, ((UserMessage) input.get(0)).mutate().text(served.input()).build());
+    /** Returns a request with the user's message, or the application's messages if any, for the advisors to process again. */
+    ChatClient.ChatClientRequestSpec request(ChatClient chat, List<Message> supplied) {
+        List<Message> input = supplied.isEmpty() ? input() : supplied;
         return chat.prompt()
                 .messages(input)
                 .advisors(StatehouseRuns.resume(served.info().sessionId()).andThen(advisors -> {
@@ -62,10 +62,11 @@ final class RestoredPrompt {
         int start =
                 (int) all.stream().takeWhile(SystemMessage.class::isInstance).count();
         if (all.stream().skip(start + 1L).noneMatch(UserMessage.class::isInstance)) {
+            requireIntact(ServedRun.Section.HISTORY, messages.subList(0, lastUser));
             all.addAll(start, decode(messages.subList(0, lastUser)));
         }
         if (start == 0 && recorded.get("system_instructions") instanceof String instructions) {
-            requireRecorded(instructions);
+            requireIntact(ServedRun.Section.INSTRUCTIONS, instructions);
             all.add(0, new SystemMessage(instructions));
         }
         return request.mutate()
@@ -73,8 +74,16 @@ final class RestoredPrompt {
                 .build();
     }
 
+    private List<Message> input() {
+        List<Map<?, ?>> stored = messages.subList(lastUser, messages.size());
+        requireIntact(ServedRun.Section.INPUT, stored);
+        List<Message> input = decode(stored);
+        input.set(0, ((UserMessage) input.get(0)).mutate().text(served.input()).build());
+        return input;
+    }
+
     private static List<Message> decode(List<Map<?, ?>> stored) {
-        requireRecorded(stored);
+
         Map<String, String> toolNames = new HashMap<>();
         List<Message> decoded = new ArrayList<>();
         for (Map<?, ?> message : stored) {
@@ -154,10 +163,11 @@ final class RestoredPrompt {
         return modality.equals("file") || guessed.startsWith(modality) ? guessed : modality + "/*";
     }
 
-    private static void requireRecorded(Object value) {
-        if (Placeholders.occurIn(Json.of(value))) {
+    private void requireIntact(ServedRun.Section section, Object value) {
+        if (served.isMasked(section) || Placeholders.occurIn(Json.of(value))) {
             throw new IllegalStateException(
-                    "part of the run's prompt was not recorded; resume it by sending its request again");
+                    "part of the run's " + section.name().toLowerCase(Locale.ROOT)
+                            + " was masked or not recorded; supply the original with ChatWorker.messages");
         }
     }
 }

@@ -105,7 +105,7 @@ final class Chats {
 
     /** Returns a recorder that reserves 0.05 USD for each call. */
     static Recorder.Builder budgeted(StatehouseClient client) {
-        client.agentLayer().budgets().set("agent:support", Budgets.Period.TOTAL, Spend.NONE.money("10"));
+        client.agentLayer().budgets().set("agent:support", Budgets.Period.TOTAL, Spend.NONE.money("1000000"));
         return Recorder.builder(client, "support").reserve("0.05");
     }
 

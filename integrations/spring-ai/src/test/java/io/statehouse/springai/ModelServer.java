@@ -1,5 +1,6 @@
 package io.statehouse.springai;
 
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.statehouse.client.Json;
 import java.io.IOException;
@@ -8,7 +9,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -25,7 +28,7 @@ final class ModelServer implements AutoCloseable {
 
     private final HttpServer server;
 
-    /** @param isFinished false to leave the response open after its body */
+    /** @param isFinished false to repeat the body until the client disconnects */
     record Reply(int status, String body, boolean isFinished) {
         /** @param body with single quotes in place of double quotes */
         static Reply of(int status, String body) {
@@ -47,13 +50,24 @@ final class ModelServer implements AutoCloseable {
                     .add("Content-Type", reply.body().startsWith("{") ? "application/json" : "text/event-stream");
             exchange.getResponseHeaders().add("Connection", "close");
             exchange.sendResponseHeaders(reply.status(), 0);
-            exchange.getResponseBody().write(reply.body().getBytes(StandardCharsets.UTF_8));
-            exchange.getResponseBody().flush();
-            if (reply.isFinished()) {
-                exchange.close();
-            }
+            send(exchange, reply);
         });
         server.start();
+    }
+
+    private static void send(HttpExchange exchange, Reply reply) {
+        try {
+            exchange.getResponseBody().write(reply.body().getBytes(StandardCharsets.UTF_8));
+            exchange.getResponseBody().flush();
+        } catch (IOException disconnected) {
+            exchange.close();
+            return;
+        }
+        if (reply.isFinished()) {
+            exchange.close();
+        } else {
+            CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS).execute(() -> send(exchange, reply));
+        }
     }
 
     String url() {
@@ -99,8 +113,8 @@ final class ModelServer implements AutoCloseable {
         return Reply.of(status, "{'error':{'message':'no','type':'error'}}");
     }
 
-    /** Returns a stream that sends some text and then stalls. */
-    static Reply stalled() {
+    /** Returns a stream that never ends. Canceling a silent one can block OpenAI's client until its timeout. */
+    static Reply endless() {
         return new Reply(
                 200, Reply.of(200, chunk("'content':'a'", "null").repeat(4)).body(), false);
     }

@@ -186,7 +186,7 @@ class RunCostsTest {
 
     @Test
     void abortedStreamIsChargedAsAnEstimate(StatehouseClient client) {
-        server.script = request -> ModelServer.stalled();
+        server.script = request -> ModelServer.endless();
 
         assertThat(chat(client, model).build().prompt("hi").advisors(StatehouseRuns.session("s")).stream()
                         .content()

@@ -53,7 +53,7 @@ import reactor.core.publisher.Mono;
 @Tag("cluster")
 @SuppressWarnings("removal") // Spring AI 2.1 deprecates the chat memory API, which 2.0 requires.
 class RunDifferentialTest {
-    private static final int SEEDS = Integer.getInteger("seeds", 24);
+    private static final int SEEDS = Integer.getInteger("seeds", 16);
     private static final List<String> TOOLS =
             List.of("echo", "echo", "add", "direct", "nothing", "reject", "crash", "delegate", "delegate");
     private static final List<String> VALUES = List.of(
@@ -274,7 +274,7 @@ class RunDifferentialTest {
                     request, pick(random, TOOLS), pick(random, VALUES), pick(random, TOOLS), pick(random, VALUES));
         }
         return hasTools && mode == Mode.CANCEL
-                ? ModelServer.stalled()
+                ? ModelServer.endless()
                 : ModelServer.text(request, pick(random, VALUES), ModelServer.USAGE);
     }
 

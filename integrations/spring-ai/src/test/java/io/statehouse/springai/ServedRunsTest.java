@@ -191,6 +191,7 @@ class ServedRunsTest {
         assertThat(payments).isEmpty();
         assertThat(recorder.runs("s")).extracting(RunInfo::hold).isEqualTo(recorder.holds());
         assertThat(recorder.lift(scope)).isTrue();
+        assertThat(recorder.ready()).containsExactly("s");
         finish(recorder);
     }
 
@@ -271,6 +272,30 @@ class ServedRunsTest {
         assertThat(running).containsExactly(1, 1, 1, 1);
         assertThat(errors).extracting(Throwable::getMessage).containsExactly("undeliverable");
         assertThat(status(recorder, "old")).isEqualTo(Status.READY);
+    }
+
+    @Test
+    void maskedInputMustComeFromTheApplication(StatehouseClient client) {
+        String text = "pay sk-" + "a1".repeat(15) + " 80";
+        Recorder recorder = recorder(client).build();
+        recorder.hold("agent:support", "test");
+        assertThatThrownBy(() -> send(recorder, "s", text)).isInstanceOf(RunPausedException.class);
+        recorder.lift("agent:support");
+        List<String> seen = new CopyOnWriteArrayList<>();
+        model.onCall = prompt -> seen.add(prompt.getContents());
+
+        try (ChatWorker worker = StatehouseRuns.serve(chat(recorder), recorder)
+                .options(options)
+                .messages(run -> errors.isEmpty() ? List.of() : List.of(new UserMessage(text)))
+                .onPause((run, pause) -> seen.add(pause.kind().name()))) {
+            worker.start();
+            awaitStatus(recorder, "s", Status.FAILED);
+            recorder.retry("s", "r");
+            await().atMost(DEADLINE).until(() -> seen.size() == 2);
+        }
+
+        assertThat(errors).singleElement().asString().contains("ChatWorker.messages");
+        assertThat(seen).containsExactly(text, "APPROVAL");
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** A model request in the forms in which it is compared and stored. The journal's lock guards it. */
 final class MaskedRequest {
@@ -99,6 +100,9 @@ final class MaskedRequest {
         if (run.isAside) {
             fields.addProperty("aside", true);
         }
+        if (run.lane.parent() == null && !maskedSections().isEmpty()) {
+            fields.add("masked_in", Trees.of(maskedSections()));
+        }
         if (!log.hasSetup(setupDigest)) {
             fields.add("setups", Trees.object(setupDigest, setup));
         }
@@ -114,6 +118,21 @@ final class MaskedRequest {
         }
         events.add(event);
         return events;
+    }
+
+    /** Returns the sections of the request that the mask has changed, which a worker cannot restore from the log. */
+    private Set<String> maskedSections() {
+        Set<String> sections = new TreeSet<>();
+        if (!Trees.of(request.instructions()).equals(setup.get("system_instructions"))) {
+            sections.add("instructions");
+        }
+        int lastUser = roles.lastIndexOf("user");
+        for (int position = 0; position < digests.size(); position++) {
+            if (!digests.get(position).equals(allDigests.get(position).real())) {
+                sections.add(position < lastUser ? "history" : "input");
+            }
+        }
+        return sections;
     }
 
     private JsonObject userFields(int position) {

@@ -70,7 +70,7 @@ public final class Recorder implements AutoCloseable {
         return new Builder(client, agent);
     }
 
-    /** {@return the paused sessions whose approval was decided or has expired, or whose tool call was reconciled} */
+    /** {@return the sessions that can be resumed because their pause is over or their run was handed back} */
     public List<String> ready() {
         Set<String> sessions = new TreeSet<>();
         JsonObject request = Trees.object("agent", settings.agent(), "ready", true);
@@ -79,6 +79,7 @@ public final class Recorder implements AutoCloseable {
             Trees.objects(page, "pauses").forEach(pause -> sessions.add(Trees.text(pause, "session_id")));
             request.add("after", page.get("next"));
         } while (Trees.has(request, "after"));
+        runs(RunInfo.Status.READY).forEach(run -> sessions.add(run.sessionId()));
         return List.copyOf(sessions);
     }
 
@@ -112,6 +113,7 @@ public final class Recorder implements AutoCloseable {
      * @param options the limits
      * @param handler executes a run and delivers its result; the run completes when it returns, and fails if it throws
      * @return the running server
+     * @throws StatehouseException.Refused if the cluster refuses the first poll, as it does for an invalid token
      */
     public RunServer serve(ServeOptions options, Consumer<ServedRun> handler) {
         return RunServer.start(settings, journals, options, handler);

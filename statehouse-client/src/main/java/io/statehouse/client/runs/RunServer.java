@@ -1,6 +1,7 @@
 package io.statehouse.client.runs;
 
 import com.google.gson.JsonObject;
+import io.statehouse.client.StatehouseException;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Set;
@@ -43,6 +44,11 @@ public final class RunServer implements AutoCloseable {
         }
         if (journals.isClosed()) {
             throw new IllegalStateException("the recorder is closed");
+        }
+        try {
+            settings.calls().query("runs.poll", Trees.object("agent", settings.agent(), "limit", 1));
+        } catch (StatehouseException.Unavailable outage) {
+            Journals.LOG.log(Level.DEBUG, "serving starts during an outage", outage);
         }
         var server = new RunServer(settings, journals, options, handler);
         journals.runs.servers.add(server);

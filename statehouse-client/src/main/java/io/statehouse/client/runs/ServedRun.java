@@ -3,6 +3,7 @@ package io.statehouse.client.runs;
 import com.google.gson.JsonObject;
 import io.statehouse.client.Json;
 import java.util.List;
+import java.util.Locale;
 
 /** For bindings: a run that a {@link RunServer} has acquired, with the recorded input from which to continue it. */
 public final class ServedRun {
@@ -10,6 +11,17 @@ public final class ServedRun {
     private final RunScope scope;
     private final JsonObject request;
     private final String input;
+    private final List<String> maskedSections;
+
+    /** A section of a model request. */
+    public enum Section {
+        /** The system instructions. */
+        INSTRUCTIONS,
+        /** The messages before the user's last one. */
+        HISTORY,
+        /** The user's last message, and any that follow it. */
+        INPUT
+    }
 
     ServedRun(Run run) {
         this.run = run;
@@ -22,12 +34,13 @@ public final class ServedRun {
                     .findFirst()
                     .orElseThrow(this::withoutInput);
             this.request = log.request(first);
+            this.maskedSections = Trees.texts(first.payload, "masked_in");
             List<JsonObject> messages = Trees.objects(request, "messages");
             int position = messages.stream()
                     .map(message -> Trees.text(message, "role"))
                     .toList()
                     .lastIndexOf("user");
-            if (position < 0 || Placeholders.occurIn(messages.get(position))) {
+            if (position < 0) {
                 throw withoutInput();
             }
             RunEvent sent = log.get(first.key() + "/user/" + position);
@@ -53,6 +66,15 @@ public final class ServedRun {
     /** {@return the run's first model request, masked, with its {@code system_instructions}, {@code messages} and {@code settings}} */
     public Json firstRequest() {
         return Trees.json(request);
+    }
+
+    /**
+     * {@return whether the mask changed a section of the first request, which must then not be sent to the model}
+     *
+     * @param section the section
+     */
+    public boolean isMasked(Section section) {
+        return maskedSections.contains(section.name().toLowerCase(Locale.ROOT));
     }
 
     /**

@@ -12,7 +12,13 @@ import io.statehouse.client.runs.Finding;
 import io.statehouse.client.runs.Guard;
 import io.statehouse.client.runs.GuardException;
 import io.statehouse.client.runs.Recorder;
+import io.statehouse.client.runs.RunCancelledException;
+import io.statehouse.client.runs.RunFollower;
+import io.statehouse.client.runs.RunHandedBackException;
+import io.statehouse.client.runs.RunInfo;
 import io.statehouse.client.runs.RunPausedException;
+import io.statehouse.client.runs.ServeOptions;
+import io.statehouse.springai.ChatWorker;
 import io.statehouse.springai.StatehouseRuns;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,7 +42,7 @@ import org.springframework.ai.chat.memory.ChatMemory;
 import org.springframework.ai.chat.memory.MessageWindowChatMemory;
 import org.springframework.ai.tool.annotation.Tool;
 
-/** Plays one of the {@code conversations} in {@code clients/run-cases.json}, whose {@code about} entry defines the steps. */
+/** Plays a case of {@code conversations} or {@code recovery} in {@code clients/run-cases.json}, whose {@code about} entry defines the steps. */
 @SuppressWarnings("removal") // Spring AI 2.1 deprecates the chat memory API, which 2.0 requires.
 final class Conversation implements AutoCloseable {
     private static final Duration SECOND = Duration.ofSeconds(1);
@@ -63,6 +69,7 @@ final class Conversation implements AutoCloseable {
     private final List<String> bank = new CopyOnWriteArrayList<>();
     private final Map<String, String> lastMessages = new HashMap<>();
     private final AtomicReference<String> does = new AtomicReference<>("");
+    private final AtomicReference<String> during = new AtomicReference<>("");
     private final AtomicInteger lookups = new AtomicInteger();
     private JsonObject deployment = new JsonObject();
     private Worker worker;
@@ -95,6 +102,7 @@ final class Conversation implements AutoCloseable {
         final class Bank {
             @Tool(description = "Refunds an order")
             String refund(String order, int amount) {
+                interfere(String.valueOf(during.getAndSet("")));
                 String behavior = String.valueOf(does.getAndSet(""));
                 if (behavior.equals("decline")) {
                     throw new Declined();
@@ -161,12 +169,54 @@ final class Conversation implements AutoCloseable {
             return builder.build();
         }
 
+        private void interfere(String action) {
+            if (action.equals("cancel")) {
+                RunInfo run = RunInfo.current().orElseThrow();
+                assertThat(recorder.cancel(run.sessionId(), run.id(), "test").inFlight())
+                        .hasSize(1);
+            } else if (action.equals("shutdown")) {
+                ChatWorker serving = StatehouseRuns.serve(chat, recorder);
+                serving.start();
+                var stopping = new Thread(serving::stop);
+                stopping.start();
+                await(() -> stopping.getState() == Thread.State.TIMED_WAITING);
+            }
+        }
+
+        private End serve(JsonObject step) {
+            var end = new CompletableFuture<End>();
+            var chunks = new AtomicInteger();
+            boolean isStreamed = style == Style.STREAM || text(step, "serve").equals("stream");
+            try (ChatWorker serving = StatehouseRuns.serve(chat, recorder)) {
+                serving.options(ServeOptions.DEFAULT.onError((run, error) -> end.completeExceptionally(error)));
+                serving.onPause(
+                        (run, pause) -> end.complete(new End(pause.kind().name().toLowerCase(Locale.ROOT), "")));
+                serving.onResult((run, response) -> {
+                    if (step.has("served_labels")) {
+                        assertThat(run.labels()).isEqualTo(labels(step.getAsJsonObject("served_labels")));
+                    }
+                    assertThat(chunks.get() > 0).isEqualTo(isStreamed);
+                    end.complete(new End(
+                            "done",
+                            String.valueOf(
+                                    response.getResults().get(0).getOutput().getText())));
+                });
+                (isStreamed ? serving.onChunk((run, chunk) -> chunks.incrementAndGet()) : serving).start();
+                await(end::isDone);
+                return end.join();
+            }
+        }
+
         private End send(String message, Consumer<ChatClient.AdvisorSpec> parameters) {
             try {
                 return new End("done", answer(chat.prompt(message).advisors(parameters)));
             } catch (RunPausedException pause) {
                 unknownKey = pause.id();
                 return new End(pause.kind().name().toLowerCase(Locale.ROOT), "");
+            } catch (RunHandedBackException handedBack) {
+                return new End("handed_back", "");
+            } catch (RunCancelledException cancelled) {
+                return new End("cancelled", "");
             } catch (GuardException refusal) {
                 return new End("guard_error", "");
             } catch (PlanningModel.Outage outage) {
@@ -220,9 +270,13 @@ final class Conversation implements AutoCloseable {
                 deployment = step.getAsJsonObject("deploy");
             }
             does.set(text(step, "does"));
+            during.set(text(step, "during"));
             model.fails.set(step.has("model_fails"));
             if (step.has("deploy")) {
                 worker = new Worker();
+            } else if (step.has("serve")) {
+                worker = new Worker();
+                checkEnd(step, worker.serve(step));
             } else if (step.has("say") || step.has("resume") || step.has("resend")) {
                 converse(step, session).forEach(end -> checkEnd(step, end));
             } else {
@@ -274,6 +328,14 @@ final class Conversation implements AutoCloseable {
             }
         } else if (step.has("reconcile")) {
             db.agentLayer().tools("ada").reconcile(unknownKey, Json.of(text(step, "reconcile")));
+        } else if (step.has("hold")) {
+            worker.recorder.hold(text(step, "hold"), "test");
+        } else if (step.has("lift")) {
+            worker.recorder.lift(text(step, "lift"));
+        } else if (step.has("cancel")) {
+            worker.recorder.cancel(session, lastRun(session), "test");
+        } else if (step.has("retry")) {
+            worker.recorder.retry(session, lastRun(session));
         } else if (step.has("await_ready")) {
             await(() -> worker.recorder.ready().contains(session)
                     || approvals.pending().isEmpty());
@@ -285,6 +347,11 @@ final class Conversation implements AutoCloseable {
                 return pruned.contains(session);
             });
         }
+    }
+
+    private String lastRun(String session) {
+        List<RunInfo> runs = worker.recorder.runs(session);
+        return runs.get(runs.size() - 1).id();
     }
 
     private static void await(BooleanSupplier condition) {
@@ -329,6 +396,11 @@ final class Conversation implements AutoCloseable {
         }
         if (step.has("model_calls")) {
             assertThat(model.prompts).as(where).hasSize(step.get("model_calls").getAsInt());
+        }
+        if (step.has("followed")) {
+            RunFollower follower = worker.recorder.follow(session, lastRun(session), 0);
+            await(() -> follower.poll().isEmpty() && follower.isDone());
+            assertThat(follower.text().orElseThrow()).as(where).contains(text(step, "followed"));
         }
         if (step.has("settled")) {
             assertThat(paidAt).as(where).isAfterOrEqualTo(diedAt.plus(SECOND));

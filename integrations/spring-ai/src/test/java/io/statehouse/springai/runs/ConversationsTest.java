@@ -1,5 +1,6 @@
 package io.statehouse.springai.runs;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.statehouse.client.StatehouseClient;
@@ -29,8 +30,10 @@ class ConversationsTest {
     @TestFactory
     List<DynamicTest> conversations(StatehouseClient client) {
         List<DynamicTest> tests = new ArrayList<>();
+        JsonArray cases = PlanningModel.CASES.getAsJsonArray("conversations").deepCopy();
+        cases.addAll(PlanningModel.CASES.getAsJsonArray("recovery"));
         for (Conversation.Style style : Conversation.Style.values()) {
-            for (JsonElement element : PlanningModel.CASES.getAsJsonArray("conversations")) {
+            for (JsonElement element : cases) {
                 var given = element.getAsJsonObject();
                 if (applies(given, style)) {
                     String name = style + ": " + given.get("name").getAsString();

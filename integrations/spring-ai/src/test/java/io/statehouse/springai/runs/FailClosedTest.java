@@ -258,7 +258,7 @@ class FailClosedTest {
         var named = SESSION.andThen(StatehouseRuns.runId("task-1"));
 
         assertThat(List.of(say(chat, "refund A", named), say(chat, "refund A", named), say(chat, "refund A", RESUME)))
-                .containsOnly("answer: \"refunded A\"");
+                .containsOnly("answer: refunded A");
         assertThat(shop.payments).containsExactly("A");
         assertThat(model.prompts).hasSize(2);
     }
@@ -292,7 +292,7 @@ class FailClosedTest {
                 .rerun()
                 .run(script -> assertThat(script.inputs())
                         .map(text -> say(deployed, text, StatehouseRuns.session(script.sessionId())))
-                        .containsExactly("answer: \"refunded A\""));
+                        .containsExactly("answer: refunded A"));
         assertThat(shop.payments).containsExactly("A");
     }
 

@@ -70,7 +70,7 @@ final class PlanningModel implements ChatModel {
         }
         JsonArray plan = CASES.getAsJsonObject("plans").getAsJsonArray(question);
         AssistantMessage reply = plan == null || round >= plan.size()
-                ? new AssistantMessage("answer: " + String.join(" ", results))
+                ? new AssistantMessage("answer: " + String.join("; ", results).replace("\"", ""))
                 : calling(plan.get(round).getAsJsonArray());
         return new ChatResponse(List.of(new Generation(reply)));
     }
