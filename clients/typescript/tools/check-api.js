@@ -63,7 +63,7 @@ class PublicApi {
     for (const member of members) {
       const visible = this.ownDeclarations(member).filter(isPublic);
       if (visible.length > 0) {
-        this.add(`${name}.${member.name.replace(/^__@(\w+)@\d+$/, "[Symbol.$1]")}`, visible.flatMap(declarationFacts));
+        this.add(`${name}.${member.name.replace(/^__@(\w+)@\d+$/, "[Symbol.$1]")}`, memberFacts(visible));
       }
     }
   }
@@ -83,6 +83,16 @@ function isPublic(node) {
   return (
     node.name?.kind !== SyntaxKind.PrivateIdentifier && !node.modifiers?.some(({ kind }) => kind === SyntaxKind.PrivateKeyword)
   );
+}
+
+/** An overloaded method requires a parameter only if all its signatures do. */
+function memberFacts(declarations) {
+  const overloads = declarations
+    .filter(({ kind, body }) => kind === SyntaxKind.MethodDeclaration && !body)
+    .map(declarationFacts);
+  return declarations
+    .flatMap(declarationFacts)
+    .filter((fact) => !fact.startsWith(REQUIRES) || overloads.every((facts) => facts.includes(fact)));
 }
 
 function declarationFacts(node) {

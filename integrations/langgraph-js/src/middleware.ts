@@ -111,8 +111,8 @@ export class StatehouseMiddleware extends Recorder {
       const isPassedOn = this.toolErrors === undefined && !this.guards.has(toolCall.name);
       return invalid && isPassedOn ? throwOrShow(invalid, output as ToolMessage) : output;
     } catch (error) {
-      if (error instanceof RecordedError && error.seen !== undefined) {
-        showAsRecorded(errorMessage(toolCall, error.seen));
+      if (error instanceof RecordedError) {
+        showAsRecorded(toolCall, error.seen);
       }
       const isOwn = (thrown.has(error) || error instanceof RecordedError) && !(error instanceof GuardError);
       if (!isOwn || this.toolErrors === "throw" || isControlFlow(error) || request.runtime.signal?.aborted) {

@@ -8,6 +8,7 @@ import { type Command, GraphInterrupt, interrupt, isGraphBubbleUp, type LangGrap
 import { type CheckedArguments, NotStarted, type Pause, type Recorder, RunPaused, toJson } from "statehouse-client/runs";
 import { outputOf, resultOf } from "./conversion.js";
 import { configurable, currentBranch } from "./invocations.js";
+import { showAsRecorded } from "./tool-errors.js";
 
 type Tool = StructuredToolInterface;
 
@@ -38,6 +39,9 @@ export async function interceptTool(
   const outcome = await call.run(execute, (output) => resultOf(output, id));
   if ("pause" in outcome) {
     pauseGraph(outcome.pause);
+  }
+  if ("substitute" in outcome && outcome.substitute.status === "error" && !call.guard) {
+    showAsRecorded({ id, name }, call.seen);
   }
   return "output" in outcome ? outcome.output : outputOf(outcome.substitute, id, name);
 }

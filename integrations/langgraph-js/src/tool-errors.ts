@@ -13,10 +13,8 @@ import type { Graph } from "./graphs.js";
 
 type Chain = (...args: unknown[]) => Promise<unknown>;
 
-/** By error, the message that the model gets if no middleware handles it. */
+/** By error, the message that the model gets if no middleware handles it. By call id, the one that it once got. */
 const unhandled = new AsyncLocalStorage<Map<unknown, ToolMessage> | undefined>();
-/** The key of the message that replaces whatever the middleware makes of a recorded error. */
-const RECORDED = Symbol("recorded");
 const wrapped = new WeakSet<object>();
 
 /** Wraps the chain of hooks in an agent's tool node. */
@@ -27,12 +25,13 @@ export function catchToolErrors({ nodes }: Graph): void {
     wrapped.add(node);
     node.wrapToolCall = async (...args) => {
       const messages = new Map<unknown, ToolMessage>();
+      const { id } = Object(Object(args[0]).toolCall);
       try {
         const output = await unhandled.run(messages, () => chain.apply(node, args));
-        const recorded = messages.get(RECORDED);
+        const recorded = messages.get(id);
         return recorded && ToolMessage.isInstance(output) && output.content !== recorded.content ? recorded : output;
       } catch (error) {
-        const recorded = causeOf(error) instanceof RecordedError ? messages.get(RECORDED) : undefined;
+        const recorded = causeOf(error) instanceof RecordedError ? messages.get(id) : undefined;
         return recorded ?? messages.get(causeOf(error)) ?? Promise.reject(error);
       }
     };
@@ -47,9 +46,14 @@ export function throwOrShow(error: unknown, message: ToolMessage): ToolMessage {
   return message;
 }
 
-/** A retry middleware's message depends on the error's class, which a recorded error lacks. */
-export function showAsRecorded(message: ToolMessage): void {
-  unhandled.getStore()?.set(RECORDED, message);
+/** Overrides the chain's message for a replayed failure. A retry middleware's text depends on the error's lost class. */
+export function showAsRecorded(
+  { id = "", name }: { id?: string | undefined; name: string },
+  content: string | undefined,
+): void {
+  if (content !== undefined) {
+    unhandled.getStore()?.set(id, new ToolMessage({ content, name, tool_call_id: id, status: "error" }));
+  }
 }
 
 function causeOf(error: unknown): unknown {

@@ -64,8 +64,10 @@ export class World {
   }
 
   async refund(args, die) {
-    const { does } = this.step;
+    const { does, beforePaying } = this.step;
     this.step.does = undefined;
+    this.step.beforePaying = undefined;
+    await beforePaying?.();
     if (does === "decline") {
       throw new Declined("declined");
     }

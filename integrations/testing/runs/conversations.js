@@ -52,8 +52,8 @@ export function testConversations(name, build, { hasDefaults = true } = {}) {
 }
 
 /** Plays a conversation in the format of the shared ones, and returns its player. */
-export async function playAll(build, conversation) {
-  const player = new Player(build, conversation, { addresses: await testAddress(), namespace: newNamespace() });
+export async function playAll(build, conversation, Kind = Player) {
+  const player = new Kind(build, conversation, { addresses: await testAddress(), namespace: newNamespace() });
   for (const [index, step] of conversation.steps.entries()) {
     await player.play(step, `step ${index + 1}: ${JSON.stringify(step)}`);
   }
@@ -173,13 +173,14 @@ function invoke({ death }, call) {
 }
 
 /** Frameworks wrap the errors of their hooks. */
-function ofError(error) {
+export function ofError(error) {
+  const stop = { RunHandedBack: "handed_back", RunCancelled: "cancelled" }[error?.name];
   for (let cause = error; cause; cause = cause.cause ?? cause.error) {
     if (cause.pause !== undefined || cause.name === "GuardError") {
       return { end: cause.pause?.kind ?? "guard_error" };
     }
   }
-  return { end: "error", error };
+  return { end: stop ?? "error", error };
 }
 
 /** Waits until a condition holds, for at most a minute. */

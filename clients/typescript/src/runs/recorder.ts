@@ -170,13 +170,13 @@ export class Recorder {
     return this.newlyReady(new Map());
   }
 
+  /** Yields a run's events and changes of status until it ends, whichever worker executes it. */
+  follow(sessionId: string, runId: string, o?: FollowOptions): AsyncGenerator<RunUpdate, void, undefined>;
   /**
    * Yields sessions as they become ready, polling every second until aborted. A session that stays ready is yielded
    * again every minute.
    */
   follow(o?: CallOptions): AsyncGenerator<string, void, undefined>;
-  /** Yields a run's events and changes of status until it ends, whichever worker executes it. */
-  follow(sessionId: string, runId: string, o?: FollowOptions): AsyncGenerator<RunUpdate, void, undefined>;
   async *follow(first: string | CallOptions = {}, runId = "", o: FollowOptions = {}): AsyncGenerator<string | RunUpdate> {
     if (typeof first === "string") {
       return yield* followRun(callsOf(this.db), first, runId, o);

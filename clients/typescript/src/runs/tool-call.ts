@@ -75,6 +75,13 @@ export class ToolCall {
     });
   }
 
+  /** The text that the model got for the call's recorded result, which a layer above the binding may have replaced. */
+  get seen(): string | undefined {
+    const { log } = this.rerun ?? this.events.journal;
+    const result = log.events.get(`${this.events.key}/result`);
+    return result && log.resultAfter(result);
+  }
+
   /** Records, with the call's result, an exception of the tool that the framework turns into that result. */
   noteError(error: unknown): void {
     if (!(error instanceof RunPaused || this.events.run.halt.error || this.request.isControlFlow?.(error))) {
@@ -113,13 +120,13 @@ export class ToolCall {
 
   private async replay<T>(rerun: Rerun, { execute, describe }: Execution<T>): Promise<ToolOutcome<T>> {
     const { key, recorded } = rerun.tool(this.digest, this.planned(), this.guard !== undefined);
+    this.events.key = key;
     if (recorded instanceof Error) {
       throw recorded;
     }
     if (recorded !== undefined) {
       return recorded;
     }
-    this.events.key = key;
     const output = await this.events.inside(execute);
     rerun.compare(key, this.request.name, this.settings.masked(describe(output).content));
     return { output };

@@ -2,9 +2,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { generateText } from "ai";
 import { resuming } from "statehouse-client/runs";
+import { testRecovery } from "../../../testing/runs/recovery.js";
 import { fleet, testServing } from "../../../testing/runs/serving.js";
 import { adapter, modelOf } from "./adapter.js";
 
+testRecovery("generateText", adapter);
 testServing("generateText", adapter);
 testServing("streamText", (worker) => adapter({ ...worker, isStream: true }));
 

@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Agent } from "@openai/agents";
+import { testRecovery } from "../../../testing/runs/recovery.js";
 import { fleet, testServing } from "../../../testing/runs/serving.js";
 import { adapter, modelOf } from "./binding.js";
 
+testRecovery("OpenAI Agents", (worker) => adapter({ ...worker, isStored: true }));
 testServing("OpenAI Agents", adapter);
 testServing("OpenAI Agents, streamed and stored", (worker) => adapter({ ...worker, stream: true, isStored: true }));
 
