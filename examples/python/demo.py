@@ -7,6 +7,7 @@ import os
 import signal
 import subprocess
 import sys
+import threading
 import time
 from pathlib import Path
 from typing import Any
@@ -17,7 +18,7 @@ from refund_agent import agent, db, house
 from shop import PRICE, model, payments, tools
 
 from langgraph_checkpoint_statehouse.middleware import resume
-from statehouse.runs import Recording
+from statehouse.runs import Recording, RunInfo
 
 AGENTS = {"without": create_agent(model, tools, checkpointer=agent.checkpointer, store=agent.store), "with": agent}
 
@@ -27,14 +28,33 @@ def ask(graph: Any, ticket: str, text: str) -> Any:
 
 
 def crash(variant: str, order: str) -> None:
-    """Runs a worker that dies right after paying, and resumes its conversation here."""
+    """Runs a worker that dies right after paying, and then acts as the second worker."""
     worker = subprocess.run(
         [sys.executable, __file__, "worker", variant, order], env=os.environ | {"DIE_AFTER_PAYING": "1"}
     )
     if worker.returncode != -signal.SIGKILL:
         sys.exit(f"the worker ended with status {worker.returncode} instead of being killed")
-    resume(AGENTS[variant], f"ticket-{order}")
+    if variant == "with":
+        take_over(f"ticket-{order}")
+    else:
+        resume(AGENTS[variant], f"ticket-{order}")
     print(f"   {variant} the middleware, the bank paid: {payments(order)}")
+
+
+def take_over(ticket: str) -> None:
+    """Serves the agent, which finds the abandoned run. A real worker would keep serving."""
+    stop = threading.Event()
+
+    def deliver(run: RunInfo, state: Any) -> None:
+        print(f"   a second worker found {run.session_id} and finished it by itself: {state['messages'][-1].text}")
+        if run.session_id == ticket:
+            stop.set()
+
+    def give_up(run: RunInfo, cause: object) -> None:
+        print(f"{run.session_id} did not finish: {cause}", file=sys.stderr)
+        stop.set()
+
+    house.serve(agent, on_result=deliver, on_pause=give_up, on_error=give_up, stop=stop)
 
 
 def trace(order: str, customer: str) -> str:

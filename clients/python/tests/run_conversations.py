@@ -12,7 +12,7 @@ import pytest
 from refunds import Declined, approval_statuses, approvals, isolated, kill
 
 from statehouse import Client
-from statehouse.runs import NOT_DONE, Guard, GuardError, RunPaused, mask_secrets
+from statehouse.runs import NOT_DONE, Guard, GuardError, RunCancelled, RunHandedBack, RunPaused, mask_secrets
 
 CASES = json.loads((Path(__file__).resolve().parents[2] / "run-cases.json").read_text(encoding="utf-8"))
 SECONDS = 1.0
@@ -109,6 +109,7 @@ class Worker:
         """The body of the tool `refund`."""
         self._require_alive()
         world = self.world
+        world.faults.pop("during", lambda: None)()
         does = world.faults.pop("does", None)
         if does == "decline":
             raise Declined("declined")
@@ -161,6 +162,8 @@ class World:
     def run(self, step):
         session_id = step.get("session", "s")
         self.faults = {name: step[name] for name in ("does", "model_fails") if name in step}
+        if "during" in step:
+            self.faults["during"] = getattr(self, step["during"])
         if "say" in step:
             self.said[session_id] = step["say"], {name: step[name] for name in ("labels", "run_id") if name in step}
         if "say" in step or "resend" in step:
@@ -209,6 +212,8 @@ class World:
             end, text = action()
         except RunPaused as paused:
             end, text = paused.pause.kind, None
+        except (RunHandedBack, RunCancelled) as stop:
+            end, text = "cancelled" if isinstance(stop, RunCancelled) else "handed_back", None
         except Exception as error:
             end, text = "guard_error" if is_caused_by(error, GuardError) else "error", None
             if not self.worker._is_dead and (end not in step["expect"] or self.faults):

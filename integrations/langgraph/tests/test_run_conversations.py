@@ -22,6 +22,8 @@ def end_of(state):
 
 
 class LangChain(Adapter):
+    outer = ()
+
     def __init__(self, worker):
         fields = {"order": (str, ...), "amount": (int, ...)}
         fields |= {"currency": (str, worker.currency)} if worker.currency else {}
@@ -49,7 +51,7 @@ class LangChain(Adapter):
             model,
             [refund, lookup, delegate],
             system_prompt=worker.instructions,
-            middleware=[self.house],
+            middleware=[*self.outer, self.house],
             checkpointer=worker.storage.setdefault("threads", InMemorySaver()),
         )
 

@@ -1,12 +1,13 @@
 """The shared conversations, through Pydantic AI."""
 
 import asyncio
+import json
 from typing import Annotated
 
 from pydantic import Field
 from pydantic_ai import Agent, Conversation, DeferredToolRequests, Tool
 from pydantic_ai.messages import ModelResponse, TextPart, ToolCallPart
-from pydantic_ai.models.function import FunctionModel
+from pydantic_ai.models.function import DeltaToolCall, FunctionModel
 from run_conversations import Adapter, Conversations
 
 from statehouse_pydantic_ai import StatehouseCapability
@@ -18,7 +19,14 @@ def model_of(worker):
         text, calls = worker.plan(neutral(messages))
         return ModelResponse([ToolCallPart(name, arguments, id) for id, name, arguments in calls] or [TextPart(text)])
 
-    return FunctionModel(respond)
+    async def stream(messages, info):
+        text, calls = worker.plan(neutral(messages))
+        yield text or {
+            at: DeltaToolCall(name, json.dumps(arguments), tool_call_id=id)
+            for at, (id, name, arguments) in enumerate(calls)
+        }
+
+    return FunctionModel(respond, stream_function=stream)
 
 
 def refund_of(worker):

@@ -16,6 +16,7 @@ from langchain_core.outputs import ChatGeneration, ChatResult
 from statehouse.runs.binding import Bill, Json, ModelReply, ModelRequest, ProviderCall, enclosing_mask, is_intercepting
 
 from ._conversion import decode, model_name, reply_of, request_of
+from ._stops import bubbling
 from ._usage import bill_of
 
 _UNRECORDED = ("run_manager", "tools", "extra_", "ls_", "config", "api_key", "headers")
@@ -44,7 +45,8 @@ def is_intercepted(model: object) -> bool:
 def _generate(original: Any) -> Any:
     def generate(model: BaseChatModel, messages: Any, *rest: Any, **options: Any) -> Any:
         invoke = partial(original, model, messages, *rest, **options)
-        return _call(model, messages, options).run(invoke, _result) if is_intercepting() else invoke()
+        with bubbling():
+            return _call(model, messages, options).run(invoke, _result) if is_intercepting() else invoke()
 
     return generate
 
@@ -52,7 +54,8 @@ def _generate(original: Any) -> Any:
 def _agenerate(original: Any) -> Any:
     async def generate(model: BaseChatModel, messages: Any, *rest: Any, **options: Any) -> Any:
         invoke = partial(original, model, messages, *rest, **options)
-        return await (_call(model, messages, options).arun(invoke, _result) if is_intercepting() else invoke())
+        with bubbling():
+            return await (_call(model, messages, options).arun(invoke, _result) if is_intercepting() else invoke())
 
     return generate
 

@@ -33,6 +33,7 @@ from ._barrier import INPUT_STORED, signaling
 from ._conversion import decode, neutral
 from ._discovery import recorder_of
 from ._fence import FENCE, Fence
+from ._serve import is_agent, lost_input
 from ._tool_calls import Backstop, Graph, with_enclosing_guards
 from .saver import StatehouseSaver
 
@@ -43,9 +44,6 @@ _RUN = "statehouse_run"
 
 _INVOCATION = "__statehouse_invocation"
 """The configuration through which a graph finds its run in a thread that lacks the caller's context."""
-
-_AGENTS = ("langchain_create_agent", "deepagents")
-"""The graphs whose input is the user's messages."""
 
 _BACKSTOP: ContextVar[Backstop | None] = ContextVar("statehouse_backstop", default=None)
 
@@ -86,12 +84,16 @@ class _Invocation:
         self._fence = Fence(self.scope.session_id)
         if self._recorder:
             self._configure({FENCE: self._fence})
+        if isinstance(input, dict) and input.keys() - {"messages"}:
+            self.scope.origin["state"] = True
+        if self.scope.served and not self._saver:
+            self.input = lost_input(graph, self.scope.served, with_history=True)
 
     def begin(self) -> None:
         if self._is_eager:
             self.scope.acquire(self._messages())
             self._mark()
-            if self.scope.previous == "abandoned" and isinstance(self._saver, StatehouseSaver):
+            if self._may_have_rival and isinstance(self._saver, StatehouseSaver):
                 self._saver._take_over(self._fence)
         if self._saver and self._is_repeated:
             own = list(self._saver.list(self._thread, filter={_RUN: self.scope.info.id}, limit=1))
@@ -103,7 +105,7 @@ class _Invocation:
         if self._is_eager:
             await self.scope.aacquire(self._messages())
             self._mark()
-            if self.scope.previous == "abandoned" and isinstance(self._saver, StatehouseSaver):
+            if self._may_have_rival and isinstance(self._saver, StatehouseSaver):
                 await self._saver._atake_over(self._fence)
         if self._saver and self._is_repeated:
             own = [one async for one in self._saver.alist(self._thread, filter={_RUN: self.scope.info.id}, limit=1)]
@@ -114,11 +116,14 @@ class _Invocation:
             self._restore_input(await self._graph.aget_state(self._state_config))
 
     def watch_input(self, options: Json) -> None:
+        self.scope.note_context(options.get("context"))
         durability = options.get("durability") or self._merged.get(CONFIG_KEY_DURABILITY, "async")
         # LangGraph stores no input for an invocation that repeats the `run_id` in its metadata, as its server does.
         is_stored = (
             durability != "exit" and options.get("checkpoint_during") is not False and not self._has_graph_run_id
         )
+        if durability == "exit":
+            self.scope.origin["unstored"] = True
         if self._recorder and self._saver and self._mode == "new" and self.input is not None and is_stored:
             self._stored = Future()
             self._configure({CONFIG_KEY_CHECKPOINTER: signaling(self._saver, self._stored)})
@@ -142,6 +147,12 @@ class _Invocation:
         return self._mode == "continue" or "run_id" in self.scope.options or self._recorder.on_message == "refuse"
 
     @property
+    def _may_have_rival(self) -> bool:
+        """Whether an overtaken worker may still write. Its first successor may have failed before it fenced the thread."""
+        previous = self.scope.previous
+        return previous in ("abandoned", "failed") or (self.scope.info.crashes > 0 and previous != "completed")
+
+    @property
     def _has_graph_run_id(self) -> bool:
         return "run_id" in ensure_config(self._graph.config, self.config)["metadata"]
 
@@ -152,10 +163,12 @@ class _Invocation:
     @property
     def _may_be_lost(self) -> bool:
         """Whether an agent continues a run that broke off, of which its thread may have no checkpoint."""
-        is_agent = (self._graph.config or {}).get("metadata", {}).get("ls_integration") in _AGENTS
-        is_broken = self.scope.previous in ("abandoned", "failed")
+        is_broken = is_agent(self._graph) and self.scope.previous in ("abandoned", "failed")
         return bool(
-            is_agent and is_broken and self._saver and self.input is None and "checkpoint_id" not in self._merged
+            (is_broken or self.scope.served)
+            and self._saver
+            and self.input is None
+            and "checkpoint_id" not in self._merged
         )
 
     @property
@@ -164,10 +177,19 @@ class _Invocation:
 
     def _restore_input(self, state: StateSnapshot) -> None:
         """Sends the recorded input again if the thread is still where the previous run left it."""
+        served = self.scope.served
+        if served and not is_agent(self._graph):
+            if not state.tasks and not self._has_stored_run(state):
+                self.input = lost_input(self._graph, served, with_history=False)
+            return
         responses = (message for one in self.scope.responses for message in decode(one.native)["messages"])
         stored = {one.id for one in state.values.get("messages", ())}
         # Unlike `next`, `tasks` includes a step whose writes were stored just before the crash.
         if state.tasks or stored & {one.id for one in responses if one.id}:
+            return
+        if served:
+            if (state.metadata or {}).get(_RUN) != served.info.id:
+                self.input = lost_input(self._graph, served, with_history=not stored)
             return
         parts = [one["parts"] for one in self.scope.input]
         if not parts or self.scope.is_input_masked or any(len(one) != 1 or one[0]["type"] != "text" for one in parts):
@@ -175,6 +197,12 @@ class _Invocation:
                 f"thread {self.scope.session_id} lacks the input of its last run; send the message again"
             )
         self.input = {"messages": [HumanMessage(one[0]["content"]) for one in parts]}
+
+    def _has_stored_run(self, state: StateSnapshot) -> bool:
+        """Whether a plain graph's last checkpoint belongs to this run. Its input precedes its first step, if it is stored."""
+        served = self.scope.served
+        is_input_stored = served and served.run.path.first_request and not served.origin.get("unstored")
+        return bool(state.metadata and (is_input_stored or state.metadata.get(_RUN) == self.scope.info.id))
 
     def _messages(self) -> list[Json]:
         """Returns the input as the messages that identify the run."""

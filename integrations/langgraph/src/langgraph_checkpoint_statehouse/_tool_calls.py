@@ -23,6 +23,7 @@ from ._context import agent_branch, session
 from ._conversion import output_of, result_of, validated
 from ._discovery import nearest_recorder
 from ._once import ToolOnce
+from ._stops import bubbling
 
 Graph = Pregel[Any, Any, Any, Any]
 Handler = Callable[[ToolCallRequest], Any]
@@ -73,7 +74,8 @@ def run_tool(recorder: Recorder, request: ToolCallRequest, handler: Handler) -> 
     """Records and guards a tool call. A pause becomes an interrupt."""
     wait_for_input()
     call = _Call(recorder, request)
-    return _unless_paused(call.core.run(lambda: call.checked(handler(call.request())), call.describe, call.restore))
+    with bubbling():
+        return _unless_paused(call.core.run(lambda: call.checked(handler(call.request())), call.describe, call.restore))
 
 
 async def arun_tool(recorder: Recorder, request: ToolCallRequest, handler: AsyncHandler) -> Any:
@@ -84,7 +86,8 @@ async def arun_tool(recorder: Recorder, request: ToolCallRequest, handler: Async
     async def execute() -> Any:
         return call.checked(await handler(call.request()))
 
-    return _unless_paused(await call.core.arun(execute, call.describe, call.restore))
+    with bubbling():
+        return _unless_paused(await call.core.arun(execute, call.describe, call.restore))
 
 
 def _unless_paused(output: Any) -> Any:

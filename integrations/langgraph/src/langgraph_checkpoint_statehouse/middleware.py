@@ -19,13 +19,23 @@ from langgraph.prebuilt.tool_node import ToolCallRequest
 
 from statehouse import AsyncClient, Client
 from statehouse.runs import GuardError, Recorder
-from statehouse.runs.binding import MissingResult, ModelCall, ModelReply, RecorderOptions, or_placeholder, resuming
+from statehouse.runs.binding import (
+    MissingResult,
+    ModelCall,
+    ModelReply,
+    RecorderOptions,
+    Resume,
+    or_placeholder,
+    resuming,
+)
 
 from . import _chat_models
 from ._barrier import await_input, wait_for_input
 from ._context import agent_branch, node_branch, session
 from ._conversion import decode, definition, output_definition, reply_of, request_of, with_results
 from ._invocations import install
+from ._serve import resumer
+from ._stops import bubbling
 from ._tool_calls import AsyncHandler, Handler, arun_tool, report_handled_errors, run_tool
 
 __all__ = ["StatehouseMiddleware", "aresume", "resume"]
@@ -60,7 +70,8 @@ class StatehouseMiddleware(Recorder, AgentMiddleware[Any, Any, Any]):
         """Records a model call of `create_agent`."""
         prompt = self._prompt(request)
         call = prompt.call(self, agent_branch())
-        return call.run(partial(handler, _completed(request, prompt)), self._describe, _restore)
+        with bubbling():
+            return call.run(partial(handler, _completed(request, prompt)), self._describe, _restore)
 
     async def awrap_model_call(
         self, request: ModelRequest[Any], handler: Callable[[ModelRequest[Any]], Awaitable[ModelResponse[Any]]]
@@ -68,7 +79,8 @@ class StatehouseMiddleware(Recorder, AgentMiddleware[Any, Any, Any]):
         """Async version of `wrap_model_call`."""
         prompt = self._prompt(request)
         call = await prompt.acall(self, agent_branch())
-        return await call.arun(partial(handler, _completed(request, prompt)), self._describe, _restore)
+        with bubbling():
+            return await call.arun(partial(handler, _completed(request, prompt)), self._describe, _restore)
 
     # These are properties so that `model` can tell when a graph has not installed them.
 
@@ -104,18 +116,23 @@ class StatehouseMiddleware(Recorder, AgentMiddleware[Any, Any, Any]):
         def invoke(input: LanguageModelInput, config: RunnableConfig) -> AIMessage:
             prompt = begin(input, {"sync"})
             call = prompt.call(self, node_branch())
-            return call.run(partial(bound.invoke, prompt.completed or input, config), describe, restore)
+            with bubbling():
+                return call.run(partial(bound.invoke, prompt.completed or input, config), describe, restore)
 
         async def ainvoke(input: LanguageModelInput, config: RunnableConfig) -> AIMessage:
             prompt = begin(input, {"sync", "async"})
             call = await prompt.acall(self, node_branch())
-            return await call.arun(partial(bound.ainvoke, prompt.completed or input, config), describe, restore)
+            with bubbling():
+                return await call.arun(partial(bound.ainvoke, prompt.completed or input, config), describe, restore)
 
         return RunnableLambda(invoke, ainvoke, name=self.agent)
 
     def tool_node(self, tools: Sequence[BaseTool | Callable[..., Any]], **options: Any) -> ToolNode:
         """Replaces `ToolNode(tools, **options)` in a plain graph."""
         return ToolNode(tools, wrap_tool_call=self.wrap_tool_call, awrap_tool_call=self.awrap_tool_call, **options)
+
+    def _resumer(self, agent: Any) -> Resume:
+        return resumer(self, agent)
 
     def _check_guards(self, tools: Tools) -> None:
         # A dict describes a tool that the provider runs.

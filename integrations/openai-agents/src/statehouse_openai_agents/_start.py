@@ -19,6 +19,7 @@ from ._agents import find_agent
 from ._conversion import items_of, neutral, output_item, parse_arguments
 from ._fence import take_over
 from ._history import Item, is_answered, partial_step, split_last_turn, trailing_outputs, unanswered, unfinished_step
+from ._serve import lost_input
 from ._states import StateSlot, StoredState
 from ._tools import needs_approval
 
@@ -100,6 +101,8 @@ class Starter:
         if input is not None and not _holds(items, items_of(input)):
             return await self._new_turn(input)
         if not items or is_answered(items):
+            if self.scope.served:
+                return await self._new_turn(lost_input(self.scope.served, with_history=not items))
             await self._keep_status()
             remedy = "run its input again" if self.session is not None else "pass its session=, or run its input again"
             raise ValueError(f"session {self.scope.session_id} has no paused run; {remedy}")

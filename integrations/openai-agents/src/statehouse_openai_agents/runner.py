@@ -7,13 +7,14 @@ from typing import Any, TypeVar
 
 from agents import Agent, Model, RunConfig, Runner, RunResult, RunResultStreaming, RunState, Session
 from statehouse.runs import GuardError, Recorder, RunOptions, RunPaused
-from statehouse.runs.binding import RunScope, current_rerun, enclosing_session
+from statehouse.runs.binding import Resume, RunScope, ServedRun, current_rerun, enclosing_session
 
 from ._active import ACTIVE, ActiveRun, unwrapping
 from ._agents import Copies, check_setup, is_wrapped
 from ._fence import Fence
 from ._models import RecordedProvider, recorded_model
 from ._providers import intercept_models
+from ._serve import origin_of, reopened
 from ._start import Start, Starter, store_open_calls, without_dangling_calls
 from ._states import StateSlot
 from ._streams import Follow, deferred_stream, error_of
@@ -87,6 +88,20 @@ class StatehouseRunner(Recorder):
         """Returns the recorded copy of an agent. Use it for a subagent: `runner.wrap(agent).as_tool(...)`."""
         return Copies(self).wrap(agent)
 
+    def _resumer(self, agent: Agent[Any]) -> Resume:
+        check_setup(self.wrap(agent), self)
+
+        async def resume(served: ServedRun) -> RunResult | RunResultStreaming:
+            async with reopened(self._db, served) as options:
+                if served.emit is None:
+                    return await self.resume(agent, **options)
+                result = self.run_streamed(agent, None, **options)
+                async for event in result.stream_events():
+                    await served.emit(event)
+                return result
+
+        return resume
+
 
 class _Invocation:
     """One call of the runner. Creating it checks the setup; `input` is None for `resume`."""
@@ -113,6 +128,8 @@ class _Invocation:
             mode="resume" if input is None else "continue" if isinstance(input, RunState) else None,
             options=run_options,
         )
+        self._scope.origin.update(origin_of(runner._db, session, options))
+        self._scope.note_context(options.get("context"))
         fence = Fence(runner, self._scope)
         if session is not None and self._scope.is_outermost and not current_rerun():
             self._session = fence.protect(session)

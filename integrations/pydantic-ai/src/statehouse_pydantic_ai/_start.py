@@ -25,7 +25,7 @@ def stamp(response: ModelResponse, run_id: str) -> None:
 def paused_run(history: Sequence[ModelMessage]) -> str | None:
     """Returns the id of the run whose open calls end a conversation, if it is known."""
     response = _last_response(history)
-    is_paused = open_calls(history) and not _ends_with_prompt(history)
+    is_paused = open_calls(history) and not ends_with_prompt(history)
     return (response.metadata or {}).get(_RUN) if response and is_paused else None
 
 
@@ -49,7 +49,7 @@ class Starter:
 
     async def prepare(self, node: UserPromptNode[Any, Any], history: list[ModelMessage]) -> ModelResponse | None:
         """Returns the run's last response if the run has ended and `history` has that response."""
-        has_prompt = node.user_prompt is not None or (_ends_with_prompt(history) and not node.deferred_tool_results)
+        has_prompt = node.user_prompt is not None or (ends_with_prompt(history) and not node.deferred_tool_results)
         calls, prompt = open_calls(history), _neutral_prompt(node)
         is_repeated = bool(calls and prompt) and _through_last_prompt(history)[-1:] == prompt
         # Any other run starts, or is acquired, at its first model request.
@@ -121,7 +121,7 @@ def _last_response(history: Sequence[ModelMessage]) -> ModelResponse | None:
     return next((one for one in reversed(history) if isinstance(one, ModelResponse)), None)
 
 
-def _ends_with_prompt(history: Sequence[ModelMessage]) -> bool:
+def ends_with_prompt(history: Sequence[ModelMessage]) -> bool:
     """Whether the application has appended the user's message to the history, as UI adapters do."""
     parts = history[-1].parts if history else ()
     return any(isinstance(part, UserPromptPart) for part in parts) and not any(

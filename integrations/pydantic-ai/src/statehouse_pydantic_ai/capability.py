@@ -34,7 +34,9 @@ from statehouse.runs.binding import (
     Metering,
     ModelCall,
     RecorderOptions,
+    Resume,
     RunScope,
+    ServedRun,
     current_metering,
     enclosing_session,
     locate_session_with,
@@ -44,6 +46,7 @@ from statehouse.runs.binding import (
 
 from ._conversion import reply_of, request_of, response_of
 from ._models import intercept_models
+from ._serve import origin_of, resume_served
 from ._start import Starter, not_paused, open_calls, paused_run, stamp
 from ._tools import MARK, RECORDED_RUN, call_tool, guard_nested_agents
 
@@ -135,6 +138,8 @@ class StatehouseCapability(Recorder, AbstractCapability[Any]):
         if ctx.prompt is None and (run_id := paused_run(ctx.messages)):
             options = {**(options or {}), "run_id": run_id}
         scope = RunScope(_session(ctx), self, options=options)
+        scope.origin.update(origin_of(self, scope.session_id, ctx.messages))
+        scope.note_context(ctx.deps)
         invocation = _Invocation(scope, is_resume=_resumed.get() == scope.session_id)
         tokens = _invocation.set(invocation), RECORDED_RUN.set(ctx.run_id)
         try:
@@ -191,6 +196,19 @@ class StatehouseCapability(Recorder, AbstractCapability[Any]):
         if (invocation := _invocation.get()) and invocation.call:
             current_metering().meter = invocation.call.meter
         return request_context
+
+    def _resumer(self, agent: AbstractAgent[Any, Any]) -> Resume:
+        installed: list[object] = []
+        agent.root_capability.apply(installed.append)
+
+        async def resume(served: ServedRun) -> AgentRunResult[Any]:
+            # An application may pass this capability to each run. Without it, the pending calls would run unguarded.
+            given = served.options.get("capabilities") or ()
+            if not any(isinstance(one, StatehouseCapability) for one in (*installed, *given)):
+                served.options["capabilities"] = [*given, self]
+            return await resume_served(self._db, agent, self.resume, served)
+
+        return resume
 
     async def _can_continue(self, conversation: Conversation) -> bool:
         """Whether a conversation without a guard's deferred request has open calls, or the answer of a run."""

@@ -23,7 +23,7 @@ from statehouse import AsyncClient, AsyncClientTransaction, Client, Entry, Refus
 from statehouse.adapter import AsyncAdapter, pack, unpack
 from statehouse.erasure import Erasure, Target
 
-from . import _index
+from . import _index, _locations
 
 T = TypeVar("T")
 
@@ -56,9 +56,11 @@ class StatehouseConversationStore(AsyncAdapter, ConversationStore):
         timeline: str | None = None,
     ) -> None:
         super().__init__(client, namespace, timeline)
+        _locations.note_store(self, self._db.options)
 
     async def read_record(self, conversation_id: str) -> ConversationRecord | None:
         """Returns the record of a conversation, or None."""
+        _locations.note_read(conversation_id, self._db.options)
         stored = await self._db.get(_RECORDS, conversation_id)
         return (await self._records([stored]))[0] if stored.exists else None
 

@@ -49,7 +49,7 @@ class AsideCall(ModelCall):
         except Refused as refusal:
             reason = refusal.details.get("reason")
             if reason == "run_lost":
-                raise self._run.lost() from None
+                raise self._run.lost(refusal, self._outer) from None
             if reason not in ("session_restarted", "run_missing"):
                 raise
             journal.reset()

@@ -1,10 +1,12 @@
-"""Creates the clients that the recorder uses for its own calls."""
+"""Creates and uses the clients for the recorder's own calls."""
 
+from .. import _json, _wire
 from .._ambient import Role
 from ..aio.client import AsyncClient
 from ..options import Options
 from ..sync._calls import Calls
 from ..sync.client import Client
+from .messages import Json
 
 
 def blocking_client(db: Client | AsyncClient | Options) -> Client:
@@ -17,3 +19,15 @@ def blocking_client(db: Client | AsyncClient | Options) -> Client:
         raise TypeError(f"db is a {type(db).__name__}; pass a statehouse.Client or a statehouse.AsyncClient")
     client._calls.role = Role.RECORDER
     return client
+
+
+def long_poll(db: Client, method: str, params: Json, wait: float) -> Json:
+    """Calls a read-only method that the server may hold for `wait` seconds."""
+    request = db._calls._named(method, params | {"wait_ms": int(wait * 1000)})
+    return dict(_json.decode(db._calls.send(_wire.QUERY, request, server_wait=wait).result))
+
+
+def location_of(store: Options, recorder: Options) -> Json | None:
+    """Returns the arguments with which another worker opens a store; None if it is not in the recorder's cluster."""
+    is_near = set(store.addresses) & set(recorder.addresses)
+    return {"namespace": store.namespace, "timeline": store.timeline} if is_near else None

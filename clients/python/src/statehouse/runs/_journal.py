@@ -32,7 +32,7 @@ WAIT_SECONDS = 1.0
 _READS_PER_COMMIT = 900
 """A commit's read set holds 1,000 entries; the rest is for the event's causes."""
 _CAUSES_MAX = 100
-_RUN_REASONS = ("run_exists", "run_lost", "run_missing", "session_restarted")
+_RUN_REASONS = ("run_exists", "run_lost", "run_missing", "session_restarted", "held")
 _INLINE_BYTES_MAX = 512 << 10
 
 

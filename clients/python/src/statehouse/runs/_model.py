@@ -1,8 +1,8 @@
 """Records one model call, charges it to the budgets, and replays a recorded response in a resumed run."""
 
 import json
-from collections.abc import Awaitable, Callable
-from contextlib import nullcontext
+from collections.abc import Awaitable, Callable, Iterator
+from contextlib import contextmanager, nullcontext
 from dataclasses import replace
 from functools import partial
 from hashlib import blake2b
@@ -22,7 +22,9 @@ from ._path import repeats_runless_turn
 from ._placeholders import has_placeholder, or_placeholder
 from ._run import End, Run
 from ._scope import Membership, ends_with_user
+from ._settings import running_tool
 from ._threads import offload
+from .guard import Pause, RunPaused
 from .messages import Json, ModelReply, ModelRequest, error_text, text_part
 from .rerun import current_rerun
 
@@ -45,7 +47,9 @@ class ModelCall:
         self._journal = self._settings.journals.get(session_id)
         self._lane, self._rerun = self._settings.lane(), current_rerun()
         self._track, self._membership = (self._lane, branch), Membership(recorder, session_id)
+        self._outer = running_tool()
         self._names: list[str] = []
+        self._is_masked = False
         self._key = self._digest = ""
         self.meter: Meter = Meter(self._reserve_another, self._record_unused)
 
@@ -77,7 +81,8 @@ class ModelCall:
 
     async def abegin(self) -> Any:
         """Records the request. Returns the native form of a recorded response, or None if the model must be called."""
-        return await offload(self._begin, self._abandon)
+        async with self._membership.sparing_siblings():
+            return await offload(self._begin, self._abandon)
 
     async def afinish(self, reply: ModelReply) -> Any:
         """Records the response. Returns None, or the native form of another worker's response to use instead."""
@@ -98,6 +103,7 @@ class ModelCall:
             with journal.lock:
                 digests = [self._message_digests(message) for message in request.messages]
             self._names = [masked for masked, _ in digests]
+            self._is_masked = any(masked != original for masked, original in digests)
             self._digest = digest([*self._lane, digest(setup), self._names])
             reads = {} if self._lane[1] else _ambient.take_waiting(journal.id)
             with nullcontext() if run.is_started else run.starting:
@@ -177,7 +183,7 @@ class ModelCall:
                 except Refused as refusal:
                     reason = refusal.details.get("reason")
                     if reason == "run_lost":
-                        raise run.lost() from None
+                        raise run.lost(refusal, self._outer) from None
                     if reason == "session_restarted":
                         journal.reset()
                         journal.catch_up(is_required=True)
@@ -220,8 +226,21 @@ class ModelCall:
         }
         if fields["setup"] not in log.setups:
             fields["setups"] = {fields["setup"]: setup}
+        if origin := self._origin():
+            fields["origin"] = origin
         causes = [f"{base}/response", *(log.carriers.get(names[at]) for at in literals if at not in users)]
         return [*events, self._event("llm_request", key, fields, {"model": setup["model"]}, *causes)]
+
+    def _origin(self) -> Json:
+        """Returns the notes for `serve` that belong in a run's first request."""
+        run, mask = self._run, self._settings.mask
+        if self._lane[1] or run.has_request or run.path.first_request or not self._membership.has_scope:
+            return {}
+        flags = {
+            "masked": self._is_masked,
+            "masked_context": run.info.context and mask(run.info.context) != run.info.context,
+        }
+        return run.origin | {name: True for name, is_set in flags.items() if is_set}
 
     def _user_input(self, roles: list[str], literals: list[int]) -> list[int]:
         return [at for at in user_input(roles, literals) if at not in self._request.injected][-_USER_EVENTS_MAX:]
@@ -246,23 +265,44 @@ class ModelCall:
         except QuotaExceeded:
             run.is_started = True
             raise
-        run.is_started = True
+        run.is_started = run.has_request = True
 
     def _send(self, write: Write) -> None:
         """Records the request, and reserves for its first provider call."""
         reservation = None
-        if self._settings.reserve:
-            try:
-                reservation = self._reserve(write, self._request.model)
-            except QuotaExceeded as refusal:
-                self._journal.append_fenced(replace(write, events=[*write.events, self._error(error_text(refusal))]))
-                raise
-        elif write.events:
-            self._journal.append_fenced(write)
+        write.run = write.run and write.run | {"agent": self._lane[0]}
+        with self._pausing_if_held(write):
+            if self._settings.reserve:
+                try:
+                    reservation = self._reserve(write, self._request.model)
+                except QuotaExceeded as refusal:
+                    self._journal.append_fenced(
+                        replace(write, events=[*write.events, self._error(error_text(refusal))])
+                    )
+                    raise
+            elif write.events or write.run:
+                self._journal.append_fenced(write)
         self.meter.prepaid = Charge(self._request.model, reservation)
 
     def _reserve_another(self, model: str) -> str | None:
-        return self._reserve(Write(()), model) if self._settings.reserve else None
+        with self._pausing_if_held(Write(())):
+            return self._reserve(Write(()), model) if self._settings.reserve else None
+
+    @contextmanager
+    def _pausing_if_held(self, write: Write) -> Iterator[None]:
+        """Records a request that a hold has refused, so that its turn continues once the hold is lifted."""
+        try:
+            yield
+        except Refused as refusal:
+            run = self._run
+            if refusal.details.get("reason") != "held" or not (write.run or self._membership.has_scope):
+                raise
+            pause = Pause("hold", refusal.details["scope"], self._journal.id, "", None)
+            fence = write.run or (run.fence if run.is_started else run.start_request())
+            self._journal.commit(replace(write, run=fence | {"held_by": pause.id}))
+            run.is_started = True
+            run.open_pause(self._key, pause, self._track, self._outer)
+            raise RunPaused(pause) from None
 
     def _reserve(self, write: Write, model: str) -> str:
         params: Json = {"agent": self._lane[0], "session": self._journal.id, "model": model or None}

@@ -2,6 +2,7 @@
 
 import threading
 from collections.abc import Collection, Sequence
+from contextlib import suppress
 from itertools import dropwhile, takewhile
 
 from ._digest import digest
@@ -24,6 +25,8 @@ class Path:
         """The outermost responses of earlier attempts that had not been replaced when this attempt began."""
         self.input: list[Event] = []
         """The user messages of the run's first request."""
+        self.first_request: Event | None = None
+        self.first_messages: list[Json] = []
         self._run_id = run_id
         self._earlier: list[Event] = []
         self._asides: list[Event] = []
@@ -48,6 +51,10 @@ class Path:
         self._asides = [one for one in asides if one.type == "llm_response" and not one.payload["masked"]]
         first = takewhile(lambda one: one.type != "llm_request", own)
         self.input = [one for one in first if one.type == "user_message"]
+        self.first_request = next((one for one in own if one.type == "llm_request"), None)
+        # Dropped events may have left the request incomplete.
+        with suppress(KeyError):
+            self.first_messages = log.request(self.first_request.key)["messages"] if self.first_request else []
         # A run with its own input has superseded a turn without a run. One that has recorded nothing yet may have too.
         has_inherited = is_first_attempt or bool(own and not self.input)
         outermost = (one for one in self._earlier if not one.lane[1] and one.key not in log.replaced)

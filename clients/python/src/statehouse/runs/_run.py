@@ -1,5 +1,6 @@
 """One attempt at a run: acquiring it, fencing its steps, and releasing it."""
 
+import asyncio
 import logging
 import secrets
 import threading
@@ -10,7 +11,7 @@ from typing import Literal
 from weakref import WeakSet
 
 from .._ids import new_id
-from ..exceptions import OutcomeUnknown, StatehouseError
+from ..exceptions import OutcomeUnknown, Refused, StatehouseError
 from ..sync.client import Client
 from ._digest import digest, to_json
 from ._journal import UNREACHABLE, WAIT_SECONDS, Journal, Write
@@ -18,15 +19,17 @@ from ._log import Track
 from ._path import Path
 from ._settings import RunningTool, Settings, outward
 from .guard import Pause, RunPaused
-from .info import RunInfo, RunLost, RunOptions, RunStatus, RunSuperseded, info_of
-from .messages import Json
+from .info import RunCancelled, RunHandedBack, RunInfo, RunLost, RunOptions, RunStatus, RunSuperseded, info_of
+from .messages import Json, error_text
 
 Mode = Literal["new", "continue", "resume"]
-End = Literal["completed", "failed", "paused"]
+End = Literal["completed", "failed", "paused", "ready"]
 
 _log = logging.getLogger("statehouse.runs")
 
 _ERROR_CHARACTERS_MAX = 2000
+_CAUSES_MAX = 10
+_SIBLING_CHECK_SECONDS = 0.01
 
 
 @dataclass(frozen=True)
@@ -70,6 +73,15 @@ class Run:
         """The steps in progress."""
         self.last_step: float | None = None
         self.pauses: dict[str, _OpenPause] = {}
+        self.origin: Json = {}
+        """Recorded with the first request, for the worker that continues the run."""
+        self.has_request: bool = False
+        self.stop: RunLost | None = None
+        """The hand-back or cancellation that ends this attempt, whatever the framework does with the exception."""
+        self.stopped_calls: set[str] = set()
+        """The tool calls inside which `stop` was raised. Their outcome is not a result."""
+        self.calls: dict[object, str | None] = {}
+        """The tool calls in progress, each with the call inside which it runs."""
         self._options, self._supersede, self._is_dropped = options, supersede, is_dropped
         self._invocation = secrets.token_hex(12)
         self._worker = settings.workers.get(self.db, settings.lease)
@@ -88,6 +100,11 @@ class Run:
     @property
     def is_named(self) -> bool:
         return "run_id" in self._options
+
+    @property
+    def is_resumable(self) -> bool:
+        """Whether enough is recorded for another worker to continue."""
+        return self.is_started and (self.has_request or self.previous is not None)
 
     def labels(self, settings: Settings) -> dict[str, str]:
         """Returns the labels for a recorder's budgets and new sessions. A subagent's own outrank those of its caller's."""
@@ -133,6 +150,17 @@ class Run:
                 answer = None
             self._accept(answer)
 
+    def acquire_if_ready(self) -> bool:
+        """Takes over a run that a poll has offered. Returns False if another worker was first."""
+        try:
+            answer = self._journal().call("runs.acquire", self._acquisition("resume") | {"if_ready": True})
+        except OutcomeUnknown:
+            self._worker.is_retired = True
+            raise
+        if answer["verdict"] == "acquired":
+            self._accept(answer)
+        return self.is_started
+
     def recreate(self) -> None:
         """Creates the run's record again after its session was removed."""
         self.require_open()
@@ -152,7 +180,30 @@ class Run:
         if self.end:
             raise self.lost()
 
-    def lost(self) -> RunLost:
+    def pass_boundary(self, outer: RunningTool | None) -> None:
+        """Raises before a step if the attempt must stop. A guarded tool may finish, or its outcome would be unknown."""
+        if any(one.is_guarded for one in outward(outer)):
+            return
+        if self.settings.is_draining and self.is_resumable and self.previous != "completed":
+            self.hand_back()
+        if self.stop:
+            raise self.lost(outer=outer)
+
+    def hand_back(self) -> RunLost:
+        self.stop = self.stop or _stopped(RunHandedBack, self.info, "was handed back for another worker to continue")
+        return self.stop
+
+    async def await_siblings(self, parent: str | None) -> None:
+        """Delays a stop until parallel tool calls have ended, since a framework cancels them when one step raises."""
+        while self.stop and parent in self.calls.copy().values():
+            await asyncio.sleep(_SIBLING_CHECK_SECONDS)
+
+    def lost(self, refusal: Refused | None = None, outer: RunningTool | None = None) -> RunLost:
+        if refusal and refusal.details.get("cause") == "cancelled":
+            self.stop = _stopped(RunCancelled, self.info, "was cancelled")
+        if self.stop:
+            self.stopped_calls.update(one.key for one in outward(outer))
+            return self.stop
         text = f"run {self.info.id} of session {self.info.session_id} has ended, or another worker has taken it over"
         return RunLost(text, "FENCED", {"reason": "run_lost"})
 
@@ -174,13 +225,21 @@ class Run:
         with self._lock:
             if self.end:
                 return
-            if self.pauses:
+            if end == "ready" or isinstance(self.stop, RunHandedBack):
+                end, error = "ready", None
+            elif self.pauses:
                 end, error = "paused", None
-            elif end == "completed" and self._is_unfinished():
+            elif end == "completed" and self.is_unfinished():
                 end, error = "failed", "the agent had no state from which to continue; send the input again"
             self.end, may_own = end, self._may_own
         if may_own:
             self._send_release(end, error)
+
+    def release_after(self, error: BaseException) -> None:
+        """Fails the run. A serving recorder hands it back instead if an outage or the shutdown caused the error."""
+        is_shut_down = self.settings.is_draining and not isinstance(error, Exception)
+        is_transient = self.settings.loops and self.is_resumable and (is_shut_down or _is_outage(error))
+        self.release("ready" if is_transient else "failed", error_text(error))
 
     def release_if_dropped(self) -> None:
         if self._is_dropped(self):
@@ -210,7 +269,11 @@ class Run:
         while True:
             self.require_open()
             answer = journal.call("runs.acquire", self._acquisition(mode), wait)
+            if answer["verdict"] == "cancelled":
+                raise _stopped(RunCancelled, info_of(answer["run"]), "was cancelled")
             if answer["verdict"] == "paused":
+                if not answer.get("pause") and (hold := answer.get("run", {}).get("hold")):
+                    raise RunPaused(Pause("hold", hold["scope"], self.info.session_id, "", None))
                 raise RunPaused(self._pause_of(answer.get("pause")))
             if answer["verdict"] == "superseded":
                 raise RunSuperseded(f"a later message has superseded this run of session {self.info.session_id}")
@@ -240,9 +303,8 @@ class Run:
                 self._worker.own(self)
         if not self._may_own:
             # The caller was canceled while it waited.
-            self._send_release(
-                {"completed": "completed", "paused": "paused", "ready": "paused"}.get(self.previous or "", "failed")
-            )
+            ends = {"completed": "completed", "paused": "paused", "ready": "paused", "abandoned": "ready"}
+            self._send_release("ready" if self.end == "ready" else ends.get(self.previous or "", "failed"))
             raise self.lost()
         self.path = Path(self.info.id)
         if answer and (self.previous or self.mode != "new"):
@@ -260,7 +322,7 @@ class Run:
             elif self.previous in ("paused", "ready") and self.mode == "continue":
                 self.path.drop_answered()
 
-    def _is_unfinished(self) -> bool:
+    def is_unfinished(self) -> bool:
         """Whether the attempt made no step although the run broke off in a turn, as after the loss of a checkpoint."""
         if self.last_step is not None or self.previous not in ("abandoned", "failed"):
             return False
@@ -282,6 +344,19 @@ class Run:
 
     def _journal(self) -> Journal:
         return self.settings.journals.get(self.info.session_id)
+
+
+def _stopped(kind: type[RunLost], run: RunInfo, fate: str) -> RunLost:
+    details = {"reason": "run_lost", "session_id": run.session_id, "run_id": run.id}
+    return kind(f"run {run.id} of session {run.session_id} {fate}", "FENCED", details)
+
+
+def _is_outage(error: BaseException | None) -> bool:
+    for _ in range(_CAUSES_MAX):
+        if error is None or isinstance(error, UNREACHABLE):
+            return error is not None
+        error = error.__cause__
+    return False
 
 
 def is_idle(run: Run) -> bool:

@@ -4,8 +4,8 @@ import os
 import threading
 import time
 import weakref
-from collections.abc import Iterator, Mapping, Sequence
-from contextlib import ExitStack, contextmanager
+from collections.abc import AsyncIterator, Iterator, Mapping, Sequence
+from contextlib import ExitStack, asynccontextmanager, contextmanager, suppress
 from contextvars import ContextVar
 from dataclasses import dataclass
 from functools import partial
@@ -14,10 +14,11 @@ from typing import TYPE_CHECKING, Any, ClassVar, Literal
 from ._digest import digest, to_json
 from ._placeholders import is_placeholder
 from ._run import End, Mode, Run, is_idle
+from ._served import SERVED, ServedRun
 from ._settings import Settings, outward, running_tool
 from ._threads import offload
 from .guard import Pause, RunPaused
-from .info import RunInfo, RunOptions, RunStatus, checked_options
+from .info import RunInfo, RunLost, RunOptions, RunStatus, checked_options
 from .messages import Json, error_text
 from .rerun import current_rerun
 
@@ -74,6 +75,15 @@ class RunScope:
         self._is_interrupted = False
         self._entered = ExitStack()
         self._lock = threading.RLock()
+        self.origin: Json = {}
+        """The binding's notes on how to reopen the run, which `serve` gets back. Set them before the first step."""
+        self.served: ServedRun | None = None
+        """Set if `serve` has acquired the run, and will release it."""
+        served = SERVED.get()
+        if recorder and served and not served.is_adopted and served.info.session_id == session_id:
+            served.is_adopted, self.served, self._mode = True, served, "resume"
+            self._runs[served.run.settings.namespace], self.options["run_id"] = served.run, served.info.id
+            served.run.origin = self.origin
 
     @property
     def info(self) -> RunInfo:
@@ -139,6 +149,15 @@ class RunScope:
         """Async version of `acquire`."""
         await offload(partial(self.acquire, messages))
 
+    def note_context(self, context: object) -> None:
+        """Notes the framework's context argument. `serve` can restore it only if it is also the run's context."""
+        stored = self.options.get("context")
+        if context is not None:
+            with suppress(Exception):
+                self.origin["context"] = "application"
+                if stored is not None and to_json(stored) == context:
+                    self.origin["context"] = "run"
+
     def interrupt(self) -> None:
         """Notes that the invocation ends with an interrupt or a deferred call, so that the run is released as paused."""
         self._is_interrupted = True
@@ -162,7 +181,12 @@ class RunScope:
         with self._lock:
             end = self._end = self._end or ("paused" if is_paused else "failed" if error else "completed")
         for run in list(self._runs.values()):
-            run.release(end, error_text(error) if error and end == "failed" else None)
+            if self.served and run is self.served.run:
+                self.served.is_paused = end == "paused"
+            elif error and end == "failed":
+                run.release_after(error)
+            else:
+                run.release(end)
 
     async def arelease(self, error: BaseException | None = None) -> None:
         """Async version of `release`. The run is released even if the caller is canceled."""
@@ -196,7 +220,7 @@ class RunScope:
             self._recorders.setdefault(id(recorder), recorder)
             if settings.namespace not in self._runs:
                 run = Run(settings, self.session_id, self._mode, self.options, self._supersede, lambda _: not scope())
-                self._runs[settings.namespace], run.end = run, self._end
+                self._runs[settings.namespace], run.end, run.origin = run, self._end, self.origin
             return self._runs[settings.namespace]
 
 
@@ -215,6 +239,11 @@ class Membership:
         inherited = _tool_run(session_id)
         self._inherited = inherited if inherited and inherited.settings.namespace == self._settings.namespace else None
         self._run: Run | None = None
+        self._outer = running_tool()
+
+    @property
+    def has_scope(self) -> bool:
+        return self._scope is not None
 
     @property
     def is_resuming(self) -> bool:
@@ -226,10 +255,21 @@ class Membership:
 
     def join(self, is_new_turn: bool = False) -> Run:
         run = self._scope._run(self._recorder) if self._scope else self._inherited or self._infer(is_new_turn)
+        if self._scope or self._inherited:
+            run.pass_boundary(self._outer)
         run.require_open()
         run.steps.add(self)
         self._run, run.last_step = run, time.monotonic()
         return run
+
+    @asynccontextmanager
+    async def sparing_siblings(self) -> AsyncIterator[None]:
+        """Lets parallel tool calls finish before a hand-back or a cancellation reaches the framework."""
+        try:
+            yield
+        except RunLost:
+            await self.enclosing().await_siblings(self._outer.key if self._outer else None)
+            raise
 
     def enclosing(self) -> Run:
         """Returns the run without becoming one of its steps. If that has just completed, returns one that never starts."""

@@ -33,6 +33,12 @@ class Settings:
     on_message: str
     version: str | None
     workers: Workers = PROCESS
+    loops: dict[object, bool] = field(default_factory=dict)
+    """The recorder's serve loops, and whether each is shutting down."""
+
+    @property
+    def is_draining(self) -> bool:
+        return any(self.loops.copy().values())
 
     @property
     def namespace(self) -> str:

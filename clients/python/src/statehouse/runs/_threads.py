@@ -5,8 +5,10 @@ One agent object serves threads and any number of event loops, and shares its se
 
 import asyncio
 import os
+import threading
 from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor
+from contextvars import copy_context
 from functools import cache
 from typing import TypeVar
 
@@ -35,3 +37,21 @@ async def offload(work: Callable[[], T], undo: Callable[[T], object] | None = No
     except asyncio.CancelledError:
         running.add_done_callback(abandon)
         raise
+
+
+async def in_thread(work: Callable[[], T]) -> T:
+    """Runs long work in a daemon thread, so that it neither occupies the pool nor delays the process's exit."""
+    outcome: Future[T] = Future()
+    outcome.set_running_or_notify_cancel()
+
+    def run() -> None:
+        try:
+            outcome.set_result(work())
+        except StopIteration as error:
+            # An asyncio future rejects this exception, and would never resolve.
+            outcome.set_exception(RuntimeError(repr(error)))
+        except BaseException as error:
+            outcome.set_exception(error)
+
+    threading.Thread(target=copy_context().run, args=(run,), name="statehouse-runs-serve", daemon=True).start()
+    return await asyncio.wrap_future(outcome)

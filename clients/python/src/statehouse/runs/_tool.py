@@ -85,7 +85,8 @@ class ToolCall:
         restore: Callable[[ToolResult], T],
     ) -> T | Pause:
         """Async version of `run`."""
-        result = await adrive(self._flow(describe), execute)
+        async with self._membership.sparing_siblings():
+            result = await adrive(self._flow(describe), execute)
         return restore(result) if isinstance(result, ToolResult) else cast("T | Pause", result)
 
     async def awaits_approval(self) -> Pause | None:
@@ -110,6 +111,7 @@ class ToolCall:
         if self._rerun:
             return (yield from self._replay(self._rerun, describe))
         run = self._run = self._membership.join()
+        run.calls[self] = self._lane[1]
         try:
             if result := self._open():
                 return Outcome(result)
@@ -118,6 +120,7 @@ class ToolCall:
                 run.path.broken.add(self._track)
             return outcome
         finally:
+            del run.calls[self]
             self._membership.leave()
 
     def _replay(self, rerun: Rerun, describe: Describe) -> Flow:
@@ -204,6 +207,8 @@ class ToolCall:
         if self._unsent:
             self._append([])
         outcome = yield Invoke(self._enter())
+        if self._key in self._run.stopped_calls and isinstance(outcome.error, Exception | None):
+            return Outcome(error=self._run.stop)
         if outcome.error is None:
             # A subagent's pause must reach the application even if the tool treats it as an answer.
             if pause := self._run.pause_inside(self._key):
@@ -263,7 +268,7 @@ class ToolCall:
                 verdict = self._journal.commit(write, wait)
             except Refused as refusal:
                 if refusal.details.get("reason") == "run_lost":
-                    raise run.lost() from None
+                    raise run.lost(refusal, self._outer) from None
                 if refusal.details.get("reason") != "run_missing" or is_recreated:
                     raise
                 run.recreate()
@@ -340,7 +345,7 @@ class ToolCall:
 
     def _pause(self, kind: str, id: str) -> Pause:
         place = (id, self._journal.id, self._call.name, self._shown)
-        pause = Pause("approval" if kind == "approval" else "outcome_unknown", *place)
+        pause = Pause("approval" if kind == "approval" else "hold" if kind == "hold" else "outcome_unknown", *place)
         self._run.open_pause(self._key, pause, self._track, self._outer)
         return pause
 

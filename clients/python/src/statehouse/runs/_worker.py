@@ -7,6 +7,7 @@ import socket
 import threading
 import time
 from typing import Protocol
+from weakref import ref
 
 from ..exceptions import StatehouseError
 from ..sync.client import Client
@@ -80,6 +81,14 @@ class Workers:
 
     def __init__(self) -> None:
         self._workers: dict[tuple[object, ...], Worker] = {}
+        self._alive: list[tuple[int, ref[Worker]]] = []
+        """Each worker with its process id, including the retired ones that still own runs."""
+        self._lock = threading.Lock()
+
+    def owned(self) -> list[Owned]:
+        """Returns the runs that this process is executing."""
+        workers = (one() for pid, one in self._alive if pid == os.getpid())
+        return [run for worker in workers if worker for run in worker._runs.copy()]
 
     def get(self, db: Client, lease: float) -> Worker:
         # A forked child has none of its parent's threads, and must not keep the parent's runs alive.
@@ -87,6 +96,8 @@ class Workers:
         worker = self._workers.get(place)
         if worker is None or worker.is_retired:
             worker = self._workers[place] = Worker(lease)
+            with self._lock:
+                self._alive = [*(one for one in self._alive if one[1]()), (os.getpid(), ref(worker))]
         return worker
 
 

@@ -11,6 +11,7 @@ from typing import Any
 
 from .._ambient import locate_session_with
 from ._bills import Bill, hosted_tool_units, member, openai_bill
+from ._clients import location_of
 from ._dangling import MissingResult
 from ._digest import to_json
 from ._meter import Metering, current_metering
@@ -18,12 +19,23 @@ from ._model import ModelCall, described
 from ._placeholders import has_placeholder, or_placeholder, placeholder
 from ._provider import ProviderCall, extend_subclasses, is_intercepting
 from ._scope import RecordedResponse, RunScope, current_scope, enclosing_recorder, guarding_recorder, resuming
+from ._served import Resume, ServedRun
 from ._settings import note_tool_error, running_tool
 from ._steps import NotStarted
-from ._threads import offload
+from ._threads import in_thread, offload
 from ._tool import ToolCall
 from .masking import mask_secrets
-from .messages import Json, ModelReply, ModelRequest, ToolResult, call_part, media_part, text_part, tool_message
+from .messages import (
+    Json,
+    ModelReply,
+    ModelRequest,
+    ToolResult,
+    call_part,
+    media_part,
+    media_uri,
+    text_part,
+    tool_message,
+)
 from .recorder import RecorderOptions
 from .rerun import current_rerun
 
@@ -39,7 +51,9 @@ __all__ = [
     "ProviderCall",
     "RecordedResponse",
     "RecorderOptions",
+    "Resume",
     "RunScope",
+    "ServedRun",
     "ToolCall",
     "ToolResult",
     "call_part",
@@ -53,9 +67,12 @@ __all__ = [
     "guarding_recorder",
     "has_placeholder",
     "hosted_tool_units",
+    "in_thread",
     "is_intercepting",
     "locate_session_with",
+    "location_of",
     "media_part",
+    "media_uri",
     "member",
     "note_tool_error",
     "offload",

@@ -81,12 +81,12 @@ class CallInfo:
 
 @dataclass(frozen=True)
 class Pause:
-    """The reason why a run waits. `id` names the approval, or the tool call to pass to `tools.reconcile`.
+    """The reason why a run waits. `id` names the approval, the hold's scope, or the tool call to pass to `tools.reconcile`.
 
     The kind is "interrupt" only if a message was refused because the application's own interrupt has paused the run.
     """
 
-    kind: Literal["approval", "outcome_unknown", "interrupt"]
+    kind: Literal["approval", "outcome_unknown", "interrupt", "hold"]
     id: str
     session: str
     tool: str
@@ -106,6 +106,8 @@ class RunPaused(StatehouseError):
     def __str__(self) -> str:
         if self.pause.kind == "interrupt":
             return f"session {self.pause.session} is paused: its run waits for the answer to an interrupt"
+        if self.pause.kind == "hold":
+            return f"session {self.pause.session} is paused until the hold on {self.pause.id} is lifted"
         need = "needs the approval" if self.pause.kind == "approval" else "has an unknown outcome; reconcile"
         return f"session {self.pause.session} is paused: {self.pause.tool} {need} {self.pause.id}"
 

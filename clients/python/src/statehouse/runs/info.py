@@ -8,7 +8,9 @@ from typing import Any, Literal, TypedDict
 from ..exceptions import Fenced, StatehouseError
 from .messages import Json
 
-RunStatus = Literal["running", "paused", "ready", "abandoned", "completed", "failed", "superseded"]
+RunStatus = Literal[
+    "running", "paused", "ready", "abandoned", "completed", "failed", "superseded", "parked", "cancelled"
+]
 
 
 class RunOptions(TypedDict, total=False):
@@ -20,6 +22,24 @@ class RunOptions(TypedDict, total=False):
     """An idempotency key: within a session, invocations with the same id are the same run."""
     context: Any
     """JSON that another process needs to continue the run. Do not put credentials into it."""
+
+
+@dataclass(frozen=True)
+class Hold:
+    """A stop on the scope `agent:NAME`, `tool:NAME` or `label:NAME=VALUE`."""
+
+    scope: str
+    reason: str | None
+    by: str | None
+    set_at: datetime
+
+
+@dataclass(frozen=True)
+class Cancellation:
+    """The person who cancelled a run, and the reason."""
+
+    by: str | None
+    reason: str | None
 
 
 @dataclass(frozen=True)
@@ -39,10 +59,38 @@ class RunInfo:
     started_at: datetime | None = None
     updated_at: datetime | None = None
     error: str | None = None
+    crashes: int = 0
+    """The number of workers that have abandoned the run. The third parks it."""
+    hold: Hold | None = None
+    cancellation: Cancellation | None = None
 
 
 class RunLost(Fenced):
     """This worker no longer owns the run, so it can start no further step. Another worker may be continuing it."""
+
+
+class _RunStopped(RunLost):
+    @property
+    def session_id(self) -> str:
+        """The session of the run."""
+        return self.details["session_id"]
+
+    @property
+    def run_id(self) -> str:
+        """The id of the run."""
+        return self.details["run_id"]
+
+
+class RunHandedBack(_RunStopped):
+    """This process is shutting down, and another worker will continue the run. `follow` gives its result."""
+
+
+class RunCancelled(_RunStopped):
+    """The run was cancelled and cannot be resumed. A new message starts another."""
+
+
+class RunNotRestorable(StatehouseError):
+    """`serve` lacks an argument with which the run began. The message names the one that `prepare` must return."""
 
 
 class RunSuperseded(StatehouseError):
@@ -53,8 +101,22 @@ def info_of(stored: Json) -> RunInfo:
     """Converts the server's form of a run."""
     fields = {name: stored[name] for name in RunInfo.__dataclass_fields__ if stored.get(name) is not None}
     for name in fields.keys() & {"started_at", "updated_at"}:
-        fields[name] = datetime.fromisoformat(fields[name].replace("Z", "+00:00"))
+        fields[name] = time_of(fields[name])
+    if "hold" in fields:
+        fields["hold"] = hold_of(fields["hold"])
+    if "cancellation" in fields:
+        fields["cancellation"] = Cancellation(fields["cancellation"].get("by"), fields["cancellation"].get("reason"))
     return RunInfo(**fields)
+
+
+def hold_of(stored: Json) -> Hold:
+    """Converts the server's form of a hold."""
+    return Hold(stored["scope"], stored.get("reason"), stored.get("by"), time_of(stored["set_at"]))
+
+
+def time_of(text: str) -> datetime:
+    """Parses a time of the server."""
+    return datetime.fromisoformat(text.replace("Z", "+00:00"))
 
 
 def checked_options(options: Mapping[str, Any] | None) -> RunOptions:

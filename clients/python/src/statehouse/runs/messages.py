@@ -69,6 +69,11 @@ def media_part(modality: str, uri: str) -> Json:
     return {"type": "uri", "modality": modality, "uri": uri}
 
 
+def media_uri(part: Json) -> str:
+    """Reverses `media_part`."""
+    return f"data:{part['mime_type']};base64,{part['content']}" if part["type"] == "blob" else str(part["uri"])
+
+
 def tool_message(call_id: str, response: Any) -> Json:
     """Returns the message that carries a tool's result."""
     return {"role": "tool", "parts": [{"type": "tool_call_response", "id": call_id, "response": response}]}

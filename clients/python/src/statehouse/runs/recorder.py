@@ -23,6 +23,7 @@ from ._scope import caller_guarding
 from ._settings import Settings
 from ._threads import offload
 from ._tool import PlannedCall, ToolCall
+from .control import RunControl
 from .guard import Guard, GuardError
 from .info import RunInfo, RunStatus, checked_labels, info_of
 from .masking import mask_secrets
@@ -30,6 +31,7 @@ from .messages import Json, ModelRequest
 from .prices import Usage, list_price
 from .recording import entry_of
 from .rerun import current_rerun
+from .serving import Serving
 
 _POLL_SECONDS = 1.0
 _REPEAT_SECONDS = 60.0
@@ -65,7 +67,7 @@ class Source:
     """The tool that read it; empty for a read outside tools."""
 
 
-class Recorder:
+class Recorder(Serving, RunControl):
     """Records and guards the runs of one agent. It is safe to share among threads and event loops.
 
     Args:
@@ -133,7 +135,7 @@ class Recorder:
     def ready(self, *, follow: Literal[True]) -> Iterator[str]: ...
 
     def ready(self, *, follow: bool = False) -> Iterable[str]:
-        """Returns the paused sessions whose approval was decided or has expired, or whose tool call was reconciled.
+        """Returns the sessions to resume after a decided or expired approval, a reconciliation, a hold or a hand-back.
 
         With `follow`, polls every second and yields sessions indefinitely. A session that stays ready is yielded again
         every minute.
@@ -285,6 +287,12 @@ class Recorder:
             if page["next"] is None:
                 break
             request["after"] = page["next"]
+        listed = {session_id for session_id, _ in ready}
+        ready |= {
+            (run.session_id, f"{run.id}/{run.attempt}")
+            for run in self.runs(status="ready")
+            if run.session_id not in listed
+        }
         now = time.monotonic()
         for pause in [pause for pause, at in seen.items() if pause not in ready or now - at > _REPEAT_SECONDS]:
             del seen[pause]

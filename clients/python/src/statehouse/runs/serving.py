@@ -1,0 +1,120 @@
+"""Ties the serve loop to the life of a process, a task or a web application."""
+
+import asyncio
+import logging
+import signal
+import threading
+from collections.abc import AsyncIterator, Callable, Iterator
+from contextlib import asynccontextmanager, contextmanager, suppress
+from typing import TYPE_CHECKING, Any
+
+from ._attempt import ServeOptions
+from ._journal import UNREACHABLE
+from ._loop import ServeLoop
+from ._served import Resume
+from ._settings import Settings
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
+
+_log = logging.getLogger("statehouse.runs")
+
+_STOP_CHECK_SECONDS = 0.02
+_STARTUP_SECONDS = 2.0
+
+
+class Serving:
+    """The methods with which a recorder resumes the runs that are approved, reconciled, handed back or abandoned.
+
+    At shutdown, all runs that the recorder owns in this process are handed back at their next step boundary, and their
+    callers get `RunHandedBack`.
+    """
+
+    _settings: Settings
+
+    def serve(self, agent: Any, *, stop: threading.Event | None = None, **options: "Unpack[ServeOptions]") -> None:
+        """Serves until `stop` is set or, in the main thread, until SIGTERM or Ctrl-C. Raises if the cluster refuses it."""
+        loop, signals = ServeLoop(self._settings, self._resumer(agent), options, is_blocking=True), list[int]()
+
+        async def work() -> None:
+            async with self._running(loop) as task:
+                while not (signals or task.done() or (stop and stop.is_set())):
+                    await asyncio.sleep(_STOP_CHECK_SECONDS)
+
+        with _on_signal(signal.SIGTERM, signals.append), _on_signal(signal.SIGINT, signals.append):
+            asyncio.run(work())
+
+    async def aserve(self, agent: Any, **options: "Unpack[ServeOptions]") -> None:
+        """Serves until it is canceled, and then shuts down."""
+        async with self._running(ServeLoop(self._settings, self._resumer(agent), options, is_blocking=False)) as task:
+            await asyncio.wait([task])
+
+    @asynccontextmanager
+    async def serving(self, agent: Any, **options: "Unpack[ServeOptions]") -> AsyncIterator[None]:
+        """Serves in the background, as in a FastAPI lifespan.
+
+        A web server ends its lifespan only after its requests. So if it handles SIGTERM, the shutdown begins at that signal.
+        """
+        loop = ServeLoop(self._settings, self._resumer(agent), options, is_blocking=False)
+        # A bad token fails the application's startup; an outage does not.
+        with suppress(asyncio.TimeoutError, *UNREACHABLE):
+            await asyncio.wait_for(loop.poll(), _STARTUP_SECONDS)
+        async with self._running(loop) as task:
+
+            def begin_shutdown(number: int) -> None:
+                self._settings.loops[loop] = True
+                task.get_loop().call_soon_threadsafe(task.cancel)
+
+            task.add_done_callback(_log_failure)
+            with _on_signal(signal.SIGTERM, begin_shutdown, only_if_handled=True):
+                yield
+
+    def _resumer(self, agent: Any) -> Resume:
+        """For bindings: checks an agent, and returns the function that continues its runs."""
+        raise TypeError(f"{type(self).__name__} cannot resume runs; call serve on the recorder of a framework binding")
+
+    @asynccontextmanager
+    async def _running(self, loop: ServeLoop) -> AsyncIterator["asyncio.Task[None]"]:
+        self._settings.loops[loop] = False
+        task = asyncio.create_task(loop.dispatch())
+        try:
+            yield task
+        finally:
+            self._settings.loops[loop] = True
+            task.cancel()
+            try:
+                await loop.drain()
+            finally:
+                del self._settings.loops[loop]
+        if task.done() and not task.cancelled():
+            task.result()
+
+
+def _log_failure(task: "asyncio.Task[None]") -> None:
+    if not task.cancelled():
+        _log.error("serve has stopped", exc_info=task.exception())
+
+
+@contextmanager
+def _on_signal(number: int, action: Callable[[int], None], *, only_if_handled: bool = False) -> Iterator[None]:
+    """Runs an action before the application's own handler. A second signal has its usual effect."""
+    previous = signal.getsignal(number)
+    if threading.current_thread() is not threading.main_thread() or (only_if_handled and not callable(previous)):
+        yield
+        return
+
+    def restore() -> None:
+        if signal.getsignal(number) is handle:
+            signal.signal(number, previous or signal.SIG_DFL)
+
+    def handle(number: int, frame: Any) -> None:
+        restore()
+        action(number)
+        if callable(previous) and previous is not signal.default_int_handler:
+            previous(number, frame)
+
+    signal.signal(number, handle)
+    try:
+        yield
+    finally:
+        restore()
