@@ -4,7 +4,6 @@ import { digest } from "./digest.js";
 import { callDigests, type RunEvent, stepOf } from "./events.js";
 import type { Log } from "./log.js";
 import type { Message } from "./messages.js";
-import { originOf } from "./origin.js";
 import { positionOf } from "./replay.js";
 
 /** For bindings: a run's place in a conversation. */
@@ -29,11 +28,9 @@ export function progressOf(log: Log, run: string, messages: readonly Message[]):
   };
 }
 
-/** Returns whether the mask may have changed a user message with which a run began. */
+/** Returns whether the mask has changed a user message with which a run began. */
 export function isInputMasked(log: Log, run: string): boolean {
-  const events = inputEvents(log, run);
-  // Input that repeats an unanswered request has no events of its own.
-  return events.length > 0 ? events.some(({ payload }) => payload.masked) : originOf(log, run)?.messages === undefined;
+  return inputEvents(log, run).some(({ payload }) => payload.masked);
 }
 
 function inputEvents(log: Log, run: string): RunEvent[] {

@@ -33,12 +33,3 @@ test("a run whose context was not stored fails until prepare supplies it", async
   await house.retry("s", "r");
   assert.equal(await next(), "refunded A");
 });
-
-test("masked input that repeats an unanswered request is not taken from the recording", async (t) => {
-  const asking = () => Promise.reject(new Error("the provider is down"));
-  const { house, say } = (await fleet(t, adapter)).worker({ mask: "ada@example.org", asking });
-  for (const runId of ["first", "second"]) {
-    await assert.rejects(say("refund ada@example.org", { runId }), /provider is down/);
-    assert.deepEqual(await house.inputOf((await house.runs("s")).at(-1)), []);
-  }
-});
