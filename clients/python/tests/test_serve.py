@@ -91,7 +91,8 @@ def test_an_idle_worker_writes_no_commits(statehouse_client, polls):
     assert [commit.commit_ts for commit in db.replay()] == [before, after]
 
 
-def test_concurrency_is_bounded_and_a_failure_stops_only_its_run(house):
+@pytest.mark.parametrize("error", [ValueError, asyncio.CancelledError])
+def test_concurrency_is_bounded_and_a_failure_stops_only_its_run(house, error):
     house.leave_ready(*"abcde")
     peaks = []
 
@@ -99,7 +100,7 @@ def test_concurrency_is_bounded_and_a_failure_stops_only_its_run(house):
         peaks.append(len(house.runs(status="running")))
         await until(lambda: len(peaks) > 1)
         if current_run().session_id == "b":
-            raise ValueError("broken")
+            raise error
 
     house.serve_until(lambda ends: len(ends) == 5, agent, concurrency=2)
     assert max(peaks) == 2

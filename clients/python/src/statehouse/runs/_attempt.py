@@ -1,5 +1,6 @@
 """One served attempt: acquires a run, resumes it, and reports its end to the application."""
 
+import asyncio
 import logging
 from collections.abc import Callable
 from contextvars import Context, copy_context
@@ -69,8 +70,12 @@ class Attempt:
         except (Exception, SystemExit) as error:
             await self._fail(run.stop or (error if isinstance(error, Exception) else RuntimeError(error_text(error))))
             return
-        except BaseException:
-            await self._fail(run.stop or run.hand_back())
+        except asyncio.CancelledError:
+            # A closing event loop cancels its tasks in any order. Handing back a run that cancels itself would never end.
+            await asyncio.sleep(0)
+            if run.settings.is_draining:
+                run.hand_back()
+            await self._fail(run.stop or RuntimeError("the agent raised CancelledError"))
             raise
         if is_paused or run.pauses:
             await offload(partial(run.release, "paused"))
