@@ -25,6 +25,7 @@ from statehouse import Client
 from statehouse.runs import Recording
 
 RESERVE = Decimal("0.05")
+CLIENT = {"max_retries": 0}
 TLS = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 """Saves each client from loading the system's certificates."""
 
@@ -91,7 +92,9 @@ def generate(seed, tools):
 
 
 def provider_client(url):
-    return AsyncOpenAI(base_url=url, api_key="x", max_retries=0, http_client=DefaultAsyncHttpxClient(verify=TLS))
+    return AsyncOpenAI(
+        base_url=url, api_key="x", max_retries=CLIENT["max_retries"], http_client=DefaultAsyncHttpxClient(verify=TLS)
+    )
 
 
 def spent(db):
@@ -169,6 +172,17 @@ class Differential:
         behavior = self.charged(Case(steps, has_fallback=True), db)
         assert "QuotaExceeded" in behavior.outcome
         assert (HELPER in behavior.requests, BACKUP in behavior.requests, spent(db)) == (False, False, behavior.charge)
+
+    @pytest.mark.parametrize("step", [429, 500, "drop"])
+    def test_a_request_that_the_providers_client_retries_is_charged_unless_it_was_refused(self, db, step, monkeypatch):
+        monkeypatch.setitem(CLIENT, "max_retries", 1)
+        assert self.charged(Case([step]), db).charge == spent(db) == PRICES[MAIN] + RESERVE * (step != 429)
+
+    def test_a_retry_of_the_providers_client_cannot_exceed_the_budget(self, db, monkeypatch):
+        monkeypatch.setitem(CLIENT, "max_retries", 1)
+        db.budgets.set("agent:a", money="0.06")
+        behavior = self.charged(Case([500]), db)
+        assert ("QuotaExceeded" in behavior.outcome, behavior.charge, spent(db)) == (True, RESERVE, RESERVE)
 
     @pytest.mark.parametrize("step", [429, "drop", "stall", "truncated"])
     def test_a_failed_stream_is_charged_unless_it_was_refused(self, db, step):

@@ -18,7 +18,7 @@ from langgraph.prebuilt import ToolNode, tools_condition
 from openai import DefaultAsyncHttpxClient, DefaultHttpxClient
 from pydantic import BaseModel, SecretStr
 from refund_agent import thread
-from run_differential import RESERVE, TLS, VALUES, Count, Differential, spent
+from run_differential import CLIENT, RESERVE, TLS, VALUES, Count, Differential, spent
 
 from langgraph_checkpoint_statehouse.middleware import StatehouseMiddleware
 from statehouse.runs import Recording
@@ -34,7 +34,7 @@ class Fake(GenericFakeChatModel):
 
 def chat(url, name, **options):
     clients = {"http_client": DefaultHttpxClient(verify=TLS), "http_async_client": DefaultAsyncHttpxClient(verify=TLS)}
-    return ChatOpenAI(model=name, base_url=url, api_key="x", max_retries=0, stream_usage=True, **clients, **options)
+    return ChatOpenAI(model=name, base_url=url, api_key="x", stream_usage=True, **CLIENT, **clients, **options)
 
 
 def tools_of(value, helper):

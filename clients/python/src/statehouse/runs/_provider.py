@@ -10,6 +10,7 @@ from typing import Any, TypeVar
 
 from ._aside import AsideCall
 from ._bills import Bill, NotSent, bill_in
+from ._client_retries import follow_client_retries
 from ._meter import Metering, current_metering
 from ._model import described
 from ._placeholders import or_placeholder
@@ -48,6 +49,7 @@ class ProviderCall:
         describe: Callable[[Any], ModelReply],
         bill: Callable[[Any], Bill | None],
     ) -> None:
+        follow_client_retries()
         self._model, self._describe, self._bill = model, describe, bill
         self._aside: AsideCall | None = None
         self._metering, outer = Metering(), current_metering()
