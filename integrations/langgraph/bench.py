@@ -6,6 +6,7 @@ import sys
 import bench_comparison
 import bench_listing
 import bench_profile
+import bench_recovery
 import bench_runs
 import bench_servers
 import bench_steps
@@ -18,6 +19,8 @@ if __name__ == "__main__":
             bench_listing.main()
         case ["profile", *arguments]:
             bench_profile.main(arguments)
+        case ["recovery", *arguments]:
+            bench_recovery.main(arguments)
         case ["runs", *turns]:
             bench_runs.main([int(count) for count in turns])
         case ["serve", *names]:
