@@ -61,11 +61,14 @@ def _run_seeds(options: argparse.Namespace) -> Iterator[tuple[str, Verdict]]:
         for node in cluster.nodes:
             stack.callback(shutil.copy, node.log, directory)
         for mutant in options.mutant or [""]:
+            is_served = MUTANTS[mutant].is_served if mutant else options.serve
             for seed in options.seeds:
                 scenario = generate(seed, options.clients, bindings, options.conversations, options.faults)
-                home = directory / "-".join(filter(None, (mutant or options.clients, str(seed))))
+                home = directory / "-".join(
+                    filter(None, (mutant or options.clients, is_served and "served", str(seed)))
+                )
                 home.mkdir(exist_ok=True)
-                began, trial = time.monotonic(), Trial(scenario, cluster, launchers, mutant)
+                began, trial = time.monotonic(), Trial(scenario, cluster, launchers, mutant, is_served)
                 try:
                     asyncio.run(trial.run())
                 finally:
@@ -91,6 +94,7 @@ def _parse() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="bank", add_help=False, allow_abbrev=False)
     parser.add_argument("--seed", "--seeds", dest="seeds", type=_seeds, default=range(1, 2))
     parser.add_argument("--short", action="store_true")
+    parser.add_argument("--serve", action="store_true")
     parser.add_argument("--clients", choices=("current", "released", "mixed"), default="current")
     parser.add_argument("--bindings", type=_bindings)
     parser.add_argument("--conversations", type=int)
@@ -104,6 +108,8 @@ def _parse() -> argparse.Namespace:
     for name, value in (_MUTANT_SIZE if options.mutant else size).items():
         if getattr(options, name) is None:
             setattr(options, name, value)
+    if options.serve and options.clients != "current":
+        parser.error("the released clients cannot serve; omit --clients")
     if options.mutant:
         if options.clients != "current" or any(binding.language != "python" for binding in options.bindings):
             parser.error("a mutant patches the current Python client; choose Python bindings and omit --clients")

@@ -6,14 +6,14 @@ from dataclasses import dataclass
 from typing import Literal
 
 from .fleet import POLL_SECONDS, Fleet, Pool
-from .jobs import Job, Result
+from .jobs import Assignment, Job, Result
 from .logs import Log, Record
 from .scenario import Conversation, Turn
 from .staff import Staff
 from .store import Store
 from .terms import SPENDER
 
-_FAILURES_MAX = 4
+FAILURES_MAX = 4
 """Consecutive failures of one run after which the application gives up."""
 _PAUSES_MAX = 30
 
@@ -21,7 +21,7 @@ _Kind = Literal["send", "resume"]
 
 
 @dataclass(frozen=True)
-class _End:
+class End:
     """The end of a turn. `waiting` means that an approver ignores it, and `stuck` that nobody can make it continue."""
 
     status: Literal["answered", "refused", "interrupted", "waiting", "stuck"]
@@ -62,11 +62,7 @@ class Application:
         # The approver sees the whole queue, including any request that no run waits for.
         await self._staff.decide_approvals(self._session)
 
-    @property
-    def _turn(self) -> Turn:
-        return self._conversation.turns[self._number]
-
-    async def _take_turn(self, turn: Turn) -> _End:
+    async def _take_turn(self, turn: Turn) -> End:
         kind: _Kind = "send"
         is_first, is_doubled, failures, pauses = True, False, 0, 0
         while True:
@@ -77,22 +73,22 @@ class Application:
                 self._pool = (self._conversation.binding, "current")
             if {one.status for one in results} not in ({"answered"}, {"paused"}, {"refused"}):
                 failures += len(results) == 1 and result.status == "failed"
-                if failures == _FAILURES_MAX:
-                    return _End("stuck", f"every attempt fails: {result.text}")
+                if failures == FAILURES_MAX:
+                    return End("stuck", f"every attempt fails: {result.text}")
                 is_redelivered = kind == "send" and turn.is_redelivered and self._pool[1] == "current"
                 kind = "resume" if not is_redelivered and await self._is_accepted() else "send"
                 continue
             kind = "resume"
             if await self._is_abandoned():
                 failures += 1
-                if failures == _FAILURES_MAX:
-                    return _End("stuck", "its run is never released")
+                if failures == FAILURES_MAX:
+                    return End("stuck", "its run is never released")
                 continue
             if result.status != "paused":
-                return _End("answered" if result.status == "answered" else "refused", result.text)
+                return End("answered" if result.status == "answered" else "refused", result.text)
             failures, pauses = 0, pauses + 1
             if pauses == _PAUSES_MAX:
-                return _End("stuck", f"it has paused {pauses} times")
+                return End("stuck", f"it has paused {pauses} times")
             if end := await self._attend_pause(turn):
                 return end
             is_doubled = turn.is_resumed_twice
@@ -110,20 +106,23 @@ class Application:
         return [await job.result for job in jobs]
 
     async def _submit(self, kind: _Kind, is_first: bool, rival: Job | None = None) -> Job:
-        turn = self._turn
+        return await self._fleet.submit(self._pool, self._assignment(kind, self._number, is_first), rival)
+
+    def _assignment(self, kind: str, number: int, is_first: bool = False) -> Assignment:
+        turn = self._conversation.turns[number]
         request = {
             "kind": kind,
             "session": self._session,
             "user": self._conversation.user,
-            "turn": self._number,
+            "turn": number,
             "text": turn.ticket.text,
             "history": self._history,
-            "run_id": f"message-{self._number}" if turn.is_named else None,
+            "run_id": f"message-{number}" if turn.is_named else None,
             "stream": turn.stream if is_first else None,
         }
         counts = (Counter(call.order for call in step) for step in turn.ticket.all_steps())
         parallel = frozenset(order for step in counts for order, number in step.items() if number > 1)
-        return await self._fleet.submit(self._pool, request, self._orders, parallel, rival)
+        return Assignment(request, self._orders, parallel)
 
     async def _is_accepted(self) -> bool:
         """Returns whether the store has recorded the turn's message."""
@@ -138,28 +137,28 @@ class Application:
             await asyncio.sleep(POLL_SECONDS)
         return False
 
-    async def _attend_pause(self, turn: Turn) -> _End | None:
+    async def _attend_pause(self, turn: Turn) -> End | None:
         """Lets the staff and the user act. Returns None once the session is ready."""
         if turn.interruption and self._number + 1 < len(self._conversation.turns):
             if turn.interruption == "after-decision":
                 await self._staff.decide_approvals(self._session)
-            return _End("interrupted")
+            return End("interrupted")
         omissions = 0
         while True:
             ignored = await self._staff.decide_approvals(self._session)
             pauses = await self._store.pauses(self._session)
             unknown = [pause for pause in pauses if pause["kind"] == "tool"]
             if not pauses:
-                return _End("stuck", "it is paused, but waits for no approval and no reconciliation")
+                return End("stuck", "it is paused, but waits for no approval and no reconciliation")
             if any(pause["ready"] for pause in pauses):
                 if self._session in await self._fleet.ready(self._pool):
                     return None
                 # A pause stops being ready if another session claims its key again.
                 omissions += 1
-                if omissions == _FAILURES_MAX:
-                    return _End("stuck", "a pause is over, but ready() does not list the session")
+                if omissions == FAILURES_MAX:
+                    return End("stuck", "a pause is over, but ready() does not list the session")
             elif {pause["ref"] for pause in pauses} <= {one["id"] for one in ignored if not self._expires(one)}:
-                return _End("waiting")
+                return End("waiting")
             for pause in unknown:
                 await self._staff.reconcile(self._session, pause["ref"])
             await asyncio.sleep(3 * POLL_SECONDS)

@@ -103,7 +103,11 @@ def runs_end(logs: Logs) -> Iterator[str]:
     for run in logs.store.of("run"):
         session, status = run["session_id"], run["status"]
         is_waiting = status == "paused" and session in waiting
-        if status not in ("completed", "failed", "superseded") and not is_waiting and session not in exempt:
+        if (
+            status not in ("completed", "failed", "superseded", "cancelled")
+            and not is_waiting
+            and session not in exempt
+        ):
             yield f"{session}: the store lists run {run['id']} as {status} after the conversation has ended"
     for death in logs.driver.of("death"):
         if death["clients"] == "current" or not _is_mixed(logs):
@@ -134,6 +138,18 @@ def no_masked_value_in_events(logs: Logs) -> Iterator[str]:
             yield f"{event['session']}: event {event['sequence']} ({event['event']}) contains {min(found)}"
 
 
+def no_claim_after_a_stop(logs: Logs) -> Iterator[str]:
+    """In commit order, no claim follows the cancellation of its run, or a hold on its tool, agent or user."""
+    owners, stops = {job["session"]: job for job in logs.driver.of("job")}, logs.driver.of("stop")
+    for claim in logs.store.of("claim"):
+        session, commit = claim["session"], claim["commit"]
+        scopes = {f"tool:{claim['tool']}", f"run:{session}/{claim['run']}"}
+        scopes |= {f"agent:{owners[session]['binding']}", f"label:user={owners[session]['user']}"}
+        for stop in stops:
+            if stop["scope"] in scopes and stop["first"] < commit <= (stop["last"] or commit):
+                yield f"{session}: commit {commit} claims {claim['tool']} after {stop['first']} stopped {stop['scope']}"
+
+
 CHECKERS: dict[str, Callable[[Logs], Iterator[str]]] = {
     checker.__name__: checker
     for checker in (
@@ -143,6 +159,7 @@ CHECKERS: dict[str, Callable[[Logs], Iterator[str]]] = {
         runs_end,
         no_text_of_another_user,
         no_masked_value_in_events,
+        no_claim_after_a_stop,
         charges_match_the_bill,
         no_budget_exceeded,
     )

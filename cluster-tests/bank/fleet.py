@@ -11,7 +11,7 @@ from itertools import count
 from random import Random
 from typing import Any
 
-from .jobs import Job, Result
+from .jobs import Assignment, Job, Result
 from .launcher import Launcher
 from .logs import Log, Record
 from .scenario import Deployment, Fault
@@ -57,6 +57,8 @@ class Fleet:
         """The jobs that have not ended."""
         self.settings: Record = {}
         """The settings that all workers share."""
+        self.served: dict[str, Callable[[Record], Assignment]] = {}
+        """By session, the function that describes the job for a run that a worker has acquired by itself."""
         self._launchers, self._spawn, self._random, self._log = launchers, spawn, random, log
         self._workers: dict[str, _Worker] = {}
         self._deployments: dict[Pool, Deployment] = {}
@@ -89,25 +91,9 @@ class Fleet:
                 old[0].send_signal(signal.SIGTERM)
             await asyncio.sleep(POLL_SECONDS)
 
-    async def submit(
-        self,
-        pool: Pool,
-        request: Record,
-        orders: frozenset[str],
-        parallel_orders: frozenset[str],
-        rival: Job | None = None,
-    ) -> Job:
+    async def submit(self, pool: Pool, assignment: Assignment, rival: Job | None = None) -> Job:
         """Gives a job to a responsive worker; if possible, not to the one that runs `rival`."""
-        worker = await self._choose(pool, rival)
-        faults = self._faults[pool[0]]
-        fault = faults.pop(0) if faults else None
-        job = Job(f"job-{next(self._numbers)}", pool[1], request["user"], orders, parallel_orders, fault)
-        place = {"binding": pool[0], "clients": pool[1], "worker": worker.id, **asdict(worker.deployment)}
-        self._log.add(
-            "job", job=job.id, **place, **{name: request[name] for name in ("kind", "session", "user", "turn")}
-        )
-        self._send(worker, job, request)
-        return job
+        return self._assign(await self._choose(pool, rival), assignment)
 
     async def ready(self, pool: Pool) -> list[str]:
         """Returns the sessions that the binding's `ready` lists. Asks another worker if one does not answer."""
@@ -158,6 +144,20 @@ class Fleet:
             self._launchers[pool[1]].require_running()
             await asyncio.sleep(POLL_SECONDS)
 
+    def _assign(self, worker: _Worker, assignment: Assignment) -> Job:
+        pool, request = worker.pool, assignment.request
+        faults = self._faults[pool[0]]
+        fault = faults.pop(0) if faults else None
+        job = Job(
+            f"job-{next(self._numbers)}", pool[1], request["user"], assignment.orders, assignment.parallel_orders, fault
+        )
+        place = {"binding": pool[0], "clients": pool[1], "worker": worker.id, **asdict(worker.deployment)}
+        self._log.add(
+            "job", job=job.id, **place, **{name: request[name] for name in ("kind", "session", "user", "turn")}
+        )
+        self._send(worker, job, request)
+        return job
+
     def _send(self, worker: _Worker, job: Job, request: Record) -> None:
         assert worker.writer
         self.jobs[job.id] = worker.jobs[job.id] = job
@@ -167,6 +167,8 @@ class Fleet:
     def _receive(self, worker: _Worker, message: Record) -> None:
         if message["type"] == "ready":
             worker.is_ready = True
+        elif message["type"] == "acquired":
+            self._assign(worker, self.served[message["session"]](message))
         elif message["type"] == "result":
             self._end(worker, worker.jobs[message["job"]], Result(message["status"], message["text"]))
         else:

@@ -5,6 +5,7 @@ import time
 from dataclasses import dataclass, field
 from typing import Literal
 
+from .logs import Record
 from .scenario import Fault
 from .terms import Clients
 
@@ -19,6 +20,15 @@ class Result:
 
     status: Literal["answered", "paused", "refused", "failed", "unavailable", "aborted", "crashed"]
     text: str = ""
+
+
+@dataclass(frozen=True)
+class Assignment:
+    """The request for a worker, and the orders of the `Job` that it becomes."""
+
+    request: Record
+    orders: frozenset[str]
+    parallel_orders: frozenset[str]
 
 
 @dataclass(eq=False)

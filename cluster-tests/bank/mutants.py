@@ -20,6 +20,7 @@ class Mutant:
 
     checker: str
     inject: Callable[[], None]
+    is_served: bool = False
 
 
 def _intercept(bug: Callable[[_Execute, str, Record], Any]) -> None:
@@ -61,6 +62,12 @@ def _drop_labels(execute: _Execute, method: str, params: Record) -> Any:
     return execute(method, stripped(params))
 
 
+def _ignore_hold(execute: _Execute, method: str, params: Record) -> Any:
+    if method == "guard.begin":
+        execute("holds.lift", {"scope": f"tool:{params['tool']}"})
+    return execute(method, params)
+
+
 def _skip_secrets() -> None:
     masking._SECRET = re.compile(r"sk-[A-Z]{20,}")
 
@@ -73,6 +80,7 @@ MUTANTS = {
     "release-as-paused": Mutant("runs_end", _changing("runs.release", status="paused")),
     "drop-labels": Mutant("no_text_of_another_user", partial(_intercept, _drop_labels)),
     "skip-secrets": Mutant("no_masked_value_in_events", _skip_secrets),
+    "ignore-hold": Mutant("no_claim_after_a_stop", partial(_intercept, _ignore_hold), is_served=True),
     "undercharge": Mutant("charges_match_the_bill", _changing("budget.settle", money="0.01")),
     "reserve-nothing": Mutant("no_budget_exceeded", _changing("budget.reserve", money="0")),
 }

@@ -1,5 +1,6 @@
-"""The people whom a paused run waits for: an approver, and a clerk who reconciles calls by the bank's log."""
+"""The people whom a paused run waits for: an approver, an operator, and a clerk who reconciles calls by the bank's log."""
 
+import asyncio
 from collections.abc import Mapping
 from contextlib import suppress
 
@@ -54,6 +55,16 @@ class Staff:
             await self._store.db.execute(
                 "tools.reconcile", {"key": key, "claim": call["claim"], "by": "clerk"} | outcome
             )
+
+    async def hold(self, scope: str, seconds: float) -> None:
+        """Holds a scope for a time, and logs the commits between which it was certainly held."""
+        db = self._store.db
+        placed = await db.execute("holds.set", {"scope": scope})
+        await asyncio.sleep(seconds)
+        held = (await db.query("runs.attention", {}))["counts"]["held"]
+        last = (await db.get("operator", "clock")).read_ts
+        self._log.add("stop", scope=scope, first=placed["commit_ts"], last=last, held_runs=held)
+        await db.execute("holds.lift", {"scope": scope})
 
     def _decision(self, approval: Record) -> Decision | None:
         """Returns None if the approver cannot decide yet."""

@@ -61,7 +61,7 @@ class Store:
         return orders
 
     async def copy(self, sessions: Iterable[str], has_runs: bool, log: Log) -> None:
-        """Adds the events, runs, charges, approvals and unsettled calls to a log."""
+        """Adds the events, runs, charges, approvals, calls and claims to a log."""
         orders: dict[str, str] = {}
         for session in sessions:
             orders |= await self.orders_by_ledger_key(session)
@@ -77,6 +77,11 @@ class Store:
             log.add("approval", **approval)
         for call in await self._list("tools.list", "calls", status="all"):
             log.add("call", order=orders.get(call["key"]), **call)
+        async for commit in self.db.replay("@tools"):
+            for record in (one.value for one in commit.operations if isinstance(one.value, dict)):
+                if record.get("status") == "running":
+                    run = (record.get("guard") or {}).get("run")
+                    log.add("claim", commit=commit.commit_ts, run=run, tool=record["tool"], session=record["session"])
 
     async def _list(self, method: str, member: str, **params: Any) -> list[Record]:
         found: list[Record] = []

@@ -192,3 +192,12 @@ def test_bill_above_the_budget_is_reported(limit: str, is_exceeded: bool) -> Non
     last(logs, "driver", "job")["user"] = SPENDER
     logs.driver.add("budget", money=limit)
     assert ("no_budget_exceeded" in violated(logs)) == is_exceeded
+
+
+@pytest.mark.parametrize("scope", ["tool:refund", "agent:langchain", "label:user=ada", "run:s/r", "tool:wire"])
+@pytest.mark.parametrize(("first", "until", "covers"), [(4, 5, True), (4, None, True), (6, None, False), (2, 4, False)])
+def test_claim_during_a_stop_of_its_scope_is_reported(scope: str, first: int, until: int | None, covers: bool) -> None:
+    logs = history()
+    logs.store.add("claim", commit=5, run="r", tool="refund", session="s")
+    logs.driver.add("stop", scope=scope, first=first, last=until)
+    assert ("no_claim_after_a_stop" in violated(logs)) == (covers and scope != "tool:wire")

@@ -20,17 +20,19 @@ from .loopback import listening, serving
 from .model import Model
 from .payments import Bank
 from .scenario import Conversation, Scenario
+from .served_application import ServedApplication
 from .staff import Staff
 from .store import Store
 from .terms import BINDINGS, Clients
 
 _WORKERS = 2
-"""Workers for each binding. A mixed fleet has one more, on the released clients."""
+"""Workers for each binding. A serving fleet has one more, and a mixed fleet one more on the released clients."""
 _LANES = 4
 """Concurrent conversations for each binding."""
 _SILENCE_SECONDS_MAX = 240.0
 """A seed in which nothing happens for this long is abandoned."""
 _OUTAGE_SECONDS = 2 * terms.LEASE_SECONDS
+_HOLDS = 12
 _RESTART_EVERY = 4
 """In one of this many seeds the outage kills the nodes. In the others it stops them, which costs no CPU time."""
 
@@ -39,10 +41,11 @@ class Trial:
     """One seed. `logs` is complete after `run` has returned."""
 
     def __init__(
-        self, scenario: Scenario, cluster: Cluster, launchers: Mapping[Clients, Launcher], mutant: str
+        self, scenario: Scenario, cluster: Cluster, launchers: Mapping[Clients, Launcher], mutant: str, is_served: bool
     ) -> None:
         self.logs = Logs()
         self._scenario, self._cluster, self._mutant = scenario, cluster, mutant
+        self._is_served = is_served
         self._namespace = new_namespace()
         self._tasks: list[asyncio.Task[None]] = []
         self._fleet = Fleet(launchers, self._spawn, Random(scenario.seed), self.logs.driver)
@@ -52,7 +55,13 @@ class Trial:
     async def run(self) -> None:
         """Runs every conversation to its end, and then copies the store's content."""
         scenario, fleet = self._scenario, self._fleet
-        self.logs.driver.add("start", seed=scenario.seed, mode=scenario.mode, bindings=list(scenario.conversations))
+        self.logs.driver.add(
+            "start",
+            seed=scenario.seed,
+            mode=scenario.mode,
+            bindings=list(scenario.conversations),
+            is_served=self._is_served,
+        )
         async with AsyncExitStack() as stack:
             db = AsyncClient(self._cluster.addresses, namespace=self._namespace, token="", tls=False, timeout=600)
             store = Store(await stack.enter_async_context(db))
@@ -83,6 +92,7 @@ class Trial:
             "http_addresses": ",".join(node.http for node in self._cluster.nodes),
             "namespace": self._namespace,
             "mutant": self._mutant,
+            "is_served": self._is_served,
             "lease": terms.LEASE_SECONDS,
             "settle_after": terms.SETTLE_SECONDS,
             "wire_approval_ttl": terms.WIRE_APPROVAL_SECONDS,
@@ -95,12 +105,14 @@ class Trial:
         scenario = self._scenario
         clients: Clients = "released" if scenario.mode == "released" else "current"
         for binding, (first, _) in scenario.deployments.items():
-            self._fleet.add_pool((binding, clients), first, _WORKERS)
+            self._fleet.add_pool((binding, clients), first, _WORKERS + self._is_served)
             if scenario.mode == "mixed" and BINDINGS[binding].is_released:
                 self._fleet.add_pool((binding, "released"), first, 1)
         await self._fleet.await_started()
         for binding in scenario.conversations:
             self._start_conversations((binding, clients), store, staff)
+        if self._is_served:
+            self._spawn(self._set_holds(staff))
         await self._disturb_cluster()
 
     def _start_conversations(self, pool: Pool, store: Store, staff: Staff) -> None:
@@ -112,7 +124,11 @@ class Trial:
                 self._started[binding] += 1
                 while faults and faults[0].due <= self._started[binding] / len(conversations):
                     self._fleet.add_fault(binding, faults.pop(0))
-                await Application(conversation, self._fleet, store, staff, self.logs.driver).converse()
+                kind = ServedApplication if self._is_served else Application
+                application = kind(conversation, self._fleet, store, staff, self.logs.driver)
+                if isinstance(application, ServedApplication):
+                    self._fleet.served[conversation.session] = application.served
+                await application.converse()
 
         async def deploy() -> None:
             await self._await_progress(0.4, [binding])
@@ -122,6 +138,15 @@ class Trial:
         for _ in range(_LANES):
             self._spawn(lane(queue))
         self._spawn(deploy())
+
+    async def _set_holds(self, staff: Staff) -> None:
+        random, bindings = Random(self._scenario.seed), list(self._scenario.conversations)
+        for number in range(_HOLDS):
+            await self._await_progress(number / _HOLDS, bindings)
+            binding = random.choice(bindings)
+            user = self._scenario.conversations[binding][self._started[binding] - 1].user
+            scopes = (f"tool:{random.choice(terms.GUARDED_TOOLS)}", f"agent:{binding}", f"label:user={user}")
+            await staff.hold(scopes[number % len(scopes)], terms.LEASE_SECONDS)
 
     async def _disturb_cluster(self) -> None:
         cluster, log, everyone = self._cluster, self.logs.driver, list(self._scenario.conversations)

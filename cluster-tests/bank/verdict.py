@@ -26,6 +26,7 @@ _REQUIRED = (
     "keys requested by two users",
     "events with a masked value",
 )
+_REQUIRED_OF_SERVED = ("claims", "held runs", "cancellations")
 _REQUIRED_OF_MIXED = ("pauses resumed after an upgrade", "keys requested by both versions")
 
 
@@ -49,6 +50,7 @@ def judge(logs: Logs) -> Verdict:
     violations = {name: found for name in names if (found := list(CHECKERS[name](logs)))}
     counts = _count(logs)
     required = (*_REQUIRED, *(_REQUIRED_OF_MIXED if start["mode"] == "mixed" else ()))
+    required += _REQUIRED_OF_SERVED if start.get("is_served") else ()
     gaps = [f"no {name}" for name in required if not counts[name]]
     jobs = {job["job"]: job for job in logs.driver.of("job")}
     paying = {jobs[payment["job"]]["binding"] for payment in logs.bank.of("payment") if payment["has_effect"]}
@@ -69,7 +71,7 @@ def _count(logs: Logs) -> Counter[str]:
         (statuses.get(first["job"]), first["clients"], second["clients"])
         for jobs in turns.values()
         for first, second in pairwise(jobs)
-        if second["kind"] == "resume"
+        if second["kind"] != "send"
     ]
     keyed = {call["payload"]["arguments"]["order"] for call in calls if call["payload"]["name"] in KEYED_TOOLS}
     reached = {(call["session"], call["payload"]["arguments"]["order"]) for call in calls}
@@ -97,6 +99,12 @@ def _count(logs: Logs) -> Counter[str]:
             "approvals withdrawn": sum(bool(approval.get("withdrawal")) for approval in logs.store.of("approval")),
             "unknown outcomes": sum(event["event"] == "tool_outcome_unknown" for event in events),
             "resumes after a crash": sum(status == "crashed" for status, _, _ in successions),
+            "claims": len(logs.store.of("claim")),
+            "hand-backs": sum("handed back" in result["text"] for result in driver.of("result")),
+            "held runs": sum(stop.get("held_runs", 0) for stop in driver.of("stop")),
+            "cancellations": sum(stop["last"] is None for stop in driver.of("stop")),
+            "retries of parked runs": sum(retry["status"] == "parked" for retry in driver.of("retry")),
+            "retries of failed runs": sum(retry["status"] == "failed" for retry in driver.of("retry")),
             "messages during a pause": sum(end["status"] == "interrupted" for end in driver.of("end")),
             "keys requested by two users": sum(len(some) > 1 for some in users.values()),
             "events with a masked value": sum("[masked]" in str(event) or "[email]" in str(event) for event in events),

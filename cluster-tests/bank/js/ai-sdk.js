@@ -6,6 +6,7 @@ import { resuming } from "statehouse-client/runs";
 import { MODEL, SUBAGENT } from "./shop.js";
 
 const LIMITS = { stopWhen: stepCountIs(50), maxRetries: 0 };
+const input = (job) => ({ messages: [...job.history, { role: "user", content: job.text }] });
 
 export function build({ binding, db, instructions, provider, tools: given, options, runOptions }) {
   const model = createOpenAI(provider).chat(MODEL);
@@ -18,7 +19,7 @@ export function build({ binding, db, instructions, provider, tools: given, optio
 
   async function invoke(job) {
     const agent = house.wrap({ session: job.session, model, tools: all, ...runOptions(job) });
-    const call = { ...agent, ...LIMITS, instructions, messages: [...job.history, { role: "user", content: job.text }] };
+    const call = { ...agent, ...LIMITS, instructions, ...input(job) };
     const result = job.stream ? await stream(call, job.stream === "aborted") : await generateText(call);
     if (result === undefined) {
       return ["aborted"];
@@ -27,7 +28,12 @@ export function build({ binding, db, instructions, provider, tools: given, optio
     return content.some(({ type }) => type === "tool-approval-request") ? ["paused"] : ["answered", text];
   }
 
-  return { house, handle: (job) => (job.kind === "resume" ? resuming(() => invoke(job)) : invoke(job)) };
+  const served = {
+    agent: { model, tools: all, instructions, ...LIMITS },
+    prepare: input,
+    outcome: ({ text }) => ["answered", text],
+  };
+  return { house, served, handle: (job) => (job.kind === "resume" ? resuming(() => invoke(job)) : invoke(job)) };
 }
 
 /** Reads a stream to its end, or aborts it at the first tool call and returns nothing. */

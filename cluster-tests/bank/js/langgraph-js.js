@@ -39,7 +39,8 @@ export function build({ binding, db, threadsNamespace, instructions, provider, t
     return outcome(states.find((state) => state.__interrupt__) ?? states.at(-1));
   }
 
-  return { house, handle: (job) => (job.kind === "resume" ? resume(agent, job.session).then(outcome) : send(job)) };
+  const served = { agent, prepare: (job) => ({ input: input(job.text) }), outcome };
+  return { house, served, handle: (job) => (job.kind === "resume" ? resume(agent, job.session).then(outcome) : send(job)) };
 }
 
 function outcome(state) {

@@ -15,9 +15,13 @@ export function build({ binding, db, threadsNamespace, instructions, provider, t
   const delegate = billing.asTool({ toolName: "delegate", toolDescription: SUBAGENT.description });
   const agent = new Agent({ name: "support", instructions, model, tools: [...tools, delegate] });
 
-  async function handle(job) {
+  function optionsOf(job) {
     const session = new StatehouseSession({ sessionId: job.session, client: db, namespace: threadsNamespace });
-    const common = { session, maxTurns: TURNS_MAX };
+    return { session, maxTurns: TURNS_MAX };
+  }
+
+  async function handle(job) {
+    const common = optionsOf(job);
     if (job.kind === "resume") {
       return outcome(await house.resume(agent, common));
     }
@@ -37,7 +41,7 @@ export function build({ binding, db, threadsNamespace, instructions, provider, t
     return outcome(result);
   }
 
-  return { house, handle };
+  return { house, handle, served: { agent, prepare: (job) => ({ ...optionsOf(job), input: job.text }), outcome } };
 }
 
 function outcome(result) {

@@ -23,7 +23,10 @@ export function shop(settings) {
     tools: tools(settings),
     options: recorderOptions(settings),
     /** Returns the options of a job's run, which the released clients do not have. */
-    runOptions: (job) => (isReleased ? undefined : { labels: { user: job.user }, ...(job.run_id && { runId: job.run_id }) }),
+    runOptions: (job) =>
+      isReleased
+        ? undefined
+        : { labels: { user: job.user }, context: { turn: job.turn }, ...(job.run_id && { runId: job.run_id }) },
   };
 }
 

@@ -17,7 +17,7 @@ const STATUSES = [
   [OutcomeUnknown, "unavailable"],
 ];
 
-/** Serves jobs until the process is signaled or the driver closes the connection. `build` returns `{ house, handle }`. */
+/** Serves jobs until the process is signaled or the driver closes the connection. `build` returns `{ house, handle, served }`. */
 export async function serve(build) {
   const settings = JSON.parse(process.argv[2]);
   const driver = connect({ host: "127.0.0.1", port: settings.driver_port, noDelay: true });
@@ -27,7 +27,21 @@ export async function serve(build) {
   report({ worker: settings.worker, pid: process.pid });
   watchStoreRequests();
   const support = build(shop(settings));
+  const [shutdown, acquired] = [new AbortController(), []];
+  /** Reports a run that `serve` has acquired, and resolves once the driver has described its job. */
+  const announce = ({ sessionId, labels, context }, job) => {
+    report({ type: "acquired", session: sessionId, labels, context });
+    return new Promise((resolve) => acquired.push((given) => resolve(Object.assign(job, given))));
+  };
+  const end = (job, [status, text = ""]) => {
+    // The driver gives a fault that has not struck to another job.
+    job.fault = null;
+    report({ type: "result", job: job.id, status, text });
+  };
+  const serving = settings.is_served && serveRuns(support, settings, shutdown.signal, announce, end);
   process.on("SIGTERM", async () => {
+    shutdown.abort();
+    await serving;
     await sleep(GRACE_MS);
     await support.house.flush().finally(() => process.exit(0));
   });
@@ -35,29 +49,55 @@ export async function serve(build) {
   createInterface({ input: driver }).on("line", async (line) => {
     const job = JSON.parse(line);
     job.announce = () => report({ type: "fault", job: job.id });
-    const [status, text = ""] = await jobs.run(job, () => run(support, job, settings));
-    // The driver gives a fault that has not struck to another job.
-    job.fault = null;
-    report({ type: "result", job: job.id, status, text });
+    if (job.kind === "served") {
+      acquired.shift()(job);
+    } else {
+      end(job, await jobs.run(job, () => run(support, job)).catch((error) => failure(error, job, settings)));
+    }
   });
 }
 
-async function run(support, job, settings) {
-  try {
-    if (job.kind === "ready") {
-      return ["answered", JSON.stringify(await support.house.ready())];
-    }
-    const outcome = await support.handle(job);
-    reach("answer");
-    return outcome;
-  } catch (error) {
-    const chain = [...causes(error)];
-    const status = STATUSES.find(([kind]) => chain.some((cause) => cause instanceof kind))?.[1] ?? "failed";
-    if (status === "failed") {
-      console.error(settings.namespace, job.id, error?.stack ?? error);
-    }
-    return [status, String(error)];
+/** Lets `serve` continue the runs. Each of its attempts is a job. */
+function serveRuns({ house, served }, settings, signal, announce, end) {
+  const attempts = new Map();
+  const name = (run) => JSON.stringify([run.sessionId, run.id, run.attempt]);
+  const finish = (run, outcome) => {
+    const job = attempts.get(name(run));
+    return attempts.delete(name(run)) && end(job, outcome(job));
+  };
+  return house.serve(served.agent, {
+    signal,
+    prepare(run) {
+      const job = {};
+      jobs.enterWith(job);
+      attempts.set(name(run), job);
+      return announce(run, job).then(served.prepare);
+    },
+    onResult(run, result) {
+      reach("answer");
+      finish(run, () => served.outcome(result));
+    },
+    onPause: (run) => finish(run, () => ["paused"]),
+    onError: (run, error) => finish(run, (job) => failure(error, job, settings)),
+  });
+}
+
+async function run(support, job) {
+  if (job.kind === "ready") {
+    return ["answered", JSON.stringify(await support.house.ready())];
   }
+  const outcome = await support.handle(job);
+  reach("answer");
+  return outcome;
+}
+
+function failure(error, job, settings) {
+  const chain = [...causes(error)];
+  const status = STATUSES.find(([kind]) => chain.some((cause) => cause instanceof kind))?.[1] ?? "failed";
+  if (status === "failed") {
+    console.error(settings.namespace, job.id, error?.stack ?? error);
+  }
+  return [status, String(error)];
 }
 
 function* causes(error) {

@@ -34,24 +34,30 @@ class Support:
             subagents.append(_as_tool("escalate", create_agent(model, tools)))
             create = create_agent
         saver = StatehouseSaver(shop.db, namespace=shop.threads_namespace)
-        self._agent = create(
+        self.agent = create(
             model, [*tools, *subagents], system_prompt=shop.instructions, middleware=[self.house], checkpointer=saver
         )
 
     async def handle(self, job: Job) -> Outcome:
         """Sends the job's message, or resumes its session."""
         state = await (self._ainvoke(job) if self._is_async else asyncio.to_thread(self._invoke, job))
-        if state is None:
-            return "aborted", ""
-        return ("paused", "") if state.get("__interrupt__") else ("answered", state["messages"][-1].text)
+        return ("aborted", "") if state is None else self.outcome(state)
+
+    def prepare(self, job: Job) -> dict[str, Any]:
+        """Returns the arguments for a served attempt. The recorded input may be masked or missing."""
+        return {"input": _input(job.text)}
+
+    def outcome(self, result: Any) -> Outcome:
+        """Describes the framework's result."""
+        return ("paused", "") if result.get("__interrupt__") else ("answered", result["messages"][-1].text)
 
     def _invoke(self, job: Job) -> Any:
         if job.is_resume:
-            return resume(self._agent, job.session)
+            return resume(self.agent, job.session)
         if not job.stream:
-            return self._agent.invoke(_input(job.text), self._config(job))
+            return self.agent.invoke(_input(job.text), self._config(job))
         states = []
-        for state in self._agent.stream(_input(job.text), self._config(job), stream_mode="values"):
+        for state in self.agent.stream(_input(job.text), self._config(job), stream_mode="values"):
             states.append(state)
             if job.stream == "aborted" and len(states) == _ABORT_AFTER_STATES:
                 return None
@@ -59,11 +65,11 @@ class Support:
 
     async def _ainvoke(self, job: Job) -> Any:
         if job.is_resume:
-            return await aresume(self._agent, job.session)
+            return await aresume(self.agent, job.session)
         if not job.stream:
-            return await self._agent.ainvoke(_input(job.text), self._config(job))
+            return await self.agent.ainvoke(_input(job.text), self._config(job))
         states = []
-        async for state in self._agent.astream(_input(job.text), self._config(job), stream_mode="values"):
+        async for state in self.agent.astream(_input(job.text), self._config(job), stream_mode="values"):
             states.append(state)
             if job.stream == "aborted" and len(states) == _ABORT_AFTER_STATES:
                 return None

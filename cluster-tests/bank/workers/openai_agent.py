@@ -24,25 +24,32 @@ class Support:
         self.house = StatehouseRunner(shop.db, shop.binding, **shop.recorder_options())
         billing = self.house.wrap(Agent(name="billing", model=model, tools=tools))
         delegate = billing.as_tool("delegate", "Hands a task to a subagent.")
-        self._agent = Agent(name="support", instructions=shop.instructions, model=model, tools=[*tools, delegate])
+        self.agent = Agent(name="support", instructions=shop.instructions, model=model, tools=[*tools, delegate])
 
     async def handle(self, job: Job) -> Outcome:
         """Sends the job's message, or resumes its session."""
-        session = StatehouseSession(job.session, self._threads, namespace=self._shop.threads_namespace)
-        options: dict[str, Any] = {"session": session, "max_turns": _TURNS_MAX}
+        options = self._options(job)
         if job.is_resume:
-            return _outcome(await self.house.resume(self._agent, **options))
+            return self.outcome(await self.house.resume(self.agent, **options))
         options |= {} if self._shop.is_released else {"statehouse": job.run_options}
         if not job.stream:
-            return _outcome(await self.house.run(self._agent, job.text, **options))
-        result = self.house.run_streamed(self._agent, job.text, **options)
+            return self.outcome(await self.house.run(self.agent, job.text, **options))
+        result = self.house.run_streamed(self.agent, job.text, **options)
         is_aborted = False
         async for event in result.stream_events():
             if job.stream == "aborted" and event.type == "run_item_stream_event":
                 is_aborted = True
                 result.cancel()
-        return ("aborted", "") if is_aborted else _outcome(result)
+        return ("aborted", "") if is_aborted else self.outcome(result)
 
+    def prepare(self, job: Job) -> dict[str, Any]:
+        """Returns the arguments for a served attempt. The recorded input may be masked or missing."""
+        return self._options(job) | {"input": job.text}
 
-def _outcome(result: RunResult | RunResultStreaming) -> Outcome:
-    return ("paused", "") if result.interruptions else ("answered", str(result.final_output))
+    def outcome(self, result: RunResult | RunResultStreaming) -> Outcome:
+        """Describes the framework's result."""
+        return ("paused", "") if result.interruptions else ("answered", str(result.final_output))
+
+    def _options(self, job: Job) -> dict[str, Any]:
+        session = StatehouseSession(job.session, self._threads, namespace=self._shop.threads_namespace)
+        return {"session": session, "max_turns": _TURNS_MAX}

@@ -40,7 +40,7 @@ class Support:
             """Hands a task to a subagent."""
             return str((await billing.run(task)).output)
 
-        self._agent: Agent[Any, Any] = Agent(
+        self.agent: Agent[Any, Any] = Agent(
             model, instructions=shop.instructions, tools=[*tools, delegate], capabilities=[self.house], **options
         )
 
@@ -55,11 +55,11 @@ class Support:
         if saved and not stored.deferred_tool_requests:
             # The answer has been saved. Resuming ends the run if its last worker has not.
             before = Conversation(messages=stored.messages[: saved[0]], conversation_id=job.session)
-            return _outcome(await self.house.resume(self._agent, before, user_prompt=job.text))
+            return self.outcome(await self.house.resume(self.agent, before, user_prompt=job.text))
         if saved:
-            result = await self.house.resume(self._agent, stored)
+            result = await self.house.resume(self.agent, stored)
         elif job.is_resume:
-            result = await self.house.resume(self._agent, stored, user_prompt=job.text)
+            result = await self.house.resume(self.agent, stored, user_prompt=job.text)
         else:
             try:
                 result = await self._send(job, stored)
@@ -71,7 +71,15 @@ class Support:
             ][-1]
             prompt.metadata = (prompt.metadata or {}) | {"turn": job.turn}
         await self._store.save(result)
-        return _outcome(result)
+        return self.outcome(result)
+
+    def prepare(self, job: Job) -> dict[str, Any]:
+        """Returns the arguments for a served attempt. The recorded input may be masked or missing."""
+        return {"user_prompt": job.text, "store": self._store}
+
+    def outcome(self, result: AgentRunResult[Any]) -> Outcome:
+        """Describes the framework's result."""
+        return ("paused", "") if isinstance(result.output, DeferredToolRequests) else ("answered", str(result.output))
 
     async def _send(self, job: Job, stored: Conversation) -> AgentRunResult[Any]:
         async def consume(context: Any, events: AsyncIterable[Any]) -> None:
@@ -81,8 +89,4 @@ class Support:
 
         metadata = None if self._is_released else {"statehouse": job.run_options}
         handler = consume if job.stream else None
-        return await self._agent.run(job.text, conversation=stored, metadata=metadata, event_stream_handler=handler)
-
-
-def _outcome(result: AgentRunResult[Any]) -> Outcome:
-    return ("paused", "") if isinstance(result.output, DeferredToolRequests) else ("answered", str(result.output))
+        return await self.agent.run(job.text, conversation=stored, metadata=metadata, event_stream_handler=handler)

@@ -26,11 +26,19 @@ MODEL = "gpt-4o"
 class Support(Protocol):
     """The agent of one binding. Each binding's module has a class of this name that takes a `Shop`."""
 
+    agent: Any
+
     @property
     def house(self) -> Recorder: ...
 
     async def handle(self, job: Job) -> Outcome:
         """Sends the job's message, or resumes its session."""
+
+    def prepare(self, job: Job) -> dict[str, Any]:
+        """Returns the arguments for a served attempt. The recorded input may be masked or missing."""
+
+    def outcome(self, result: Any) -> Outcome:
+        """Describes the framework's result."""
 
 
 class Declined(Exception):

@@ -23,7 +23,7 @@ class Job:
         self.turn: int = request["turn"]
         self.text: str = request["text"]
         self.stream: str | None = request["stream"]
-        self.run_options: Record = {"labels": {"user": request["user"]}}
+        self.run_options: Record = {"labels": {"user": request["user"]}, "context": {"turn": self.turn}}
         if request["run_id"]:
             self.run_options["run_id"] = request["run_id"]
         self._fault: Record | None = request["fault"]

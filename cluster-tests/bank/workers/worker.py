@@ -21,7 +21,8 @@ from statehouse.runs import GuardError, RunPaused
 from ..logs import Record
 from ..mutants import MUTANTS
 from ..terms import BINDINGS
-from .shop import Shop, Support
+from .serving import Serving
+from .shop import Outcome, Shop, Support
 from .steps import JOB, Job, watch_store_requests
 
 _GRACE_SECONDS = 0.2
@@ -52,7 +53,12 @@ class _Worker:
         module = importlib.import_module(f"{__package__}.{BINDINGS[self._settings['binding']].module}")
         support: Support = module.Support(Shop(self._settings))
 
+        serving = Serving(support, self._report, self._end)
+
         def start(request: Record) -> None:
+            if request["kind"] == "served":
+                serving.accept(Job(request, self._report))
+                return
             task = asyncio.create_task(self._run(support, request))
             self._tasks.add(task)
             task.add_done_callback(self._tasks.discard)
@@ -65,6 +71,8 @@ class _Worker:
 
         threading.Thread(target=receive, daemon=True).start()
         self._report({"type": "ready"})
+        if self._settings["is_served"]:
+            await serving.run(stop, is_blocking=self._settings["binding"] in ("langchain", "deepagents"))
         await stop.wait()
         await self._shut_down(support)
 
@@ -80,7 +88,7 @@ class _Worker:
         os._exit(0)
 
     async def _run(self, support: Support, request: Record) -> None:
-        result: tuple[str, str]
+        result: Outcome | BaseException
         job = None if request["kind"] == "ready" else Job(request, self._report)
         try:
             if job is None:
@@ -90,12 +98,23 @@ class _Worker:
                 result = await support.handle(job)
                 job.reach("answer")
         except Exception as error:
-            result = _status_of(error), f"{type(error).__name__}: {error}"
-            if result[0] == "failed":
-                print(self._settings["namespace"], request["id"], traceback.format_exc(-8), file=sys.stderr, flush=True)
+            result = error
         if job:
             job.disarm()
-        self._report({"type": "result", "job": request["id"], "status": result[0], "text": result[1]})
+        self._report_result(request["id"], result)
+
+    def _end(self, job: Job, result: Outcome | BaseException) -> None:
+        job.disarm()
+        self._report_result(job.id, result)
+
+    def _report_result(self, job: str, result: Outcome | BaseException) -> None:
+        status, text = (
+            result if isinstance(result, tuple) else (_status_of(result), f"{type(result).__name__}: {result}")
+        )
+        if isinstance(result, BaseException) and status == "failed":
+            trace = "".join(traceback.format_exception(result, limit=-8))
+            print(self._settings["namespace"], job, trace, file=sys.stderr, flush=True)
+        self._report({"type": "result", "job": job, "status": status, "text": text})
 
     def _report(self, message: dict[str, Any]) -> None:
         with self._sending:
