@@ -194,3 +194,14 @@ def test_a_rerun_follows_the_path_that_a_resumed_run_kept(db):
     converse()
     with Recording.fetch(db, "s").rerun() as run:
         assert (run.inputs, converse()) == (["hi"], HELLO)
+
+
+def test_a_successor_completes_a_run_that_the_overtaken_worker_has_answered(db):
+    frozen, other = (isolated(recorder(db, lease=0.3)) for _ in range(2))
+    taker = RunScope("s", other, mode="resume")
+    with RunScope("s", frozen):
+        model(frozen, HI, PLAN)
+        model(frozen, [*HI, PLAN, tool_message("c", "sent")], HELLO, during=lambda: (freeze(frozen), taker.acquire()))
+    # The framework finds the answer in its checkpoint, and so takes no step.
+    taker.release()
+    assert statuses(other) == ["completed"]

@@ -7,7 +7,16 @@ from contextvars import ContextVar
 import pytest
 
 from statehouse import Client, Unauthenticated, Unavailable
-from statehouse.runs import Guard, Recorder, RunHandedBack, RunNotRestorable, RunPaused, _loop, current_run
+from statehouse.runs import (
+    Guard,
+    Recorder,
+    RunCancelled,
+    RunHandedBack,
+    RunNotRestorable,
+    RunPaused,
+    _loop,
+    current_run,
+)
 from statehouse.runs.binding import ModelReply, ModelRequest, RunScope, ToolResult, text_part
 
 TENANT = ContextVar("tenant")
@@ -206,3 +215,12 @@ def test_a_caller_reconnects_from_a_sequence_number(house):
 
     pages = asyncio.run(asyncio.wait_for(rest(), 60))
     assert ([one.type for page in pages for one in page.events], pages[-1].text) == (["llm_response"], "hello")
+
+
+def test_a_run_that_is_cancelled_after_its_last_request_delivers_no_result(house):
+    house.leave_ready("s")
+
+    async def agent():
+        house.cancel("s", current_run().id)
+
+    assert [type(end) for end in house.serve_until(bool, agent)] == [RunCancelled]

@@ -99,8 +99,10 @@ class Attempt:
             SERVED.reset(token)
         if self._run.stop:
             raise self._run.stop
-        if not served.is_paused and self._run.is_unfinished():
-            raise served.lacks("input", "the agent had no state from which to continue")
+        if not served.is_paused:
+            await offload(self._run.require_owned)
+            if await offload(self._run.is_unfinished):
+                raise served.lacks("input", "the agent had no state from which to continue")
         return served.is_paused, result
 
     async def _emit(self, chunk: Any) -> None:

@@ -6,6 +6,7 @@ import secrets
 import threading
 import time
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Literal
 from weakref import WeakSet
@@ -222,6 +223,7 @@ class Run:
 
     def release(self, end: End, error: str | None = None) -> None:
         """Ends the attempt. This never raises: an unreachable cluster gets the release later, or the lease expires."""
+        is_unfinished = end == "completed" and not self.end and self.is_unfinished()
         with self._lock:
             if self.end:
                 return
@@ -229,7 +231,7 @@ class Run:
                 end, error = "ready", None
             elif self.pauses:
                 end, error = "paused", None
-            elif end == "completed" and self.is_unfinished():
+            elif is_unfinished:
                 end, error = "failed", "the agent had no state from which to continue; send the input again"
             self.end, may_own = end, self._may_own
         if may_own:
@@ -326,8 +328,21 @@ class Run:
         """Whether the attempt made no step although the run broke off in a turn, as after the loss of a checkpoint."""
         if self.last_step is not None or self.previous not in ("abandoned", "failed"):
             return False
-        log = self._journal().log
-        return any(log.events[key].run == self.info.id for key in log.open_turns.get((self.info.agent, None), ()))
+        journal = self._journal()
+        with journal.lock, suppress(StatehouseError, RuntimeError):
+            # An overtaken worker may have finished the turn since this attempt read the log.
+            journal.catch_up()
+        log = journal.log
+        plans = set(log.open_turns.get((self.info.agent, None), ())) - log.late
+        return any(log.events[key].run == self.info.id for key in plans)
+
+    def require_owned(self) -> None:
+        """Raises if the run was cancelled or taken over after its last fenced request."""
+        now = info_of(self.db.query("runs.get", {"session_id": self.info.session_id, "id": self.info.id}))
+        if now.status == "cancelled":
+            self.stop = _stopped(RunCancelled, self.info, "was cancelled")
+        if self.stop or now.status == "superseded" or now.attempt > self.info.attempt:
+            raise self.lost()
 
     def _send_release(self, end: str, error: str | None = None) -> None:
         request = {"session_id": self.info.session_id, **self.fence, "status": end}
