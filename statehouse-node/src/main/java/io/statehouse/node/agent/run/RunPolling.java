@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -97,6 +98,7 @@ public final class RunPolling {
         int limit = Defaults.limit(request.limit(), LIMIT_DEFAULT);
         List<RunInfo> offers = new ArrayList<>();
         long bytes = 0;
+        boolean hasLastAttempt = false;
         for (int from = 0; from < names.size(); from += RUNS_PER_QUERY) {
             List<String> batch = names.subList(from, Math.min(names.size(), from + RUNS_PER_QUERY));
             List<Examined> examined = call.query(
@@ -110,6 +112,14 @@ public final class RunPolling {
                 } else {
                     watchlist.keep(run.name, run.agent);
                 }
+                if (run.offer != null && RunViews.isLastAttempt(run.offer.crashes())) {
+                    // A worker gets one at a time, so a run that crashes it does not park its neighbors.
+                    boolean mustWait = hasLastAttempt || includesLastAttempt(call, excluded);
+                    hasLastAttempt = true;
+                    if (mustWait) {
+                        continue;
+                    }
+                }
                 if (run.offer != null) {
                     offers.add(run.offer);
                     bytes += JsonWriter.write(ContractCodec.encode(run.offer)).length();
@@ -122,10 +132,23 @@ public final class RunPolling {
         return offers;
     }
 
-    private static Examined examine(MethodCall call, StateView view, PollRuns request, String name) {
+    private static boolean includesLastAttempt(MethodCall call, Set<String> names) {
+        return call.query(
+                ReadPoint.HERE,
+                view -> names.stream()
+                        .map(name -> find(call, view, name))
+                        .filter(Objects::nonNull)
+                        .map(found -> new RunViews(call, view, found.sessionId()).crashes(found.run()))
+                        .anyMatch(RunViews::isLastAttempt));
+    }
+
+    private static UnfinishedRuns.@Nullable Indexed find(MethodCall call, StateView view, String name) {
         StoredEntry entry = view.find(call.agent(ReservedKeys.RUNS).key(name));
-        UnfinishedRuns.Indexed found =
-                entry == null ? null : UnfinishedRuns.find(call, view, new NamedEntry(name, entry));
+        return entry == null ? null : UnfinishedRuns.find(call, view, new NamedEntry(name, entry));
+    }
+
+    private static Examined examine(MethodCall call, StateView view, PollRuns request, String name) {
+        UnfinishedRuns.Indexed found = find(call, view, name);
         if (found == null) {
             return new Examined(name, null, List.of(), null);
         }

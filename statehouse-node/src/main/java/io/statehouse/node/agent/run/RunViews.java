@@ -85,6 +85,11 @@ final class RunViews {
         return run.crashes() + (hasCrashed(run) ? 1 : 0);
     }
 
+    /** Returns whether one more crash would park a run that has had this many. */
+    static boolean isLastAttempt(long crashes) {
+        return crashes >= CRASHES_MAX - 1;
+    }
+
     private boolean hasCrashed(StoredRun run) {
         return run.isAbandoned(call, view) && !LapsedLease.of(call, view, run).isInGrace();
     }

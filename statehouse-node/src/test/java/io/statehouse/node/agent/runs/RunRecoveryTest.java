@@ -106,6 +106,24 @@ class RunRecoveryTest extends RunFixture {
     }
 
     @Test
+    void workerGetsOneLastAttemptAtATime() {
+        Attempt poison = start("s1", "poison");
+        Attempt neighbor = start("s2", "neighbor");
+        pass(LEASE);
+        assertThat(poll()).hasSize(2);
+        serve(poison, "abandoned");
+        serve(neighbor, "abandoned");
+        pass(LEASE);
+        assertThat(poll()).hasSize(1);
+
+        serve(poison, "abandoned");
+        start("s3", "other").release("ready");
+
+        assertThat(poll("'exclude':[" + poison.ref() + "]")).containsExactly("other");
+        assertThat(poll()).containsExactlyInAnyOrder("neighbor", "other");
+    }
+
+    @Test
     void explicitResumeTakesAParkedRun() {
         parked("s");
 
