@@ -82,6 +82,15 @@ export class Fence {
     return found?.some((runs) => runs.length > 0) ?? false;
   }
 
+  /** Returns the session's last run if it was cancelled, which has kept its worker from writing its turn. */
+  async cancelledRun(sessionId: string): Promise<RunInfo | undefined> {
+    const last = await this.optional(async () => {
+      const cancelled = await this.recorder.runs(sessionId, { status: "cancelled" });
+      return cancelled.length > 0 ? (await this.recorder.runs(sessionId)).at(-1) : undefined;
+    });
+    return last?.status === "cancelled" && last.agent === this.recorder.agent ? last : undefined;
+  }
+
   private ownRun(): RunInfo | undefined {
     try {
       return this.scope.enter(currentRun);

@@ -5,6 +5,7 @@ import { type AgentInputItem, MemorySession, type Session } from "@openai/agents
 import type { Json, Statehouse } from "statehouse-client";
 import { cannotRestore, type Message, type Origin, type Part, type RunInfo, toJson } from "statehouse-client/runs";
 import { itemsOf, resultItem } from "./conversion.js";
+import { callsIn } from "./history.js";
 import { LOCATION, StatehouseSession } from "./session.js";
 
 type Items = AgentInputItem[];
@@ -64,8 +65,8 @@ export class Restorer {
 }
 
 /** Reverses `neutral` for texts, images and function calls. */
-function restore(messages: readonly Message[], fail: () => never): Items {
-  const names = new Map<unknown, string>();
+export function restore(messages: readonly Message[], fail: () => never, earlier: Items = []): Items {
+  const names = new Map<unknown, string>(callsIn(earlier).map(({ callId, name }) => [callId, name]));
   const inputOf = ({ type, modality, content, mime_type, uri }: Part): object => {
     if (type === "text") {
       return { type: "input_text", text: content };

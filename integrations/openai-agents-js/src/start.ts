@@ -8,8 +8,9 @@
 import { isDeepStrictEqual } from "node:util";
 import { type AgentInputItem, RunContext, RunState, type Session } from "@openai/agents";
 import { type Statehouse, Unavailable } from "statehouse-client";
-import { type AcquiredRun, type Recorder, type RunScope, RunSuperseded } from "statehouse-client/runs";
+import { type AcquiredRun, type Recorder, type RunInfo, type RunScope, RunSuperseded } from "statehouse-client/runs";
 import { type AnyAgent, findAgent } from "./agents.js";
+import { cancelledTurn } from "./cancelled.js";
 import { argumentsOf, itemsOf, type NativeResponse, neutral, resultItem } from "./conversion.js";
 import { type Fence, takeOver } from "./fence.js";
 import { callsIn, hasRole, isAnswered, splitLastTurn, trailingResults, unanswered, unfinishedStep } from "./history.js";
@@ -64,23 +65,28 @@ export class Starter {
 
   /** Starts a turn, unless the input repeats that of a run that can be continued. */
   async withInput(input: Input): Promise<Start> {
-    const { recorder, scope, slot, agent, session } = this.place;
+    const { recorder, scope, fence, slot, agent, session, sessionId } = this.place;
     const [tail, given] = [await this.items(TAIL_ITEMS), itemsOf(input)];
     // The SDK may store the input only at the end of the turn, so `resume` takes it from the recording if it can.
     const mustKeep = recorder.guards.size > 0 && !(typeof input === "string" && recorder.masked(input) === input);
     const isAtRest = (tail.length === 0 || isAnswered(tail)) && unanswered(given).length === 0;
+    const [isOrdinary, cancelled] = await Promise.all([
+      isAtRest && scope.options.runId === undefined && (mustKeep ? this.isDown() : this.hasUnfinishedRun().then((has) => !has)),
+      session && fence.cancelledRun(sessionId),
+    ]);
     // After an ordinary turn, the run starts in the commit of its first request.
-    if (isAtRest && scope.options.runId === undefined && (mustKeep ? await this.isDown() : !(await this.hasUnfinishedRun()))) {
+    if (isOrdinary && !cancelled) {
       return { agent, input, session };
     }
-    const items = await this.items();
-    const unwritten = unwrittenAfter(items, await this.stored());
+    const [written, stored] = [await this.items(), await this.stored()];
+    const items = cancelled ? [...written, ...(await this.unwritten(written, stored, cancelled))] : written;
+    const unwritten = unwrittenAfter(items, stored);
     const history = isSame(unwritten.slice(0, given.length), given) ? items : [...items, ...unwritten];
     await this.acquire(holds(items, given) ? splitLastTurn(items)[0] : [...history, ...given]);
     if (this.acquired?.previous !== undefined) {
       return this.continue(given, mustKeep);
     }
-    const superseded = unwrittenAfter(await this.items(), await this.stored());
+    const superseded = await this.unwritten(await this.items(), await this.stored(), cancelled);
     await (superseded.length > 0 ? session?.addItems(superseded) : undefined);
     await (mustKeep && this.acquired ? slot.save({ statehouse_run: this.acquired.run.id, input: given }) : slot.clear());
     return this.newTurn(input);
@@ -188,6 +194,12 @@ export class Starter {
     // After a handoff, only the agent that had the turn makes the request whose response was recorded.
     const name = (responses[at + 1] ?? responses[at])?.native.agent;
     return { agent: findAgent(this.place.agent, name), input: [], session: this.place.session };
+  }
+
+  /** Returns the steps of the previous run that the session lacks. */
+  private async unwritten(items: Items, stored: StoredState | undefined, cancelled: RunInfo | undefined): Promise<Items> {
+    const kept = unwrittenAfter(items, stored);
+    return cancelled ? [...kept, ...(await cancelledTurn(this.place.recorder, cancelled, [...items, ...kept]))] : kept;
   }
 
   private async newTurn(input: Input): Promise<Start> {

@@ -32,6 +32,7 @@ import type { Resume } from "./served-attempt.js";
 import type { Settings } from "./settings.js";
 import { ToolCall } from "./tool-call.js";
 import type { ToolRequest } from "./tool-request.js";
+import { unstoredTurn } from "./unstored-turn.js";
 
 const LEASE_MS = 15_000;
 const POLL_MS = 1000;
@@ -328,6 +329,11 @@ export class Recorder {
   /** For bindings: returns the results to insert for the calls in `messages` that have none. They do not change later. */
   danglingCalls(sessionId: string, messages: readonly Message[]): Promise<DanglingCall[]> {
     return danglingCalls(this.settings, sessionId, messages);
+  }
+
+  /** For bindings: returns the masked input, tool calls and results of an ended run that a stored conversation lacks. */
+  unstoredTurn(run: RunInfo, conversation: readonly Message[]): Promise<Message[]> {
+    return unstoredTurn(this.settings, run, conversation);
   }
 
   /** For bindings: returns whether another recorder uses the same namespace of the same cluster. */

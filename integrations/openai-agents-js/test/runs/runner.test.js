@@ -189,6 +189,47 @@ test("a message during a pause drops the state and answers the call", async () =
   assert.deepEqual(await desk.history(), ["user", ...STEP, "user", "assistant"]);
 });
 
+/** Returns a desk whose tool `stop` cancels the run that has made a refund. */
+async function cancellingDesk(guard = {}) {
+  const desk = await Desk.open(guard);
+  desk.agent.tools.push(toolOf("stop", () => desk.house.cancel("s", desk.run.id).then(() => "stopped")));
+  return desk;
+}
+
+for (const mode of ["awaited", "streamed", "resumed"]) {
+  test(`the next message sees the calls of a cancelled run that was ${mode}`, async () => {
+    const desk = await cancellingDesk({ approval: mode === "resumed" });
+    await desk.say("hi");
+    const said = desk.say("refund A then stop it", { stream: mode === "streamed" });
+    const ended = mode === "resumed" ? said.then(() => desk.approve()).then(() => desk.resume()) : said;
+    await assert.rejects(ended, { name: "RunCancelled" });
+    await desk.redeploy({});
+    await desk.say("news?");
+    assert.equal(desk.requests.at(-1)[4]?.text, "refunded A");
+    await desk.say("thanks");
+    const turn = ["user", "assistant"];
+    assert.deepEqual([await desk.history(), desk.paid], [[...turn, "user", ...STEP, ...STEP, ...turn, ...turn], ["A"]]);
+  });
+}
+
+test("repeating the message of a cancelled run starts another turn", async () => {
+  const desk = await cancellingDesk({ key: ({ order }) => order });
+  await assert.rejects(desk.say("refund A then stop it"), { name: "RunCancelled" });
+  desk.agent.tools[1] = toolOf("stop", () => "ignored");
+  await desk.say("refund A then stop it");
+  const turn = ["user", ...STEP, ...STEP];
+  assert.deepEqual([await desk.history(), desk.paid], [[...turn, ...turn, "assistant"], ["A"]]);
+});
+
+test("a cancelled run is not added to a history that has changed", async () => {
+  const desk = await cancellingDesk();
+  await desk.say("hi");
+  await assert.rejects(desk.say("refund A then stop it"), { name: "RunCancelled" });
+  await desk.session.clearSession();
+  await desk.say("news?");
+  assert.deepEqual(await desk.history(), ["user", "assistant"]);
+});
+
 test("a state cannot continue a superseded run", async () => {
   const desk = await Desk.open({ approval: true });
   const { state } = (await desk.say("refund A")).result;

@@ -1,0 +1,20 @@
+/** Recovers the turn of a cancelled run, so that the model knows which of its calls took effect. */
+
+import type { AgentInputItem } from "@openai/agents";
+import { cannotRestore, type Message, type Recorder, type RunInfo, textPart } from "statehouse-client/runs";
+import { neutral } from "./conversion.js";
+import { restore } from "./serve.js";
+
+const KEPT_PARTS = new Set<unknown>(["text", "tool_call", "tool_call_response"]);
+
+/** Returns the items of a cancelled run that belong after `items`. They come from the recording, since its worker may be dead. */
+export async function cancelledTurn(recorder: Recorder, run: RunInfo, items: AgentInputItem[]): Promise<AgentInputItem[]> {
+  const messages = await recorder.unstoredTurn(run, neutral(items));
+  return restore(messages.map(textsAndCalls), () => cannotRestore(run, "turn"), items);
+}
+
+/** A provider could reject masked attachments or reasoning in every later request. */
+function textsAndCalls({ role, parts }: Message): Message {
+  const omitted = role === "assistant" ? [] : [textPart("[attachment omitted]")];
+  return { role, parts: parts.flatMap((part) => (KEPT_PARTS.has(part.type) ? [part] : omitted)) };
+}
