@@ -95,6 +95,8 @@ class Scenario:
         elif "model" in step or "tool" in step:
             with self.scope.active() if self.scope else resuming() if step.get("resuming") else nullcontext():
                 (self.model if "model" in step else self.tool)(house, step)
+        elif "cancel" in step:
+            house.cancel(self.session, house.runs(self.session)[0].id)
         elif "decide" in step:
             approvals = self.db.approvals("")
             decide = approvals.approve if step["decide"] == "approved" else approvals.refuse

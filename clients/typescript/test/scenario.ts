@@ -115,6 +115,8 @@ export class Scenario {
       const take = async (): Promise<void> =>
         step.tool ? this.toolStep(house, step) : assert.equal(await modelStep(house, session, step), step.expect);
       await (scope ? scope.enter(take) : step.resuming ? resuming(take) : take());
+    } else if ("cancel" in step) {
+      await house.cancel(session, (await house.runs(session))[0]?.id ?? "");
     } else if (step.decide) {
       const approvals = db.approvals("");
       const decide = step.decide === "approved" ? "approve" : "refuse";

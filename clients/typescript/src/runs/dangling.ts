@@ -12,6 +12,9 @@ const WAITED =
   "Not executed: the user sent another message while this call waited for approval. Call the tool again if it is still needed.";
 const UNKNOWN = "The outcome of this call is unknown. It may have taken effect.";
 const NOT_STARTED = "Not executed: the run was interrupted.";
+const CANCELLED = "Not executed: its run was cancelled.";
+/** The reason with which the server withdraws the approvals of a cancelled run. */
+const CANCEL_REASON = "its run was cancelled";
 
 /** A tool call without a result, and the result that the model must see for it. */
 export interface DanglingCall {
@@ -47,7 +50,7 @@ export async function danglingCalls(
     const [planner, other] = log.plannersOf(id);
     const plan = plans.at(-1 - later.length) ?? plans[0] ?? (other ? undefined : planner);
     const wasSent = (content: unknown): boolean => log.hasMessage(maskMessage(settings.masked, toolMessage(id, content)), plan);
-    const earlier = [WAITED, UNKNOWN, NOT_STARTED].find(wasSent);
+    const earlier = [WAITED, UNKNOWN, NOT_STARTED, CANCELLED].find(wasSent);
     const result = earlier === undefined ? outcome(log, plan, id) : ({ content: earlier, status: "error" } as const);
     // Version 0.2 sent such a call without a result, and a rerun must repeat its request.
     return rerun === undefined || wasSent(result.content) ? { index, id, name, result } : [];
@@ -81,6 +84,9 @@ function outcome(log: Log, plan: RunEvent | undefined, id: string): ToolResult {
   const result = events.find(({ type }) => type === "tool_result");
   if (result !== undefined) {
     return resultOf(result);
+  }
+  if (events.some(({ payload }) => payload.status === "withdrawn" && payload.reason === CANCEL_REASON)) {
+    return { content: events.some(({ type }) => type === "tool_outcome_unknown") ? UNKNOWN : CANCELLED, status: "error" };
   }
   const last = events.at(-1);
   const hasWaited =

@@ -14,6 +14,9 @@ WITHDRAWN = (
 )
 UNKNOWN = "The outcome of this call is unknown. It may have taken effect."
 INTERRUPTED = "Not executed: the run was interrupted."
+CANCELLED = "Not executed: its run was cancelled."
+_CANCEL_REASON = "its run was cancelled"
+"""The reason with which the server withdraws the approvals of a cancelled run."""
 
 
 @dataclass(frozen=True)
@@ -69,7 +72,7 @@ def step_of_call(log: Log, call: Dangling, masked: Callable[[Any], Any]) -> str 
 def settled_result(log: Log, call: Dangling, step: str | None, masked: Callable[[Any], Any]) -> ToolResult | None:
     """Returns the text that an earlier request had for the call, so that the history stays the same, or its result."""
     plan = log.plan_of(step, call.part["id"]) if step else None
-    for text in (WITHDRAWN, UNKNOWN, INTERRUPTED):
+    for text in (WITHDRAWN, UNKNOWN, INTERRUPTED, CANCELLED):
         carrier = log.events.get(log.carriers.get(digest(masked(tool_message(call.part["id"], text))), ""))
         if carrier and (plan is None or carrier.position > plan.position):
             return ToolResult(text, "error")
@@ -82,6 +85,8 @@ def explanation(log: Log, step: str | None) -> ToolResult:
     if step and f"{step}/called" not in log.events:
         return ToolResult(INTERRUPTED, "error")
     events = [one for key, one in log.events.items() if key.startswith(f"{step}/")]
+    if any(one.payload.get("status") == "withdrawn" and one.payload.get("reason") == _CANCEL_REASON for one in events):
+        return ToolResult(UNKNOWN if any(one.type == "tool_outcome_unknown" for one in events) else CANCELLED, "error")
     may_have_run = any(
         one.type in ("error", "tool_outcome_unknown") or one.payload.get("status") == "approved" for one in events
     )

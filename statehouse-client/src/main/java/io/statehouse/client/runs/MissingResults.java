@@ -10,6 +10,10 @@ final class MissingResults {
                     + " Call the tool again if it is still needed.";
     private static final String UNKNOWN = "The outcome of this call is unknown. It may have taken effect.";
     private static final String INTERRUPTED = "Not executed: the run was interrupted.";
+    private static final String CANCELLED = "Not executed: its run was cancelled.";
+
+    /** The reason with which the server withdraws the approvals of a cancelled run. */
+    private static final String CANCEL_REASON = "its run was cancelled";
 
     private MissingResults() {}
 
@@ -33,19 +37,26 @@ final class MissingResults {
                 .orElse(steps.get(0));
         RunEvent result = log.get(step + "/result");
         return result == null
-                ? Json.of(hasWaited(log, step) ? WAITED : UNKNOWN)
+                ? Json.of(explanation(log, step))
                 : result.result().content();
     }
 
-    /** Returns whether a call has requested an approval and was never claimed. */
-    private static boolean hasWaited(RunLog log, String step) {
+    /** Says that a call was not executed only if it has requested an approval and was never claimed. */
+    private static String explanation(RunLog log, String step) {
         List<RunEvent> events =
                 log.ofType(RunEvent.APPROVAL_REQUESTED, RunEvent.APPROVAL_DECIDED, RunEvent.OUTCOME_UNKNOWN).stream()
                         .filter(event -> event.step().equals(step))
                         .toList();
-        return !events.isEmpty()
-                && events.stream()
-                        .noneMatch(event -> event.type.equals(RunEvent.OUTCOME_UNKNOWN)
-                                || event.text("status").equals("approved"));
+        if (events.isEmpty() || events.stream().anyMatch(event -> event.type.equals(RunEvent.OUTCOME_UNKNOWN))) {
+            return UNKNOWN;
+        }
+        if (events.stream().anyMatch(MissingResults::isCancellation)) {
+            return CANCELLED;
+        }
+        return events.stream().anyMatch(event -> event.text("status").equals("approved")) ? UNKNOWN : WAITED;
+    }
+
+    private static boolean isCancellation(RunEvent event) {
+        return event.text("status").equals("withdrawn") && event.text("reason").equals(CANCEL_REASON);
     }
 }

@@ -146,6 +146,8 @@ final class Scenario implements AutoCloseable {
             assertThat(model(run(step, recorder), step)).as(step.toString()).isEqualTo(Trees.text(step, "expect"));
         } else if (step.has("tool")) {
             tool(run(step, recorder), step);
+        } else if (step.has("cancel")) {
+            var unused = recorder.cancel(session, recorder.runs(session).get(0).id(), "test");
         } else if (step.has("decide")) {
             var approvals = db.agentLayer().approvals("ada");
             Approval shown = approvals.get(pauseId);
