@@ -65,7 +65,7 @@ def _run_seeds(options: argparse.Namespace) -> Iterator[tuple[str, Verdict]]:
             for seed in options.seeds:
                 scenario = generate(seed, options.clients, bindings, options.conversations, options.faults)
                 home = directory / "-".join(
-                    filter(None, (mutant or options.clients, is_served and "served", str(seed)))
+                    filter(None, (mutant or options.clients, "served" if is_served else "", str(seed)))
                 )
                 home.mkdir(exist_ok=True)
                 began, trial = time.monotonic(), Trial(scenario, cluster, launchers, mutant, is_served)

@@ -80,8 +80,10 @@ class Store:
         async for commit in self.db.replay("@tools"):
             for record in (one.value for one in commit.operations if isinstance(one.value, dict)):
                 if record.get("status") == "running":
-                    run = (record.get("guard") or {}).get("run")
-                    log.add("claim", commit=commit.commit_ts, run=run, tool=record["tool"], session=record["session"])
+                    run_id = (record.get("guard") or {}).get("run")
+                    log.add(
+                        "claim", commit=commit.commit_ts, run=run_id, tool=record["tool"], session=record["session"]
+                    )
 
     async def _list(self, method: str, member: str, **params: Any) -> list[Record]:
         found: list[Record] = []
