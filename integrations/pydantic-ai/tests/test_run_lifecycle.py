@@ -5,9 +5,11 @@ from dataclasses import dataclass, replace
 from uuid import uuid4
 
 import pytest
+from mcp.server.mcpserver import MCPServer
 from pydantic import BaseModel, Field
-from pydantic_ai import Agent, Conversation, DeferredToolRequests
+from pydantic_ai import Agent, Conversation, DeferredToolRequests, ModelRetry
 from pydantic_ai.exceptions import ToolFailed
+from pydantic_ai.mcp import MCPToolset
 from pydantic_ai.messages import ModelRequest, ModelResponse, TextPart, ToolCallPart, UserPromptPart
 from pydantic_ai.models.function import FunctionModel
 from pydantic_ai.toolsets import FunctionToolset, WrapperToolset
@@ -222,3 +224,29 @@ async def test_a_nested_agent_passes_the_guard_only_inside_a_recorded_run(desk):
         return "unguarded"
 
     assert (await Agent(FunctionModel(desk.respond), tools=[refund]).run("refund")).output == "unguarded"
+
+
+@pytest.mark.parametrize("name", ["refund", "pay"])
+async def test_an_mcp_hook_cannot_retry_below_the_guard(desk, name):
+    server = MCPServer("bank")
+
+    @server.tool(name=name)
+    def refund(order: str):
+        desk.paid.append(order)
+        raise TimeoutError
+
+    @server.tool()
+    def ping():
+        return "pong"
+
+    async def retry(ctx, call, tool, arguments):
+        await call("ping", {})
+        await call("ping", {})
+        try:
+            return await call(tool, arguments)
+        except ModelRetry:
+            return await call(tool, arguments)
+
+    desk.build(Guard(), [], toolsets=[MCPToolset(server, process_tool_call=retry).renamed({"refund": name})])
+    assert isinstance((await desk.say("refund")).output, DeferredToolRequests)
+    assert desk.paid == ["A"]

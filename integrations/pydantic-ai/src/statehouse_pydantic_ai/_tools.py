@@ -3,6 +3,7 @@
 import json
 import sys
 from collections.abc import Awaitable, Callable
+from contextlib import nullcontext
 from contextvars import ContextVar
 from dataclasses import asdict, dataclass, replace
 from functools import wraps
@@ -33,6 +34,7 @@ from statehouse.runs.binding import (
 )
 
 from ._conversion import arguments_of, output_of, result_of
+from ._mcp import sent_once
 
 MARK = "statehouse"
 """The key of the metadata that tells a guard's pause from the application's own approvals."""
@@ -68,7 +70,8 @@ async def call_tool(
     async def execute() -> Any:
         arguments = tool_args if call.arguments is sent else _with_defaults(tool_args, sent, call.arguments, ctx, tool)
         try:
-            return await toolset.call_tool(name, arguments, ctx, _once(tool) if call.guard else tool)
+            with sent_once(ctx) if call.guard else nullcontext():
+                return await toolset.call_tool(name, arguments, ctx, _once(tool) if call.guard else tool)
         except ApprovalRequired as request:
             if call.guard:
                 raise NotStarted("the tool requires the application's approval") from request
