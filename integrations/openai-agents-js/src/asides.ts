@@ -15,7 +15,8 @@ import {
 } from "@openai/agents";
 import { type AsideCall, asideCall, isInsideRun } from "statehouse-client/runs";
 import { activeRun } from "./active.js";
-import { insideModel, respond, stream } from "./calls.js";
+import { respond, stream } from "./calls.js";
+import { insideModel } from "./client-retries.js";
 import { requestOf } from "./conversion.js";
 import { isRecordedModel, nameOf } from "./models.js";
 

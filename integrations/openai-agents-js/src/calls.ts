@@ -1,8 +1,8 @@
 /** Passes one call of a model through its recording. */
 
-import { AsyncLocalStorage } from "node:async_hooks";
 import type { Model, ModelRequest, ModelResponse, StreamEvent } from "@openai/agents";
 import { type ModelStep, replyOrPlaceholder } from "statehouse-client/runs";
+import { followClientRetries, insideModel } from "./client-retries.js";
 import { replyOf, responseOf } from "./conversion.js";
 import { Meter } from "./usage.js";
 
@@ -14,13 +14,13 @@ export interface Call {
   readonly agent?: string | undefined;
 }
 
-/** Set inside a model's own code, while its call is being recorded. */
-export const insideModel = new AsyncLocalStorage<true>();
-
 export function respond({ step, model, request, agent }: Call, send: Model["getResponse"]): Promise<ModelResponse> {
   const meter = new Meter(model, request);
   return step.run(
-    () => insideModel.run(true, async () => send.call(model, await meter.watched())),
+    async () => {
+      await followClientRetries();
+      return insideModel.run({ step }, async () => send.call(model, await meter.watched()));
+    },
     (response) => ({ ...replyOf({ output: response.output, id: response.responseId, agent }), ...meter.bill(response) }),
     responseOf,
     (error) => meter.failed(error),
@@ -37,9 +37,10 @@ export async function* stream(
   }
   const meter = new Meter(model, request);
   const source = (async function* () {
+    await followClientRetries();
     yield* send.call(model, await meter.watched());
   })();
-  const read = () => insideModel.run(true, () => source.next());
+  const read = () => insideModel.run({ step }, () => source.next());
   let failure: unknown = new Error("the stream ended without a completed response");
   try {
     for (let next = await read(); !next.done; next = await read()) {
