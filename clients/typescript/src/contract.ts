@@ -19,6 +19,7 @@ export const PAUSES = "@pauses";
 export const RESULT_NOT_STORED = "result not stored: ";
 export const RESULT_REFERENCE = "@result";
 export const RUNS = "@runs";
+export const RUN_REVIEW = "@run-review";
 export const SESSION = "@events:";
 export const SESSION_CATALOG = "@event-sessions";
 export const SESSION_EVENTS = "events";
@@ -1094,6 +1095,121 @@ export type CancelledRun = {
   readonly in_flight: Array<CallInFlight>;
 };
 
+/** Reads up to `limit` calls (default 1,000) after a cursor, by day and then in commit order. */
+export type ExportCalls = {
+  readonly cursor?: string | undefined;
+  readonly since?: string | undefined;
+  readonly until?: string | undefined;
+  readonly include_text?: boolean | undefined;
+  readonly limit?: number | undefined;
+};
+
+/** The kind of an exported call. */
+export type CallKind = "model" | "tool";
+
+/** A model or tool call, identified by its session and the sequence number of its last event. With `include_text`, `input` is the run's user message or the tool's arguments, and `output` the response, result or error. */
+export type ExportedCall = {
+  readonly day: string;
+  readonly time: string;
+  readonly session_id: string;
+  readonly sequence: number;
+  readonly run_id: string | null;
+  readonly agent: string | null;
+  readonly kind: CallKind;
+  readonly model: string | null;
+  readonly tool: string | null;
+  readonly status: string;
+  readonly tokens_in: number;
+  readonly tokens_out: number;
+  readonly cost_usd: number;
+  readonly cost_basis: string | null;
+  readonly duration_ms: number | null;
+  readonly trace_id: string | null;
+  readonly user: string | null;
+  readonly labels: Record<string, string>;
+  readonly input?: string;
+  readonly output?: string;
+};
+
+/** A page of calls, which may be empty before it is `done`. Keep the last cursor for the next export. */
+export type ExportedCalls = {
+  readonly calls: Array<ExportedCall>;
+  readonly cursor: string;
+  readonly done: boolean;
+};
+
+/** Matches a run that has a score with this name, within these inclusive bounds. */
+export type ScoreFilter = {
+  readonly name?: string | undefined;
+  readonly min?: number | JsonText | undefined;
+  readonly max?: number | JsonText | undefined;
+};
+
+/** The order of found runs: the newest, the most expensive or the slowest first. */
+export type RunOrder = "time" | "cost" | "duration";
+
+/** Finds up to `limit` runs (default 50) that match all filters. `text` searches messages, ignoring case. */
+export type FindRuns = {
+  readonly since?: string | undefined;
+  readonly until?: string | undefined;
+  readonly agent?: string | undefined;
+  readonly labels?: Record<string, string> | undefined;
+  readonly status?: RunStatus | undefined;
+  readonly tool?: string | undefined;
+  readonly score?: ScoreFilter | undefined;
+  readonly text?: string | undefined;
+  readonly sort?: RunOrder | undefined;
+  readonly limit?: number | undefined;
+  readonly cursor?: string | undefined;
+};
+
+/** A score of a run. */
+export type RunScore = {
+  readonly name: string;
+  readonly value: number;
+  readonly comment: string | null;
+  readonly author: string | null;
+};
+
+/** The first event of a run that contains the text, and the text around the match. */
+export type MessageMatch = {
+  readonly sequence: number;
+  readonly excerpt: string;
+};
+
+/** A run with its sums. `duration_ms` excludes pauses. Its events begin at or after `first_sequence`, and `input` is the start of its user message. */
+export type FoundRun = {
+  readonly session_id: string;
+  readonly id: string;
+  readonly agent: string;
+  readonly status: RunStatus;
+  readonly labels: Record<string, string>;
+  readonly started_at: string;
+  readonly duration_ms: number;
+  readonly model_calls: number;
+  readonly tool_calls: number;
+  readonly errors: number;
+  readonly tokens_in: number;
+  readonly tokens_out: number;
+  readonly cost_usd: number;
+  readonly estimated_calls: number;
+  readonly unpriced_calls: number;
+  readonly tools: Array<string>;
+  readonly scores: Array<RunScore>;
+  readonly first_sequence: number;
+  readonly input: string | null;
+  readonly match?: MessageMatch;
+};
+
+/** A page of runs, which may be empty before `cursor` is null. The search has examined `scanned` of at most `total` runs so far. With `is_partial`, there were too many running or abandoned runs to sort them all. */
+export type FoundRuns = {
+  readonly runs: Array<FoundRun>;
+  readonly cursor: string | null;
+  readonly scanned: number;
+  readonly total: number;
+  readonly is_partial: boolean;
+};
+
 /** Waits until a run has events after the sequence number `after`, leaves the given `status`, or ends. */
 export type FollowRun = {
   readonly session_id: string;
@@ -1183,6 +1299,84 @@ export type RunRelease = {
 export type RetryRun = {
   readonly session_id: string;
   readonly id: string;
+};
+
+/** Scores a run, by default the session's latest. It replaces the score with the same name and author. `author` defaults to the name of the caller's token. */
+export type ScoreRun = {
+  readonly session_id: string;
+  readonly run_id?: string | undefined;
+  readonly name: string;
+  readonly value: number | JsonText;
+  readonly comment?: string | undefined;
+  readonly author?: string | undefined;
+};
+
+/** The sequence number of a score's event. `run_id` is null if the session has no runs. */
+export type ScoredRun = {
+  readonly session_id: string;
+  readonly run_id: string | null;
+  readonly sequence: number;
+};
+
+/** The grouping of daily totals. */
+export type RunGrouping = "agent" | "model" | "tool" | "label";
+
+/** Reads daily totals, and those of the top `limit` groups (default 10). `label` names the label to group by. */
+export type GetRunTotals = {
+  readonly since?: string | undefined;
+  readonly until?: string | undefined;
+  readonly by?: RunGrouping | undefined;
+  readonly label?: string | undefined;
+  readonly limit?: number | undefined;
+};
+
+/** Exact sums. `errors` counts failed calls. The percentiles are within 10% or 1 ms; they describe completed and failed runs, or the calls of a model or tool. */
+export type RunSums = {
+  readonly runs: number;
+  readonly failed_runs: number;
+  readonly model_calls: number;
+  readonly tool_calls: number;
+  readonly errors: number;
+  readonly tokens_in: number;
+  readonly tokens_out: number;
+  readonly cost_usd: number;
+  readonly estimated_calls: number;
+  readonly unpriced_calls: number;
+  readonly p50_ms: number | null;
+  readonly p95_ms: number | null;
+};
+
+/** The sums of one day. */
+export type DaySums = {
+  readonly day: string;
+  readonly sums: RunSums;
+};
+
+/** The sums of one group, and of the days on which it was active. */
+export type GroupSums = {
+  readonly name: string;
+  readonly sums: RunSums;
+  readonly days: Array<DaySums>;
+};
+
+/** Budgeted model calls that are in flight or were cut off by a crash, and their reservations. No sum includes them. */
+export type UnsettledCalls = {
+  readonly calls: number;
+  readonly reserved_usd: number;
+};
+
+/** The totals of a period, and of each of its days. Groups are sorted by cost, then by calls; `other` is the rest of the total. `labels` lists label names. With `is_partial`, some groups were not examined or did not fit, and count in `other`. */
+export type RunTotals = {
+  readonly since: string;
+  readonly until: string;
+  readonly sums: RunSums;
+  readonly days: Array<DaySums>;
+  readonly groups: Array<GroupSums>;
+  readonly other: GroupSums | null;
+  readonly group_count: number;
+  readonly labels: Array<string>;
+  readonly unsettled: UnsettledCalls;
+  readonly is_partial: boolean;
 };
 
 /** The kind of owner of a document. */
@@ -1412,10 +1606,13 @@ export interface Reads {
   "holds.list": [ListHolds, HoldList];
   "lease.get": [GetLease, LeaseInfo];
   "runs.attention": [GetAttention, AttentionSummary];
+  "runs.export": [ExportCalls, ExportedCalls];
+  "runs.find": [FindRuns, FoundRuns];
   "runs.follow": [FollowRun, RunProgress];
   "runs.get": [GetRun, RunInfo];
   "runs.list": [ListRuns, RunPage];
   "runs.poll": [PollRuns, OfferedRuns];
+  "runs.totals": [GetRunTotals, RunTotals];
   "state.fetch": [FetchDocument, FetchedDocument];
   "tools.get": [GetTool, ToolInfo];
   "tools.list": [ListTools, ToolPage];
@@ -1454,6 +1651,7 @@ export interface Writes {
   "runs.heartbeat": [RenewWorker, null];
   "runs.release": [ReleaseRun, RunRelease];
   "runs.retry": [RetryRun, RunInfo];
+  "runs.score": [ScoreRun, ScoredRun];
   "state.load": [LoadDocument, DocumentInfo];
   "state.remove": [DocumentRef, null];
   "state.update": [UpdateDocument, DocumentInfo];

@@ -30,6 +30,7 @@ PAUSES: Final = "@pauses"
 RESULT_NOT_STORED: Final = "result not stored: "
 RESULT_REFERENCE: Final = "@result"
 RUNS: Final = "@runs"
+RUN_REVIEW: Final = "@run-review"
 SESSION: Final = "@events:"
 SESSION_CATALOG: Final = "@event-sessions"
 SESSION_EVENTS: Final = "events"
@@ -999,6 +1000,112 @@ class CancelledRun(TypedDict):
     commit_ts: int | None
     in_flight: list[CallInFlight]
 
+class ExportCalls(TypedDict):
+    """Reads up to `limit` calls (default 1,000) after a cursor, by day and then in commit order."""
+    cursor: NotRequired[str | None]
+    since: NotRequired[str | None]
+    until: NotRequired[str | None]
+    include_text: NotRequired[bool | None]
+    limit: NotRequired[int | None]
+
+CallKind = Literal["model", "tool"]
+"""The kind of an exported call."""
+
+class ExportedCall(TypedDict):
+    """A model or tool call, identified by its session and the sequence number of its last event. With `include_text`, `input` is the run's user message or the tool's arguments, and `output` the response, result or error."""
+    day: str
+    time: str
+    session_id: str
+    sequence: int
+    run_id: str | None
+    agent: str | None
+    kind: CallKind
+    model: str | None
+    tool: str | None
+    status: str
+    tokens_in: int
+    tokens_out: int
+    cost_usd: Decimal | float
+    cost_basis: str | None
+    duration_ms: int | None
+    trace_id: str | None
+    user: str | None
+    labels: dict[str, str]
+    input: NotRequired[str]
+    output: NotRequired[str]
+
+class ExportedCalls(TypedDict):
+    """A page of calls, which may be empty before it is `done`. Keep the last cursor for the next export."""
+    calls: list[ExportedCall]
+    cursor: str
+    done: bool
+
+class ScoreFilter(TypedDict):
+    """Matches a run that has a score with this name, within these inclusive bounds."""
+    name: NotRequired[str | None]
+    min: NotRequired[Decimal | float | None]
+    max: NotRequired[Decimal | float | None]
+
+RunOrder = Literal["time", "cost", "duration"]
+"""The order of found runs: the newest, the most expensive or the slowest first."""
+
+class FindRuns(TypedDict):
+    """Finds up to `limit` runs (default 50) that match all filters. `text` searches messages, ignoring case."""
+    since: NotRequired[str | None]
+    until: NotRequired[str | None]
+    agent: NotRequired[str | None]
+    labels: NotRequired[Mapping[str, str] | None]
+    status: NotRequired[RunStatus | None]
+    tool: NotRequired[str | None]
+    score: NotRequired[ScoreFilter | None]
+    text: NotRequired[str | None]
+    sort: NotRequired[RunOrder | None]
+    limit: NotRequired[int | None]
+    cursor: NotRequired[str | None]
+
+class RunScore(TypedDict):
+    """A score of a run."""
+    name: str
+    value: Decimal | float
+    comment: str | None
+    author: str | None
+
+class MessageMatch(TypedDict):
+    """The first event of a run that contains the text, and the text around the match."""
+    sequence: int
+    excerpt: str
+
+class FoundRun(TypedDict):
+    """A run with its sums. `duration_ms` excludes pauses. Its events begin at or after `first_sequence`, and `input` is the start of its user message."""
+    session_id: str
+    id: str
+    agent: str
+    status: RunStatus
+    labels: dict[str, str]
+    started_at: str
+    duration_ms: int
+    model_calls: int
+    tool_calls: int
+    errors: int
+    tokens_in: int
+    tokens_out: int
+    cost_usd: Decimal | float
+    estimated_calls: int
+    unpriced_calls: int
+    tools: list[str]
+    scores: list[RunScore]
+    first_sequence: int
+    input: str | None
+    match: NotRequired[MessageMatch]
+
+class FoundRuns(TypedDict):
+    """A page of runs, which may be empty before `cursor` is null. The search has examined `scanned` of at most `total` runs so far. With `is_partial`, there were too many running or abandoned runs to sort them all."""
+    runs: list[FoundRun]
+    cursor: str | None
+    scanned: int
+    total: int
+    is_partial: bool
+
 class FollowRun(TypedDict):
     """Waits until a run has events after the sequence number `after`, leaves the given `status`, or ends."""
     session_id: str
@@ -1077,6 +1184,76 @@ class RetryRun(TypedDict):
     """Makes a parked, abandoned or failed run ready, and resets its count of crashes."""
     session_id: str
     id: str
+
+class ScoreRun(TypedDict):
+    """Scores a run, by default the session's latest. It replaces the score with the same name and author. `author` defaults to the name of the caller's token."""
+    session_id: str
+    run_id: NotRequired[str | None]
+    name: str
+    value: Decimal | float
+    comment: NotRequired[str | None]
+    author: NotRequired[str | None]
+
+class ScoredRun(TypedDict):
+    """The sequence number of a score's event. `run_id` is null if the session has no runs."""
+    session_id: str
+    run_id: str | None
+    sequence: int
+
+RunGrouping = Literal["agent", "model", "tool", "label"]
+"""The grouping of daily totals."""
+
+class GetRunTotals(TypedDict):
+    """Reads daily totals, and those of the top `limit` groups (default 10). `label` names the label to group by."""
+    since: NotRequired[str | None]
+    until: NotRequired[str | None]
+    by: NotRequired[RunGrouping | None]
+    label: NotRequired[str | None]
+    limit: NotRequired[int | None]
+
+class RunSums(TypedDict):
+    """Exact sums. `errors` counts failed calls. The percentiles are within 10% or 1 ms; they describe completed and failed runs, or the calls of a model or tool."""
+    runs: int
+    failed_runs: int
+    model_calls: int
+    tool_calls: int
+    errors: int
+    tokens_in: int
+    tokens_out: int
+    cost_usd: Decimal | float
+    estimated_calls: int
+    unpriced_calls: int
+    p50_ms: int | None
+    p95_ms: int | None
+
+class DaySums(TypedDict):
+    """The sums of one day."""
+    day: str
+    sums: RunSums
+
+class GroupSums(TypedDict):
+    """The sums of one group, and of the days on which it was active."""
+    name: str
+    sums: RunSums
+    days: list[DaySums]
+
+class UnsettledCalls(TypedDict):
+    """Budgeted model calls that are in flight or were cut off by a crash, and their reservations. No sum includes them."""
+    calls: int
+    reserved_usd: Decimal | float
+
+class RunTotals(TypedDict):
+    """The totals of a period, and of each of its days. Groups are sorted by cost, then by calls; `other` is the rest of the total. `labels` lists label names. With `is_partial`, some groups were not examined or did not fit, and count in `other`."""
+    since: str
+    until: str
+    sums: RunSums
+    days: list[DaySums]
+    groups: list[GroupSums]
+    other: GroupSums | None
+    group_count: int
+    labels: list[str]
+    unsettled: UnsettledCalls
+    is_partial: bool
 
 StateOwner = Literal["agent", "guild", "global"]
 """The kind of owner of a document."""
@@ -1314,6 +1491,8 @@ LEASE_RENEW: Method[RenewLease, list[HeldLease]] = Method("lease.renew")
 RUNS_ACQUIRE: Method[AcquireRun, RunAcquisition] = Method("runs.acquire")
 RUNS_ATTENTION: Method[GetAttention, AttentionSummary] = Method("runs.attention")
 RUNS_CANCEL: Method[CancelRun, CancelledRun] = Method("runs.cancel")
+RUNS_EXPORT: Method[ExportCalls, ExportedCalls] = Method("runs.export")
+RUNS_FIND: Method[FindRuns, FoundRuns] = Method("runs.find")
 RUNS_FOLLOW: Method[FollowRun, RunProgress] = Method("runs.follow")
 RUNS_GET: Method[GetRun, RunInfo] = Method("runs.get")
 RUNS_HEARTBEAT: Method[RenewWorker, None] = Method("runs.heartbeat")
@@ -1321,6 +1500,8 @@ RUNS_LIST: Method[ListRuns, RunPage] = Method("runs.list")
 RUNS_POLL: Method[PollRuns, OfferedRuns] = Method("runs.poll")
 RUNS_RELEASE: Method[ReleaseRun, RunRelease] = Method("runs.release")
 RUNS_RETRY: Method[RetryRun, RunInfo] = Method("runs.retry")
+RUNS_SCORE: Method[ScoreRun, ScoredRun] = Method("runs.score")
+RUNS_TOTALS: Method[GetRunTotals, RunTotals] = Method("runs.totals")
 STATE_FETCH: Method[FetchDocument, FetchedDocument] = Method("state.fetch")
 STATE_LOAD: Method[LoadDocument, DocumentInfo] = Method("state.load")
 STATE_REMOVE: Method[DocumentRef, None] = Method("state.remove")

@@ -51,6 +51,9 @@ public final class ReservedKeys {
     /** The index of unfinished runs. */
     public static final String RUNS = "@runs";
 
+    /** The daily totals, the index of all runs and the log of calls. */
+    public static final String RUN_REVIEW = "@run-review";
+
     /** The leases of the workers that own runs. */
     public static final String WORKERS = "@workers";
 
@@ -89,6 +92,7 @@ public final class ReservedKeys {
             SESSION_CATALOG,
             PAUSES,
             RUNS,
+            RUN_REVIEW,
             GLOBAL_DOCUMENT,
             "@users",
             "@usernames",

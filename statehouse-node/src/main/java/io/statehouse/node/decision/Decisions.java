@@ -201,6 +201,11 @@ public final class Decisions {
         return state.featureLevel();
     }
 
+    /** Returns whether a transaction would be within this node's limits. */
+    public boolean fits(List<KeyOperation> operations, int conditions) {
+        return state.fits(operations, conditions);
+    }
+
     /** Looks up a timeline other than main by id. Fails if the namespace does not have it. */
     public CompletableFuture<LiveTimeline> timeline(CallContext caller, String namespace, TimelineId timeline) {
         return state.queryHistory(

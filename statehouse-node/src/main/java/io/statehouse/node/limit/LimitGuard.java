@@ -2,6 +2,7 @@ package io.statehouse.node.limit;
 
 import io.statehouse.node.config.NodeLimits;
 import io.statehouse.node.error.Refusals;
+import io.statehouse.node.error.ServiceException;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.JsonBytes;
@@ -20,6 +21,7 @@ import io.statehouse.statemachine.command.SystemCommand;
 import io.statehouse.statemachine.decide.RequestRules;
 import io.statehouse.statemachine.journal.JournalQuery;
 import io.statehouse.statemachine.json.LoneSurrogates;
+import java.util.List;
 
 /** Checks requests against the node's limits before they are proposed, and names the limit that was exceeded. */
 public final class LimitGuard {
@@ -72,6 +74,18 @@ public final class LimitGuard {
             largeBytes += large == null ? 0 : large.bytes();
             atMost("largeTransactionBytesMax", transaction.largeBytesMax(Limits.DEFAULT), largeBytes);
         }
+    }
+
+    /** Returns whether these operations and this many conditions are within the limits of one transaction. */
+    public boolean fits(List<KeyOperation> operations, int conditions) {
+        try {
+            operations.forEach(this::check);
+        } catch (ServiceException tooLarge) {
+            return false;
+        }
+        return operations.size() <= limits.transactionOperationsMax()
+                && conditions <= limits.conditionsMax()
+                && operations.stream().mapToLong(LimitGuard::sizeOf).sum() <= limits.transactionBytesMax();
     }
 
     /** A node whose limits on transactions were lowered applies them to bulk commits too. */

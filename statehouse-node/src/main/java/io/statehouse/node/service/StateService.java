@@ -99,6 +99,11 @@ public final class StateService {
         return log.query(StateMachine::featureLevel);
     }
 
+    /** Returns whether a transaction would be within this node's limits. */
+    public boolean fits(List<KeyOperation> operations, int conditions) {
+        return guard.fits(operations, conditions);
+    }
+
     /** Commits all operations atomically. A rejection fails the future. */
     public CompletableFuture<Reply.Committed> commit(CallContext caller, CommitTransaction transaction) {
         return commit(caller, transaction, access.sourceOf(caller), log::propose, caller);

@@ -48,6 +48,7 @@ class ReservedAgentsMatrixTest {
                             "@event-sessions",
                             "@pauses",
                             "@runs",
+                            "@run-review",
                             "@workers",
                             "@holds",
                             "@guild:g",

@@ -169,6 +169,7 @@ public final class ReservationMethods {
         wanted.document.with("day", day.name()).with("held", DocumentBuilder.list(held));
         operations.addAll(Charge.estimate(prepaid).addTo(UsageSums.key(call, wanted.document)));
         operations.addAll(SessionBudgets.list(call, wanted.document));
+        operations.addAll(Unsettled.open(call, wanted.document));
         operations.add(0, Reservation.put(call, wanted.id, wanted.document));
         conditions.add(new CommitCondition.Absent(Reservation.key(call, wanted.id)));
         return recording.propose(view, operations, conditions);
@@ -254,6 +255,7 @@ public final class ReservationMethods {
         List<CommitCondition> conditions = new ArrayList<>();
         operations.add(Reservation.put(call, reservation.id(), reservation.document()));
         reservation.end(call, charge.total(), operations, conditions);
+        operations.addAll(Unsettled.close(call, reservation.document()));
         Charge refund =
                 Charge.estimate(Reservation.prepaid(reservation.document()).negated());
         Key sum = UsageSums.key(call, reservation.document());

@@ -88,7 +88,8 @@ public final class ContractCodec {
                     case STRING -> member.isNotEmpty() ? params.name(name) : params.text(name);
                     case BOOLEAN -> params.flag(name);
                     case INTEGER -> params.whole(name, 0, member.max());
-                    case BIG_INTEGER, DECIMAL, NULL -> throw unsupported(member);
+                    case DECIMAL -> params.decimal(name);
+                    case BIG_INTEGER, NULL -> throw unsupported(member);
                 };
             case Shape.Words words ->
                 words.constants().get(words.words().indexOf(params.word(name, words.words(), null)));

@@ -155,6 +155,11 @@ public final class MethodCall implements Keyspace {
         return decisions.featureLevel();
     }
 
+    /** Returns whether a transaction would be within this node's limits. */
+    public boolean fits(List<KeyOperation> operations, int conditions) {
+        return decisions.fits(operations, conditions);
+    }
+
     @Override
     public long clockMillis() {
         return clock.millis();

@@ -3,6 +3,7 @@ package io.statehouse.node.agent.method;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.proto.text.Spelling;
+import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonNode.JsonArray;
 import io.statehouse.statemachine.json.JsonNode.JsonBoolean;
@@ -10,6 +11,7 @@ import io.statehouse.statemachine.json.JsonNode.JsonNull;
 import io.statehouse.statemachine.json.JsonNode.JsonNumber;
 import io.statehouse.statemachine.json.JsonNode.JsonObject;
 import io.statehouse.statemachine.json.JsonNode.JsonString;
+import java.math.BigDecimal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -241,6 +243,24 @@ public final class Params {
     @Nullable
     public JsonNumber optionalNumber(String name) {
         return optional(name, JsonNumber.class, "not a number");
+    }
+
+    /** Returns a number that is short enough to be written without an exponent. */
+    public BigDecimal decimal(String name) {
+        JsonNumber number = optionalNumber(name);
+        if (number == null) {
+            throw invalid(name, "missing");
+        }
+        String tooLong = "more than " + Limits.DECIMAL_DIGITS_MAX + " digits long; round it";
+        try {
+            BigDecimal value = new BigDecimal(number.text());
+            if (value.precision() + Math.abs((long) value.scale()) > Limits.DECIMAL_DIGITS_MAX) {
+                throw invalid(name, tooLong);
+            }
+            return value;
+        } catch (NumberFormatException exponentOverflow) {
+            throw invalid(name, tooLong);
+        }
     }
 
     /** Returns a boolean, which defaults to false. */

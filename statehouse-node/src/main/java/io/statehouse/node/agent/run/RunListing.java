@@ -42,6 +42,20 @@ public final class RunListing {
                 Method.of(RunLifecycleContract.LIST, RunListing::list));
     }
 
+    /** Returns the status of a run, which may be derived from its lease and its pauses. */
+    public static RunStatus status(MethodCall call, StateView view, String sessionId, StoredRun run) {
+        return new RunViews(call, view, sessionId).status(run);
+    }
+
+    /** Returns the run of a session that started last, or null. */
+    public static @Nullable StoredRun latest(StateView view, EventKeys keys) {
+        var last = new PageRequest(RunTable.ORDER, null, 1, Long.MAX_VALUE, PageRequest.Order.LAST_NAME);
+        return view.keys(keys.agent(), last).items().stream()
+                .findFirst()
+                .map(name -> StoredRun.byHash(view, keys, name.substring(name.lastIndexOf('/') + 1)))
+                .orElse(null);
+    }
+
     private static RunInfo get(MethodCall call, GetRun request) {
         return call.read(view -> {
             StoredRun run = StoredRun.find(view, EventKeys.of(call, request.sessionId()), request.id());

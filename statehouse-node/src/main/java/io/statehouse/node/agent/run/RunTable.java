@@ -4,6 +4,7 @@ import io.statehouse.node.agent.method.ContractCodec;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.session.EventKeys;
+import io.statehouse.node.agent.session.RunTally;
 import io.statehouse.node.agent.session.SessionChange;
 import io.statehouse.node.agent.session.StoredRun;
 import io.statehouse.node.agent.session.UnfinishedRuns;
@@ -141,6 +142,7 @@ final class RunTable {
     /** Gives a run to another attempt, which fences the earlier ones. */
     void acquire(StoredRun run, RunOwner owner) {
         requireStillAbandoned(run);
+        stopClockIfAbandoned(run);
         boolean isInterrupted =
                 run.status() == RunStatus.RUNNING || (run.status() == RunStatus.PAUSED && run.isHandedBack());
         RunStatus previous = isInterrupted ? RunStatus.ABANDONED : views.status(run);
@@ -176,6 +178,7 @@ final class RunTable {
 
     void retry(StoredRun run) {
         requireStillAbandoned(run);
+        stopClockIfAbandoned(run);
         run.setCrashes(0);
         ended.remove(run.hash());
         failed.remove(run.hash());
@@ -184,6 +187,7 @@ final class RunTable {
     }
 
     void cancel(StoredRun run) {
+        stopClockIfAbandoned(run);
         if (isContinuable(run)) {
             prepend(cancelled, run);
         }
@@ -196,6 +200,7 @@ final class RunTable {
 
     void supersede(StoredRun run) {
         requireStillAbandoned(run);
+        stopClockIfAbandoned(run);
         end(run, RunStatus.SUPERSEDED, null);
     }
 
@@ -220,6 +225,14 @@ final class RunTable {
     private void requireStillAbandoned(StoredRun run) {
         if (run.status() == RunStatus.RUNNING && run.isOn(change.call())) {
             change.require(new CommitCondition.Absent(StoredRun.leaseKey(change.call(), run.worker())));
+        }
+    }
+
+    /** The time of a crash is unknown, so the attempt counts until its last recorded call. */
+    private void stopClockIfAbandoned(StoredRun run) {
+        if (run.isAbandoned(change.call(), change.view())) {
+            run.stopClock(
+                    RunTally.read(change.view(), change.keys(), run.hash()).lastCallMillis());
         }
     }
 

@@ -15,6 +15,9 @@ public record EventKeys(Agent agent) {
     /** Followed by the hash of a run's id: its record. */
     static final String RUN_RECORD = LayerKeys.RUN + "record/";
 
+    /** Followed by the hash of a run's id: its current scores. */
+    static final String RUN_SCORES = LayerKeys.RUN + "scores/";
+
     public static EventKeys of(Keyspace call, String sessionId) {
         return new EventKeys(call.agent(ReservedKeys.SESSION + sessionId));
     }
@@ -70,6 +73,19 @@ public record EventKeys(Agent agent) {
 
     public Key run(String runHash) {
         return agent.key(RUN_RECORD + runHash);
+    }
+
+    public Key runScores(String runHash) {
+        return agent.key(RUN_SCORES + runHash);
+    }
+
+    Key runTally(String runHash) {
+        return agent.key(LayerKeys.RUN + "tally/" + runHash);
+    }
+
+    /** Returns the key of the labels of a run that recorded events before it started. */
+    Key earlyLabels(String runHash) {
+        return agent.key(LayerKeys.RUN + "labels/" + runHash);
     }
 
     /** Returns the key that exists if appends must name the writer's lease. */

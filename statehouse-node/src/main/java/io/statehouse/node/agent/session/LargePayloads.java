@@ -14,9 +14,12 @@ import io.statehouse.statemachine.Sha256;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.StateView;
+import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +34,12 @@ final class LargePayloads {
 
     /** The field of a stored event that names the key of its payload. */
     static final String KEY = "payload_key";
+
+    private static final int LEADING_BYTES = 2_048;
+
+    /** Matches the start of an object, up to its first member that is nested or incomplete. */
+    private static final Pattern LEADING_MEMBERS =
+            Pattern.compile("\\s*\\{(?:\\s*\"\\w+\"\\s*:\\s*(?:\"(?:[^\"\\\\]++|\\\\.)*+\"|\\w+)\\s*,)++");
 
     private LargePayloads() {}
 
@@ -73,6 +82,19 @@ final class LargePayloads {
                     + keys.agent().id() + " holds the payload of an event, and was deleted");
         }
         return entry.value();
+    }
+
+    /** Returns the first members of an uploaded payload, where clients write the key, the agent and the run. */
+    static DocumentBuilder leadingMembers(MethodCall call, EventKeys keys, JsonBytes payload) {
+        try {
+            String start = new String(call.start(keys.events(), payload, LEADING_BYTES), StandardCharsets.UTF_8);
+            Matcher members = LEADING_MEMBERS.matcher(start);
+            String object = members.lookingAt() ? start.substring(0, members.end() - 1) + "}" : "{}";
+            return DocumentBuilder.parse(JsonBytes.ofTrusted(object.getBytes(StandardCharsets.UTF_8)));
+        } catch (RuntimeException missingOrMalformed) {
+            // The commit reports that, with the error on which a client uploads the parts again.
+            return DocumentBuilder.empty();
+        }
     }
 
     /** Returns a stored value for a response: itself, or a notice if it is in parts. */

@@ -259,9 +259,14 @@ public final class Recording {
             operations.add(new KeyOperation.Put(marker, MARKER));
             operations.addAll(event.companions(keys, null));
         });
+        int firstAppend = operations.size();
         for (NewEvent event : missing.values()) {
             operations.add(new KeyOperation.Append(keys.events(), event.toDoc().toJson()));
         }
+        Counting.Addition counted = Counting.of(
+                change, recorded.request.create(), List.copyOf(missing.values()), operations, conditions.size());
+        operations.addAll(firstAppend, counted.operations());
+        conditions.addAll(counted.conditions());
         return new Decisions.Step.Proposed<>(operations, conditions, List.copyOf(reads));
     }
 

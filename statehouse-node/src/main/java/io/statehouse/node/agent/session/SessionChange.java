@@ -1,5 +1,6 @@
 package io.statehouse.node.agent.session;
 
+import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.statemachine.JsonBytes;
@@ -99,6 +100,19 @@ public final class SessionChange {
     /** Appends an event after those of the caller, unless the session has its key. */
     void addEvent(String key, NewEvent event) {
         events.putIfAbsent(key, event);
+    }
+
+    /** Like {@link #addEvent(String, NewEvent)}, for an event without metadata. */
+    public void addEvent(String key, String type, DocumentBuilder payload) {
+        addEvent(key, new NewEvent(type, payload.toNode(), null, DocumentBuilder.empty()));
+    }
+
+    /** Returns the document that a key holds after the collected puts, or null. */
+    @Nullable
+    DocumentBuilder documentAfter(Key key) {
+        return operations.get(key) instanceof KeyOperation.Put put
+                ? DocumentBuilder.parse(put.value())
+                : Keys.document(view, key);
     }
 
     /** Makes the decision commit nothing, not even the caller's events. */

@@ -7,6 +7,7 @@ import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.decision.Decisions;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.proto.agent.ReservedKeys;
+import io.statehouse.proto.agent.ReviewContract;
 import io.statehouse.proto.agent.RunContract.SessionSeed;
 import io.statehouse.proto.agent.SessionContract.CreateSession;
 import io.statehouse.proto.agent.SessionContract.SessionInfo;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 /** Writes and reads the document that describes an event session. */
 public final class SessionDocuments {
     private static final String FIRST_SEQUENCE = "first_sequence";
+    private static final int TRAILING_SCORES_MAX = 64;
 
     private SessionDocuments() {}
 
@@ -157,9 +159,7 @@ public final class SessionDocuments {
     /** Reads the totals, the pauses, the unfinished runs and the last event, so the cost does not depend on the length. */
     static SessionSummary summary(MethodCall call, StateView view, EventKeys keys) {
         DocumentBuilder totals = EventReads.totals(view, keys.totals());
-        long length = Keys.version(view, keys.events());
-        DocumentBuilder last =
-                length == 0 ? null : Keys.document(view, KeyOperation.Append.item(keys.events(), length));
+        DocumentBuilder last = lastEvent(view, keys);
         String lastType = last == null ? null : last.text("type");
         int pauses = Pauses.count(view, keys);
         SessionStatus ended = NewEvent.ERROR.equals(lastType) ? SessionStatus.FAILED : SessionStatus.OK;
@@ -175,5 +175,18 @@ public final class SessionDocuments {
                 EventReads.tokens(totals),
                 totals.number("tool_calls"),
                 totals.number("errors"));
+    }
+
+    /** Skips the scores of runs, so that a failed conversation still shows as failed after someone has scored it. */
+    private static @Nullable DocumentBuilder lastEvent(StateView view, EventKeys keys) {
+        long length = Keys.version(view, keys.events());
+        DocumentBuilder event = null;
+        for (long number = length; number > Math.max(0, length - TRAILING_SCORES_MAX); number--) {
+            event = Keys.document(view, KeyOperation.Append.item(keys.events(), number));
+            if (event == null || !event.object("payload").text("key").startsWith(ReviewContract.SCORE_EVENT + "/")) {
+                break;
+            }
+        }
+        return event;
     }
 }

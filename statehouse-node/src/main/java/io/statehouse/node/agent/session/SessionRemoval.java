@@ -236,10 +236,17 @@ public final class SessionRemoval {
                 deletes.add(new KeyOperation.Delete(first));
             }
         }
-        // A pause or an unfinished run takes two deletes, so a page with them ends early.
+        // A pause, a run or a call takes several deletes, so a page with them ends early.
         int taken = 0;
-        while (taken < page.size() && deletes.size() < PAGE_KEYS) {
-            Key key = page.get(taken++);
+        ReviewEntries review = new ReviewEntries(call, view, id);
+        while (taken < page.size() && deletes.size() < PAGE_KEYS && !review.isReadLimitReached()) {
+            Key key = page.get(taken);
+            List<Key> entries = review.of(key);
+            if (deletes.size() + entries.size() >= PAGE_KEYS) {
+                break;
+            }
+            taken++;
+            entries.forEach(entry -> deletes.add(new KeyOperation.Delete(entry)));
             deletes.add(new KeyOperation.Delete(key));
             if (key.name().startsWith(LayerKeys.PAUSE)) {
                 deletes.add(new KeyOperation.Delete(Pauses.indexKey(call, id, key)));

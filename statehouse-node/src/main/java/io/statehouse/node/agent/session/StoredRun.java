@@ -5,6 +5,7 @@ import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.Keyspace;
 import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.node.agent.totals.IndexedRun;
 import io.statehouse.proto.agent.HoldContract.HoldInfo;
 import io.statehouse.proto.agent.RawJson;
 import io.statehouse.proto.agent.ReservedKeys;
@@ -18,6 +19,7 @@ import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonNode.JsonString;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.StateView;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -42,6 +44,8 @@ public final class StoredRun {
     private static final String HANDED_BACK = "handed_back";
     private static final String HELD_BY = "held_by";
     private static final String SERVED = "served";
+    private static final String ACTIVE = "active_ms";
+    private static final String ACTIVE_SINCE = "active_since_ms";
 
     private final DocumentBuilder document;
 
@@ -87,6 +91,11 @@ public final class StoredRun {
         return document == null || session == null || session.isTombstone() ? null : new StoredRun(session, document);
     }
 
+    /** Wraps a record whose session is being created or deleted. */
+    static StoredRun withoutSession(DocumentBuilder document) {
+        return new StoredRun(null, document);
+    }
+
     /** Returns the key that exists for as long as a worker sends heartbeats. */
     public static Key leaseKey(Keyspace call, String worker) {
         return call.agent(ReservedKeys.WORKERS).key(EventKeys.hash(worker));
@@ -110,7 +119,7 @@ public final class StoredRun {
     }
 
     /** Returns the run's labels, and those of its session that it does not override. */
-    Map<String, String> effectiveLabels() {
+    public Map<String, String> effectiveLabels() {
         DocumentBuilder stored = Keys.document(session);
         Map<String, String> all = new LinkedHashMap<>(
                 stored == null ? Map.of() : stored.object("labels").texts());
@@ -142,7 +151,27 @@ public final class StoredRun {
         return document.number("order");
     }
 
-    long eventsBefore() {
+    public String startedAt() {
+        return document.text("started_at");
+    }
+
+    /** Returns the run's position in the index of all runs. */
+    String position(String sessionId) {
+        return IndexedRun.position(Instant.parse(startedAt()).toEpochMilli(), sessionId, hash());
+    }
+
+    /** Returns how long workers have owned the run. A running attempt counts up to the given time. */
+    public long activeMillis(long untilMillis) {
+        long running = document.has(ACTIVE_SINCE) ? untilMillis - document.number(ACTIVE_SINCE) : 0;
+        return document.number(ACTIVE) + Math.max(0, running);
+    }
+
+    /** Ends the running attempt's share of {@link #activeMillis}. */
+    public void stopClock(long atMillis) {
+        document.with(ACTIVE, activeMillis(atMillis)).with(ACTIVE_SINCE, DocumentBuilder.NULL);
+    }
+
+    public long eventsBefore() {
         return document.number("events_before");
     }
 
@@ -254,12 +283,14 @@ public final class StoredRun {
                 .filter(document::has)
                 .forEach(name -> document.with(name, DocumentBuilder.NULL));
         setStatus(RunStatus.RUNNING, null, nowMillis);
+        document.with(ACTIVE_SINCE, nowMillis);
     }
 
     public void setStatus(RunStatus status, @Nullable String error, long nowMillis) {
         String shown = error == null || error.codePointCount(0, error.length()) <= ERROR_CHARS_MAX
                 ? error
                 : error.substring(0, error.offsetByCodePoints(0, ERROR_CHARS_MAX)) + "...";
+        stopClock(nowMillis);
         document.with("status", status.word()).with("error", shown).with("updated_at", DocumentBuilder.time(nowMillis));
     }
 

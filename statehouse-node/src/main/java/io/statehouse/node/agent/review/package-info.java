@@ -1,0 +1,5 @@
+/** The methods that total, find, score and export recorded runs. */
+@NullMarked
+package io.statehouse.node.agent.review;
+
+import org.jspecify.annotations.NullMarked;
