@@ -46,7 +46,12 @@ export interface Spender {
 /** The number of decimal places that the server accepts. */
 const DIGITS_MAX = 18;
 
-/** Manages the budgets of a namespace, which are named `namespace`, `agent:NAME`, `session:ID` or `label:TEXT`. */
+/**
+ * Manages the budgets of a namespace, which are named `namespace`, `agent:NAME`, `session:ID` or `label:TEXT`.
+ *
+ * `label:NAME=*` gives each value of the label its own account with those limits, unless the value has
+ * a budget for that period.
+ */
 export class Budgets {
   constructor(private readonly calls: Calls) {}
 

@@ -320,6 +320,7 @@ export type BudgetDetail = {
   readonly reserved: Quantities;
   readonly left: Quantities;
   readonly reservations: number;
+  readonly inherited_from?: string;
   readonly held_by: Array<ReservationInfo>;
 };
 
@@ -329,7 +330,7 @@ export type ListBudgets = {
   readonly after?: string | undefined;
 };
 
-/** A budget in its current period, which `span` names. */
+/** A budget in its current period, which `span` names. `inherited_from` is the default that sets its limits. */
 export type BudgetInfo = {
   readonly budget: string;
   readonly period: BudgetPeriod;
@@ -339,6 +340,7 @@ export type BudgetInfo = {
   readonly reserved: Quantities;
   readonly left: Quantities;
   readonly reservations: number;
+  readonly inherited_from?: string;
 };
 
 /** A page of budgets. */

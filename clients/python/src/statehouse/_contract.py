@@ -305,6 +305,7 @@ class BudgetDetail(TypedDict):
     reserved: Quantities
     left: Quantities
     reservations: int
+    inherited_from: NotRequired[str]
     held_by: list[ReservationInfo]
 
 class ListBudgets(TypedDict):
@@ -313,7 +314,7 @@ class ListBudgets(TypedDict):
     after: NotRequired[str | None]
 
 class BudgetInfo(TypedDict):
-    """A budget in its current period, which `span` names."""
+    """A budget in its current period, which `span` names. `inherited_from` is the default that sets its limits."""
     budget: str
     period: BudgetPeriod
     span: str
@@ -322,6 +323,7 @@ class BudgetInfo(TypedDict):
     reserved: Quantities
     left: Quantities
     reservations: int
+    inherited_from: NotRequired[str]
 
 class BudgetPage(TypedDict):
     """A page of budgets."""

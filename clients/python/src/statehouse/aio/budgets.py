@@ -13,7 +13,11 @@ Money = Decimal | int | str
 
 
 class AsyncBudgets:
-    """Manages the budgets of a namespace, which are named `namespace`, `agent:NAME`, `session:ID` or `label:TEXT`."""
+    """Manages the budgets of a namespace, which are named `namespace`, `agent:NAME`, `session:ID` or `label:TEXT`.
+
+    `label:NAME=*` gives each value of the label its own account with those limits, unless the value has
+    a budget for that period.
+    """
 
     def __init__(self, calls: AsyncCalls) -> None:
         self._calls = calls

@@ -14,7 +14,11 @@ Money = Decimal | int | str
 
 
 class Budgets:
-    """Manages the budgets of a namespace, which are named `namespace`, `agent:NAME`, `session:ID` or `label:TEXT`."""
+    """Manages the budgets of a namespace, which are named `namespace`, `agent:NAME`, `session:ID` or `label:TEXT`.
+
+    `label:NAME=*` gives each value of the label its own account with those limits, unless the value has
+    a budget for that period.
+    """
 
     def __init__(self, calls: Calls) -> None:
         self._calls = calls

@@ -15,6 +15,8 @@ import java.time.Duration;
  * Obtain an instance from {@link AgentClient#budgets()}.
  *
  * <p>A budget is named {@code namespace}, {@code agent:NAME}, {@code session:ID} or {@code label:TEXT}.
+ * {@code label:NAME=*} gives each value of the label its own account with those limits, unless the value
+ * has a budget for that period.
  */
 public final class Budgets {
     private final AgentClient agents;

@@ -127,7 +127,7 @@ public final class BudgetContract {
     /** The limits of a budget. */
     public record BudgetLimits(String budget, BudgetPeriod period, Quantities limits) {}
 
-    /** A budget in its current period, which {@code span} names. */
+    /** A budget in its current period, which {@code span} names. {@code inherited_from} is the default that sets its limits. */
     public record BudgetInfo(
             String budget,
             BudgetPeriod period,
@@ -136,7 +136,8 @@ public final class BudgetContract {
             Quantities spent,
             Quantities reserved,
             Quantities left,
-            long reservations) {}
+            long reservations,
+            @Omitted @Nullable String inheritedFrom) {}
 
     /** A budget with up to 100 of its open reservations. */
     public record BudgetDetail(@Inline BudgetInfo budget, List<ReservationInfo> heldBy) {}

@@ -88,6 +88,10 @@ public final class BudgetCommand {
         return parts.isEmpty() ? "nothing" : String.join(", ", parts);
     }
 
+    private static boolean isDefault(BudgetInfo budget) {
+        return budget.budget().matches("label:[^=]+=\\*");
+    }
+
     private static String named(String budget, BudgetPeriod period) {
         return budget + (period == BudgetPeriod.TOTAL ? " in total" : " per " + period.word());
     }
@@ -100,13 +104,15 @@ public final class BudgetCommand {
                 "",
                 "Examples:",
                 "  statehousectl budget set namespace --per month --money 500",
-                "  statehousectl budget set agent:buyer --per day --money 25.00 --tokens 1000000"
+                "  statehousectl budget set agent:buyer --per day --money 25.00 --tokens 1000000",
+                "  statehousectl budget set 'label:user=*' --per day --money 2"
             })
     static final class Set extends CliCommand {
         @Parameters(
                 index = "0",
                 paramLabel = "BUDGET",
-                description = "namespace, agent:NAME, session:ID or label:TEXT.")
+                description =
+                        "namespace, agent:NAME, session:ID or label:TEXT. label:NAME=* gives each value of the label these limits, unless it has its own for the period.")
         String budget = "";
 
         @Option(names = "--per", paramLabel = "PERIOD", description = "total, day or month (UTC). Default: total.")
@@ -171,9 +177,16 @@ public final class BudgetCommand {
 
         private static List<String> lines(BudgetDetail detail) {
             BudgetInfo budget = detail.budget();
+            if (isDefault(budget)) {
+                return List.of(
+                        "Budget: " + named(budget.budget(), budget.period()),
+                        "Limits: " + amounts(budget.limits()) + " each",
+                        "This is a default. Replace * with a value to see its spending.");
+            }
             List<String> lines = new ArrayList<>(List.of(
                     "Budget: " + named(budget.budget(), budget.period()),
-                    "Limits: " + amounts(budget.limits()),
+                    "Limits: " + amounts(budget.limits())
+                            + (budget.inheritedFrom() == null ? "" : " (default " + budget.inheritedFrom() + ")"),
                     "Spent: " + amounts(budget.spent()),
                     "Reserved: " + amounts(budget.reserved()),
                     "Left: " + amounts(budget.left())));
@@ -206,6 +219,9 @@ public final class BudgetCommand {
         }
 
         private static List<String> row(BudgetInfo budget) {
+            if (isDefault(budget)) {
+                return List.of(budget.budget(), budget.period().word(), amounts(budget.limits()) + " each", "-", "-");
+            }
             return List.of(
                     budget.budget(),
                     budget.period().word(),

@@ -2,6 +2,7 @@ package io.statehouse.node.agent.budget;
 
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
+import io.statehouse.node.agent.method.Keyspace;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.Refusals;
@@ -16,8 +17,10 @@ import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.StateView;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A prepaid reservation is in the stored sum from the start, and counts as reserved instead for as long as it holds its
  * place. Its expiry therefore charges it without a call.
  *
+ * @param inheritedFrom the subject of the default that supplies the limits, or null if the budget has its own
  * @param limits a unit that is missing is unlimited
  * @param reservations the ids of the open reservations
  * @param freePlace the lowest free place
@@ -38,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Account(
         Budget budget,
+        @Nullable String inheritedFrom,
         Place at,
         UnitAmounts limits,
         UnitAmounts spent,
@@ -54,7 +59,7 @@ record Account(
 
     /** The keys of a budget in one period. */
     record Place(String subject, String span) {
-        Key spent(MethodCall call) {
+        Key spent(Keyspace call) {
             return key(call, "spent");
         }
 
@@ -62,16 +67,16 @@ record Account(
          * Returns the key that every commit writes if it raises the sum of spent and reserved amounts. A reservation requires
          * it to be unchanged. Commits that do not raise the sum cannot make a reservation exceed the limit.
          */
-        Key gate(MethodCall call) {
+        Key gate(Keyspace call) {
             return key(call, "gate");
         }
 
         /** The span has no slash and the place is a number, so no two budgets share a key whatever their subjects are. */
-        Key place(MethodCall call, int number) {
+        Key place(Keyspace call, int number) {
             return call.agent(ReservedKeys.SPENDING).key("held/" + span + "/" + subject + "/" + number);
         }
 
-        private Key key(MethodCall call, String kind) {
+        private Key key(Keyspace call, String kind) {
             return call.agent(ReservedKeys.SPENDING).key(kind + "/" + span + "/" + subject);
         }
     }
@@ -89,12 +94,20 @@ record Account(
         return call.agent(ReservedKeys.BUDGETS).key(budget.key());
     }
 
-    /** Returns the account, or null if the budget is not set. */
+    /** Returns the budget whose limits apply to a budget: itself or its default. Returns null if neither is set. */
+    static @Nullable Budget source(MethodCall call, StateView view, Budget budget) {
+        if (Keys.hasValue(view, limitsKey(call, budget))) {
+            return budget;
+        }
+        Budget fallback = budget.fallback();
+        return fallback != null && Keys.hasValue(view, limitsKey(call, fallback)) ? fallback : null;
+    }
+
+    /** Returns the account, or null if no limits apply. A default supplies only the limits; the sums and the gate are never shared. */
     static @Nullable Account find(MethodCall call, StateView view, Budget budget, String day) {
-        Key limitsKey = limitsKey(call, budget);
-        StoredEntry limits = view.find(limitsKey);
-        DocumentBuilder set = Keys.document(limits);
-        if (set == null) {
+        Budget source = source(call, view, budget);
+        DocumentBuilder set = source == null ? null : Keys.document(view, limitsKey(call, source));
+        if (source == null || set == null) {
             return null;
         }
         Place place = new Place(budget.subject(), budget.span(day));
@@ -125,6 +138,7 @@ record Account(
                 : UnitAmounts.parse(DocumentBuilder.node(sum.value())).less(prepaid);
         return new Account(
                 budget,
+                source.equals(budget) ? null : source.subject(),
                 place,
                 UnitAmounts.parse(set.node("limits")),
                 spent.isZero() ? UnitAmounts.NOTHING : spent,
@@ -132,7 +146,10 @@ record Account(
                 reservations,
                 free == 0 ? number : free,
                 last,
-                List.of(Keys.unchanged(limitsKey, limits), Keys.unchanged(place.gate(call), gate)));
+                Stream.of(limitsKey(call, budget), limitsKey(call, source), place.gate(call))
+                        .distinct()
+                        .map(key -> Keys.unchanged(key, view.find(key)))
+                        .toList());
     }
 
     /** Returns the highest place that may be in use. Without a gate, any place may be. */
@@ -157,7 +174,7 @@ record Account(
         }
         limits.amounts().forEach((unit, limit) -> {
             if (!requested.has(unit)) {
-                throw Refusals.invalid(unit.word(), "missing; budget " + budget.text() + " limits it");
+                throw Refusals.invalid(unit.word(), "missing; budget " + text() + " limits it");
             }
             BigDecimal left = limit.subtract(spent.get(unit)).subtract(reserved.get(unit));
             if (requested.get(unit).compareTo(left) > 0) {
@@ -168,19 +185,27 @@ record Account(
 
     private ServiceException exceeded(Unit unit, BigDecimal requested, BigDecimal left) {
         String bound = UnitAmounts.text(limits.get(unit));
+        Map<String, String> details = new HashMap<>(Map.of(
+                "budget", budget.subject(),
+                "period", budget.period().word(),
+                "limit", unit.word(),
+                "max", bound,
+                "left", UnitAmounts.text(left),
+                "actual", UnitAmounts.text(requested)));
+        if (inheritedFrom != null) {
+            details.put("inherited_from", inheritedFrom);
+        }
         return new ServiceException(
                 ErrorKind.QUOTA_EXCEEDED,
-                "budget " + budget.text() + " has " + UnitAmounts.text(left) + " of " + bound + " " + unit.word()
+                "budget " + text() + " has " + UnitAmounts.text(left) + " of " + bound + " " + unit.word()
                         + " left, " + UnitAmounts.text(requested) + " requested, "
                         + UnitAmounts.text(reserved.get(unit))
                         + " reserved by others; nothing was applied",
-                Map.of(
-                        "budget", budget.subject(),
-                        "period", budget.period().word(),
-                        "limit", unit.word(),
-                        "max", bound,
-                        "left", UnitAmounts.text(left),
-                        "actual", UnitAmounts.text(requested)));
+                details);
+    }
+
+    private String text() {
+        return inheritedFrom == null ? budget.text() : budget.text() + " (default " + inheritedFrom + ")";
     }
 
     BudgetInfo describe() {
@@ -192,6 +217,7 @@ record Account(
                 spent.toQuantities(),
                 reserved.toQuantities(),
                 limits.less(spent).less(reserved).toQuantities(),
-                reservations.size());
+                reservations.size(),
+                inheritedFrom);
     }
 }

@@ -4,8 +4,6 @@ import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.proto.agent.BudgetContract.BudgetPeriod;
 import io.statehouse.proto.agent.BudgetContract.Reserve;
-import io.statehouse.statemachine.Limits;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -23,7 +21,7 @@ record Budget(String subject, BudgetPeriod period) {
     private static final String NAMESPACE = "namespace";
     static final String AGENT = "agent:";
     static final String SESSION = "session:";
-    private static final String LABEL = "label:";
+    static final String LABEL = "label:";
 
     private static final int LABELS_MAX = 16;
 
@@ -58,9 +56,8 @@ record Budget(String subject, BudgetPeriod period) {
         labels.forEach(label -> subjects.add(LABEL + label));
         sessionLabels.forEach((name, value) -> {
             // A session gets the labels of its first run, and a later run may be for another user.
-            String subject = LABEL + name + "=" + value;
-            if (labels.stream().noneMatch(label -> label.startsWith(name + "=")) && fitsInKey(subject)) {
-                subjects.add(subject);
+            if (labels.stream().noneMatch(label -> label.startsWith(name + "="))) {
+                subjects.add(LABEL + name + "=" + value);
             }
         });
         return subjects.stream()
@@ -69,9 +66,13 @@ record Budget(String subject, BudgetPeriod period) {
                 .toList();
     }
 
-    private static boolean fitsInKey(String subject) {
-        return new Budget(subject, BudgetPeriod.TOTAL).key().getBytes(StandardCharsets.UTF_8).length
-                <= Limits.DEFAULT.keyBytesMax();
+    /** Returns {@code label:NAME=*}, whose limits apply to {@code label:NAME=VALUE} unless that is set; null for other subjects. */
+    @Nullable
+    Budget fallback() {
+        int equals = subject.indexOf('=');
+        return subject.startsWith(LABEL) && equals > LABEL.length()
+                ? new Budget(subject.substring(0, equals + 1) + LabelBudgets.ANY_VALUE, period)
+                : null;
     }
 
     /** Returns the name of the key that holds the limits. */

@@ -2,7 +2,6 @@ package io.statehouse.node.agent.budget;
 
 import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.agent.method.DocumentBuilder;
-import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.Method;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.method.Turns;
@@ -108,7 +107,7 @@ public final class ReservationMethods {
         List<String> bounding = call.query(
                 ReadPoint.HERE,
                 view -> wanted.budgets(call, view).stream()
-                        .filter(budget -> Keys.hasValue(view, Account.limitsKey(call, budget)))
+                        .filter(budget -> Account.source(call, view, budget) != null)
                         .map(budget -> call.namespace() + "/" + budget.key())
                         .toList());
         return turns.inTurn(
