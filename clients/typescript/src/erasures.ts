@@ -12,6 +12,8 @@ import type { Ask, ErasureReceipt, ErasureTarget as WireTarget } from "./wire.js
  * - `pastOf` is all versions of a key except its current one on main.
  * - `index` is the entries of an index that were written in the same commits as the other targets. Each key of the
  *   index must belong to only one conversation.
+ * - `label` is the budgets, spending, totals and lifted hold of `NAME=VALUE`, and needs `names`. `eraseLabel` adds its
+ *   sessions.
  * - A `TextMatch` is that version and its commit's labels, or the whole key or agent if the text was found in its
  *   name. A match whose place is "protected" is rejected with a `RangeError`.
  */
@@ -25,6 +27,7 @@ export type ErasureTarget =
   | { readonly toolCall: string }
   | { readonly approval: string }
   | { readonly index: string }
+  | { readonly label: string }
   | { readonly wholeNamespace: true };
 
 /** A version in which `find` found a text. */
@@ -121,6 +124,41 @@ export interface ForgetOptions extends Omit<EraseOptions, "names"> {
   runsNamespace?: string | undefined;
 }
 
+/** Options for erasing a label. */
+export interface EraseLabelOptions extends Omit<EraseOptions, "names"> {
+  /** For sessions that other users share: fail before erasing anything (the default), skip them, or erase them whole. */
+  shared?: "refuse" | "keep" | "erase" | undefined;
+  /** Receives the number of sessions erased so far, and the total. */
+  progress?: ((erased: number, total: number) => void) | undefined;
+  /** Gets each session's id while a repeated call would still find it. Erase other data under that id here. */
+  beforeSession?: ((sessionId: string) => Promise<unknown>) | undefined;
+}
+
+/** Options for forgetting a user. */
+export interface ForgetUserOptions extends ForgetOptions, Omit<EraseLabelOptions, "beforeSession"> {}
+
+/** A session that has a label, or has a run with it. */
+export interface LabeledSession {
+  readonly id: string;
+  /** The number of its runs that have the label, or inherit it from the session. */
+  readonly runs: number;
+  /** Whether the session or one of its runs has another value for the label, such as another user. */
+  readonly isShared: boolean;
+  /** Whether a live worker owns one of its runs. */
+  readonly isRunning: boolean;
+  /** Whether it was not erased because it is shared. */
+  readonly isKept: boolean;
+}
+
+/** The sessions that have a label, and the receipts of their erasure. Unlike a receipt, it names the sessions. */
+export interface LabelErasure {
+  readonly sessions: LabeledSession[];
+  /** Whether a hold on the label is set. It stays until it is lifted and the erasure is repeated. */
+  readonly isHeld: boolean;
+  /** The receipts for the sessions and the label, oldest first; empty in a preview. */
+  readonly receipts: Erasure[];
+}
+
 /** Any other state counts as pending. */
 const ARCHIVE_STATES: Partial<Record<ErasureReceipt["archive"], Erasure["archive"]>> = {
   ARCHIVE_UNSPECIFIED: "none",
@@ -128,6 +166,7 @@ const ARCHIVE_STATES: Partial<Record<ErasureReceipt["archive"], Erasure["archive
   ARCHIVE_EXPIRED: "expired",
 };
 const POLL_MS = 250;
+const SESSIONS_PER_ERASURE = 25;
 const CLEAN_TIMEOUT_MS = 600_000;
 /** An agent id has at most 1,024 bytes, and that of a session has a prefix of 8. A longer id has no session. */
 const SESSION_ID_BYTES_MAX = 1016;
@@ -164,19 +203,7 @@ export class Erasures {
    * again is safe.
    */
   async erase(targets: readonly ErasureTarget[], o: EraseOptions): Promise<Erasure> {
-    const request = { namespace: this.namespace, targets: targets.map(wire), reason: o.reason, names: o.names };
-    for (;;) {
-      const id = newId();
-      const started = await this.calls.send("ErasureService/Erase", { ...request, txnId: id }, o, { id });
-      let erasure = receipt(started.receipt as ErasureReceipt);
-      while (erasure.finishedTs === 0) {
-        await pause(POLL_MS, o.signal);
-        erasure = await this.get(erasure.number, o);
-      }
-      if (!started.more) {
-        return erasure;
-      }
-    }
+    return (await this.eraseInParts(targets, o)).at(-1) as Erasure;
   }
 
   /**
@@ -195,6 +222,42 @@ export class Erasures {
       receipts.push(await runs.erase(session, withNames));
     }
     return receipts;
+  }
+
+  /** Returns the sessions that `eraseLabel` would erase for a label such as `user=u-42`. Changes nothing. */
+  previewLabel(label: string, o: CallOptions = {}): Promise<LabelErasure> {
+    return this.findLabel(label, "", o);
+  }
+
+  /**
+   * Erases the sessions with a label such as `user=u-42`, and then its budgets, spending and totals.
+   *
+   * This cannot be undone. It is not atomic; repeat it after any failure. Throws `Refused` before erasing anything if a
+   * session has a running run, or also has another value for the label and `shared` refuses that.
+   */
+  async eraseLabel(label: string, o: EraseLabelOptions): Promise<LabelErasure> {
+    const found = await this.findLabel(label, o.shared || "refuse", o);
+    const sessions = found.sessions.filter((one) => !one.isKept).map((one) => ({ session: one.id }));
+    const withNames = { ...o, names: true };
+    for (let start = 0; start < sessions.length; start += SESSIONS_PER_ERASURE) {
+      const batch = sessions.slice(start, start + SESSIONS_PER_ERASURE);
+      for (const { session } of batch) {
+        await o.beforeSession?.(session);
+      }
+      found.receipts.push(...(await this.eraseInParts(batch, withNames)));
+      o.progress?.(start + batch.length, sessions.length);
+    }
+    found.receipts.push(...(await this.eraseInParts([{ label }], withNames)));
+    return found;
+  }
+
+  /** Like `eraseLabel` for the label `user` in `runsNamespace`. Adapters pass `keysOf` to erase each conversation first. */
+  forgetUser(user: string, o: ForgetUserOptions, keysOf?: (conversationId: string) => ErasureTarget[]): Promise<LabelErasure> {
+    const beforeSession = keysOf && ((id: string) => this.erase(keysOf(id), { ...o, names: true }));
+    return new Erasures(this.calls, o.runsNamespace ?? this.namespace).eraseLabel(`user=${user ?? ""}`, {
+      ...o,
+      beforeSession,
+    });
   }
 
   /** Returns the receipt of an erasure. Throws `NotFound` if the namespace has no such erasure. */
@@ -248,6 +311,39 @@ export class Erasures {
       position = { timelineId: page.timelineId, afterTs: Number(page.afterTs) };
     }
   }
+
+  private async eraseInParts(targets: readonly ErasureTarget[], o: EraseOptions): Promise<Erasure[]> {
+    const request = { namespace: this.namespace, targets: targets.map(wire), reason: o.reason, names: o.names };
+    const receipts: Erasure[] = [];
+    for (;;) {
+      const id = newId();
+      const started = await this.calls.send("ErasureService/Erase", { ...request, txnId: id }, o, { id });
+      let erasure = receipt(started.receipt as ErasureReceipt);
+      while (erasure.finishedTs === 0) {
+        await pause(POLL_MS, o.signal);
+        erasure = await this.get(erasure.number, o);
+      }
+      receipts.push(erasure);
+      if (!started.more) {
+        return receipts;
+      }
+    }
+  }
+
+  private async findLabel(label: string, shared: string, o: CallOptions): Promise<LabelErasure> {
+    const sessions = new Map<string, LabeledSession>();
+    const request = { namespace: this.namespace, label, shared, cursor: "" };
+    for (;;) {
+      const page = await this.calls.send("ErasureService/FindLabel", request, o);
+      for (const one of page.sessions) {
+        sessions.set(one.id, { id: one.id, runs: one.runs, isShared: one.shared, isRunning: one.running, isKept: one.kept });
+      }
+      if (page.cursor === "") {
+        return { sessions: [...sessions.values()], isHeld: page.held, receipts: [] };
+      }
+      request.cursor = page.cursor;
+    }
+  }
 }
 
 /** A target of no known shape gets no kind, which the server refuses. */
@@ -263,6 +359,9 @@ function wire(target: ErasureTarget): Ask<WireTarget> {
   }
   if ("approval" in target) {
     return { kind: "APPROVAL", name: target.approval };
+  }
+  if ("label" in target) {
+    return { kind: "LABEL", name: target.label };
   }
   if ("index" in target) {
     return { kind: "INDEX", agentId: target.index };

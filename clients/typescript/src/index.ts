@@ -32,6 +32,7 @@ export { dataBytes, dataUrl } from "./data.js";
 export type { DocumentAccess, DocumentChange, DocumentMoment, Documents, StateDocument } from "./documents.js";
 export * from "./engine.js";
 export type {
+  EraseLabelOptions,
   EraseOptions,
   Erasure,
   ErasureDisk,
@@ -39,6 +40,9 @@ export type {
   Erasures,
   ErasureTarget,
   ForgetOptions,
+  ForgetUserOptions,
+  LabelErasure,
+  LabeledSession,
   TextMatch,
 } from "./erasures.js";
 export * from "./errors.js";

@@ -75,6 +75,7 @@ const PLACES: { readonly [M in keyof Calls]: (request: Request<M>, timeline: num
   "ErasureService/ListErasures": nowhere,
   "ErasureService/CleanDisks": nowhere,
   "ErasureService/FindText": nowhere,
+  "ErasureService/FindLabel": nowhere,
   "TimelineService/CreateTimeline": nowhere,
   "TimelineService/GetTimeline": nowhere,
   "TimelineService/ListTimelines": nowhere,

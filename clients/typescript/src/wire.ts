@@ -53,6 +53,7 @@ export interface Calls {
   "ErasureService/ListErasures": [Ask<ListErasuresRequest>, ListErasuresResponse];
   "ErasureService/CleanDisks": [Ask<CleanDisksRequest>, CleanDisksResponse];
   "ErasureService/FindText": [Ask<FindTextRequest>, FindTextResponse];
+  "ErasureService/FindLabel": [Ask<FindLabelRequest>, FindLabelResponse];
   "TimelineService/CreateTimeline": [Ask<CreateTimelineRequest>, CreateTimelineResponse];
   "TimelineService/GetTimeline": [Ask<GetTimelineRequest>, TimelineInfo];
   "TimelineService/ListTimelines": [Ask<ListTimelinesRequest>, ListTimelinesResponse];
@@ -381,6 +382,19 @@ export interface FieldCondition {
   json: unknown;
 }
 
+export interface FindLabelRequest {
+  namespace: string;
+  label: string;
+  cursor: string;
+  shared: string;
+}
+
+export interface FindLabelResponse {
+  sessions: LabeledSession[];
+  cursor: string;
+  held: boolean;
+}
+
 export interface FindTextRequest {
   namespace: string;
   text: string;
@@ -586,11 +600,20 @@ export type Kind =
   | "SESSION"
   | "TOOL_CALL"
   | "APPROVAL"
-  | "INDEX";
+  | "INDEX"
+  | "LABEL";
 
 export interface Label {
   name: string;
   value: string;
+}
+
+export interface LabeledSession {
+  id: string;
+  runs: number;
+  shared: boolean;
+  running: boolean;
+  kept: boolean;
 }
 
 export interface ListAgentsRequest {

@@ -18,7 +18,7 @@ const CALLS = {
   AccessService: "CreateToken RevokeToken ListTokens",
   CallerService: "GetCaller",
   QuotaService: "GetQuota SetQuota",
-  ErasureService: "Erase PreviewErasure ListErasures CleanDisks FindText",
+  ErasureService: "Erase PreviewErasure ListErasures CleanDisks FindText FindLabel",
   TimelineService: "CreateTimeline GetTimeline ListTimelines DeleteTimeline CompareTimeline MergeTimeline",
 };
 

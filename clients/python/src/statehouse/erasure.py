@@ -1,8 +1,15 @@
 """The targets and receipts of erasure. See `Client.erasures`."""
 
+from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Literal
+
+Shared = Literal["refuse", "keep", "erase"]
+"""The treatment of sessions that other users share: fail before erasing anything, skip them, or erase them whole."""
+
+Progress = Callable[[int, int], object]
+"""Receives the number of sessions erased so far, and the total."""
 
 
 @dataclass(frozen=True)
@@ -63,6 +70,11 @@ class Target:
         Each key of the index must belong to only one conversation.
         """
         return Target("INDEX", agent)
+
+    @staticmethod
+    def label(label: str) -> "Target":
+        """The budgets, spending, totals and lifted hold of `NAME=VALUE`. Needs `names`. `erase_label` adds its sessions."""
+        return Target("LABEL", name=label)
 
 
 @dataclass(frozen=True)
@@ -158,3 +170,29 @@ class Erasure:
     `none`: the responding node has no archive. `pending`: a restore would bring the data back. `recorded`: every
     restore erases the data, but the archive still holds its bytes. `expired`: the objects that held it have expired.
     """
+
+
+@dataclass(frozen=True)
+class LabeledSession:
+    """A session that has a label, or has a run with it."""
+
+    id: str
+    runs: int
+    """The number of its runs that have the label, or inherit it from the session."""
+    is_shared: bool
+    """Whether the session or one of its runs has another value for the label, such as another user."""
+    is_running: bool
+    """Whether a live worker owns one of its runs."""
+    is_kept: bool
+    """Whether it was not erased because it is shared."""
+
+
+@dataclass(frozen=True)
+class LabelErasure:
+    """The sessions that have a label, and the receipts of their erasure. Unlike a receipt, it names the sessions."""
+
+    sessions: tuple[LabeledSession, ...]
+    is_held: bool
+    """Whether a hold on the label is set. It stays until it is lifted and the erasure is repeated."""
+    receipts: tuple[Erasure, ...] = ()
+    """The receipts for the sessions and the label, oldest first; empty in a preview."""

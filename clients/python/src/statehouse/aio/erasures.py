@@ -1,19 +1,20 @@
 """Erasure API."""
 
 import time
-from collections.abc import AsyncIterator, Iterable, Sequence
-from dataclasses import asdict
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Sequence
+from dataclasses import asdict, replace
 from datetime import datetime, timedelta, timezone
 from typing import Any, Literal
 
 from .. import _wire
 from .._ids import new_id
 from .._placing import MAIN
-from ..erasure import Disk, Erasure, Match, Preview, Target
+from ..erasure import Disk, Erasure, LabeledSession, LabelErasure, Match, Preview, Progress, Shared, Target
 from ._calls import AsyncCalls
 from ._io import pause
 
 _POLL_SECONDS = 0.25
+_SESSIONS_PER_ERASURE = 25
 _ARCHIVE_STATES: dict[int, Literal["none", "pending", "recorded", "expired"]] = {0: "none", 2: "recorded", 3: "expired"}
 """By the number of `ErasureReceipt.Archive`. Any other state counts as pending."""
 _SESSION_ID_BYTES_MAX = 1016
@@ -41,16 +42,7 @@ class AsyncErasures:
         members remove the bytes from their disks later; see `wait_clean`. After `OutcomeUnknown`, calling again is
         safe.
         """
-        request = {"namespace": self._namespace, "targets": [asdict(one) for one in targets], "reason": reason}
-        while True:
-            id = new_id()
-            started = await self._calls.send(_wire.ERASE, {**request, "names": names, "txn_id": id}, id)
-            erasure = _erasure(started.receipt)
-            while not erasure.finished_ts:
-                await pause(_POLL_SECONDS)
-                erasure = await self.get(erasure.number)
-            if not started.more:
-                return erasure
+        return (await self._erase_in_parts(targets, reason, names))[-1]
 
     async def forget(
         self, conversation_id: str, targets: Iterable[Target], *, reason: str, runs_namespace: str | None = None
@@ -69,6 +61,56 @@ class AsyncErasures:
             if (await runs.preview(*session)).commits:
                 receipts.append(await runs.erase(*session, reason=reason, names=True))
         return receipts
+
+    async def preview_label(self, label: str) -> LabelErasure:
+        """Returns the sessions that `erase_label` would erase for a label such as `user=u-42`. Changes nothing."""
+        return await self._find_label(label, "")
+
+    async def erase_label(
+        self,
+        label: str,
+        *,
+        reason: str,
+        shared: Shared = "refuse",
+        progress: Progress | None = None,
+        before_session: Callable[[str], Awaitable[object]] | None = None,
+    ) -> LabelErasure:
+        """Erases the sessions with a label such as `user=u-42`, and then its budgets, spending and totals.
+
+        This cannot be undone. It is not atomic; repeat it after any failure. Raises `Refused` before erasing anything
+        if a session has a running run, or also has another value for the label and `shared` refuses that.
+        `before_session` gets each session's id while a repeated call would still find it; erase other data under that
+        id there.
+        """
+        found = await self._find_label(label, shared or "refuse")
+        sessions = [one.id for one in found.sessions if not one.is_kept]
+        receipts: list[Erasure] = []
+        for start in range(0, len(sessions), _SESSIONS_PER_ERASURE):
+            batch = sessions[start : start + _SESSIONS_PER_ERASURE]
+            if before_session:
+                for id in batch:
+                    await before_session(id)
+            receipts += await self._erase_in_parts(map(Target.session, batch), reason, names=True)
+            if progress:
+                progress(start + len(batch), len(sessions))
+        receipts += await self._erase_in_parts([Target.label(label)], reason, names=True)
+        return replace(found, receipts=tuple(receipts))
+
+    async def forget_user(
+        self,
+        user: str,
+        forget: Callable[[str], Awaitable[object]] | None = None,
+        *,
+        reason: str,
+        runs_namespace: str | None = None,
+        shared: Shared = "refuse",
+        progress: Progress | None = None,
+    ) -> LabelErasure:
+        """Like `erase_label` for the label `user` in `runs_namespace`. Adapters pass `forget` to erase a conversation."""
+        runs = AsyncErasures(self._calls.view(namespace=runs_namespace or self._namespace))
+        return await runs.erase_label(
+            "user=" + user, reason=reason, shared=shared, progress=progress, before_session=forget
+        )
 
     async def get(self, number: int) -> Erasure:
         """Returns the receipt of an erasure. Raises `NotFound` if the namespace has no such erasure."""
@@ -105,6 +147,29 @@ class AsyncErasures:
             if page.done:
                 return
             page = await self._send(_wire.FIND_TEXT, text=text, timeline_id=page.timeline_id, after_ts=page.after_ts)
+
+    async def _erase_in_parts(self, targets: Iterable[Target], reason: str, names: bool) -> Sequence[Erasure]:
+        request = {"namespace": self._namespace, "targets": [asdict(one) for one in targets], "reason": reason}
+        receipts = []
+        while True:
+            id = new_id()
+            started = await self._calls.send(_wire.ERASE, {**request, "names": names, "txn_id": id}, id)
+            erasure = _erasure(started.receipt)
+            while not erasure.finished_ts:
+                await pause(_POLL_SECONDS)
+                erasure = await self.get(erasure.number)
+            receipts.append(erasure)
+            if not started.more:
+                return receipts
+
+    async def _find_label(self, label: str, shared: str) -> LabelErasure:
+        sessions, cursor = {}, ""
+        while True:
+            page = await self._send(_wire.FIND_LABEL, label=label, shared=shared, cursor=cursor)
+            for one in page.sessions:
+                sessions[one.id] = LabeledSession(one.id, one.runs, one.shared, one.running, one.kept)
+            if not (cursor := page.cursor):
+                return LabelErasure(tuple(sessions.values()), page.held)
 
     async def _send(self, method: _wire.Method, **fields: Any) -> Any:
         return await self._calls.send(method, {"namespace": self._namespace, **fields})

@@ -2,19 +2,20 @@
 """Erasure API."""
 
 import time
-from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import asdict
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import asdict, replace
 from datetime import datetime, timedelta, timezone
 from typing import Any, Literal
 
 from .. import _wire
 from .._ids import new_id
 from .._placing import MAIN
-from ..erasure import Disk, Erasure, Match, Preview, Target
+from ..erasure import Disk, Erasure, LabeledSession, LabelErasure, Match, Preview, Progress, Shared, Target
 from ._calls import Calls
 from ._io import pause
 
 _POLL_SECONDS = 0.25
+_SESSIONS_PER_ERASURE = 25
 _ARCHIVE_STATES: dict[int, Literal["none", "pending", "recorded", "expired"]] = {0: "none", 2: "recorded", 3: "expired"}
 """By the number of `ErasureReceipt.Archive`. Any other state counts as pending."""
 _SESSION_ID_BYTES_MAX = 1016
@@ -42,16 +43,7 @@ class Erasures:
         members remove the bytes from their disks later; see `wait_clean`. After `OutcomeUnknown`, calling again is
         safe.
         """
-        request = {"namespace": self._namespace, "targets": [asdict(one) for one in targets], "reason": reason}
-        while True:
-            id = new_id()
-            started = self._calls.send(_wire.ERASE, {**request, "names": names, "txn_id": id}, id)
-            erasure = _erasure(started.receipt)
-            while not erasure.finished_ts:
-                pause(_POLL_SECONDS)
-                erasure = self.get(erasure.number)
-            if not started.more:
-                return erasure
+        return (self._erase_in_parts(targets, reason, names))[-1]
 
     def forget(
         self, conversation_id: str, targets: Iterable[Target], *, reason: str, runs_namespace: str | None = None
@@ -70,6 +62,54 @@ class Erasures:
             if (runs.preview(*session)).commits:
                 receipts.append(runs.erase(*session, reason=reason, names=True))
         return receipts
+
+    def preview_label(self, label: str) -> LabelErasure:
+        """Returns the sessions that `erase_label` would erase for a label such as `user=u-42`. Changes nothing."""
+        return self._find_label(label, "")
+
+    def erase_label(
+        self,
+        label: str,
+        *,
+        reason: str,
+        shared: Shared = "refuse",
+        progress: Progress | None = None,
+        before_session: Callable[[str], object] | None = None,
+    ) -> LabelErasure:
+        """Erases the sessions with a label such as `user=u-42`, and then its budgets, spending and totals.
+
+        This cannot be undone. It is not atomic; repeat it after any failure. Raises `Refused` before erasing anything
+        if a session has a running run, or also has another value for the label and `shared` refuses that.
+        `before_session` gets each session's id while a repeated call would still find it; erase other data under that
+        id there.
+        """
+        found = self._find_label(label, shared or "refuse")
+        sessions = [one.id for one in found.sessions if not one.is_kept]
+        receipts: list[Erasure] = []
+        for start in range(0, len(sessions), _SESSIONS_PER_ERASURE):
+            batch = sessions[start : start + _SESSIONS_PER_ERASURE]
+            if before_session:
+                for id in batch:
+                    before_session(id)
+            receipts += self._erase_in_parts(map(Target.session, batch), reason, names=True)
+            if progress:
+                progress(start + len(batch), len(sessions))
+        receipts += self._erase_in_parts([Target.label(label)], reason, names=True)
+        return replace(found, receipts=tuple(receipts))
+
+    def forget_user(
+        self,
+        user: str,
+        forget: Callable[[str], object] | None = None,
+        *,
+        reason: str,
+        runs_namespace: str | None = None,
+        shared: Shared = "refuse",
+        progress: Progress | None = None,
+    ) -> LabelErasure:
+        """Like `erase_label` for the label `user` in `runs_namespace`. Adapters pass `forget` to erase a conversation."""
+        runs = Erasures(self._calls.view(namespace=runs_namespace or self._namespace))
+        return runs.erase_label("user=" + user, reason=reason, shared=shared, progress=progress, before_session=forget)
 
     def get(self, number: int) -> Erasure:
         """Returns the receipt of an erasure. Raises `NotFound` if the namespace has no such erasure."""
@@ -106,6 +146,29 @@ class Erasures:
             if page.done:
                 return
             page = self._send(_wire.FIND_TEXT, text=text, timeline_id=page.timeline_id, after_ts=page.after_ts)
+
+    def _erase_in_parts(self, targets: Iterable[Target], reason: str, names: bool) -> Sequence[Erasure]:
+        request = {"namespace": self._namespace, "targets": [asdict(one) for one in targets], "reason": reason}
+        receipts = []
+        while True:
+            id = new_id()
+            started = self._calls.send(_wire.ERASE, {**request, "names": names, "txn_id": id}, id)
+            erasure = _erasure(started.receipt)
+            while not erasure.finished_ts:
+                pause(_POLL_SECONDS)
+                erasure = self.get(erasure.number)
+            receipts.append(erasure)
+            if not started.more:
+                return receipts
+
+    def _find_label(self, label: str, shared: str) -> LabelErasure:
+        sessions, cursor = {}, ""
+        while True:
+            page = self._send(_wire.FIND_LABEL, label=label, shared=shared, cursor=cursor)
+            for one in page.sessions:
+                sessions[one.id] = LabeledSession(one.id, one.runs, one.shared, one.running, one.kept)
+            if not (cursor := page.cursor):
+                return LabelErasure(tuple(sessions.values()), page.held)
 
     def _send(self, method: _wire.Method, **fields: Any) -> Any:
         return self._calls.send(method, {"namespace": self._namespace, **fields})

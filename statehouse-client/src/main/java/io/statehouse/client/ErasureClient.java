@@ -6,6 +6,7 @@ import io.statehouse.proto.v1.EraseResponse;
 import io.statehouse.proto.v1.ErasureServiceGrpc;
 import io.statehouse.proto.v1.ExportErasuresRequest;
 import io.statehouse.proto.v1.ExportedErasure;
+import io.statehouse.proto.v1.FindLabelRequest;
 import io.statehouse.proto.v1.FindTextRequest;
 import io.statehouse.proto.v1.FindTextResponse;
 import io.statehouse.proto.v1.ListErasuresRequest;
@@ -15,11 +16,17 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Erases data from all history and from the members' disks. All calls need the operator role in the namespace. Obtain an instance
@@ -30,6 +37,8 @@ public final class ErasureClient {
 
     /** An agent id has at most 1,024 bytes, and a session's agent id adds an 8-byte prefix to the session id. */
     private static final int SESSION_ID_BYTES_MAX = 1_016;
+
+    private static final int SESSIONS_PER_ERASURE = 25;
 
     private final CallSender caller;
     private final UuidV7 ids;
@@ -108,6 +117,11 @@ public final class ErasureClient {
      * @return the receipt
      */
     public Erasure erase(String reason, List<ErasureTarget> targets, boolean names) {
+        return eraseInParts(reason, targets, names).getLast();
+    }
+
+    private List<Erasure> eraseInParts(String reason, List<ErasureTarget> targets, boolean names) {
+        List<Erasure> receipts = new ArrayList<>();
         var request = EraseRequest.newBuilder()
                 .setNamespace(namespace)
                 .addAllTargets(wire(targets))
@@ -126,8 +140,9 @@ public final class ErasureClient {
                 pause();
                 erasure = get(erasure.number());
             }
+            receipts.add(erasure);
             if (!started.getMore()) {
-                return erasure;
+                return receipts;
             }
         }
     }
@@ -149,6 +164,88 @@ public final class ErasureClient {
             all.add(ErasureTarget.session(conversationId));
         }
         return erase(reason, all, true);
+    }
+
+    /**
+     * {@return the sessions that {@link #eraseLabel} would erase} Changes nothing.
+     *
+     * @param label the label, such as {@code user=u-42}
+     */
+    public LabelErasure previewLabel(String label) {
+        return findLabel(label, "");
+    }
+
+    /**
+     * Erases the sessions that have a label, with their runs, approvals and tool results, and then the label's budgets,
+     * spending and totals. This cannot be undone. It is not atomic; repeat it after any failure.
+     *
+     * @param label the label, such as {@code user=u-42}
+     * @param reason the reason, which is kept in the receipts and the audit log and so must not identify the person
+     * @param shared the treatment of sessions that also have another value for the label
+     * @param listener receives the progress; may be null
+     * @return the sessions and the receipts
+     * @throws StatehouseException.Refused with {@code RULE_BROKEN} if a session has a running run, or is shared and
+     *     {@code shared} refuses that; nothing was erased
+     */
+    public LabelErasure eraseLabel(
+            String label, String reason, LabelErasure.Shared shared, LabelErasure.@Nullable Listener listener) {
+        LabelErasure.Listener notified = listener == null ? new LabelErasure.Listener() {} : listener;
+        LabelErasure found = findLabel(label, shared.name().toLowerCase(Locale.ROOT));
+        List<String> sessions = found.sessions().stream()
+                .filter(session -> !session.kept())
+                .map(LabelErasure.Session::id)
+                .toList();
+        List<Erasure> receipts = new ArrayList<>();
+        for (int from = 0; from < sessions.size(); from += SESSIONS_PER_ERASURE) {
+            List<String> batch = sessions.subList(from, Math.min(sessions.size(), from + SESSIONS_PER_ERASURE));
+            batch.forEach(notified::beforeSession);
+            receipts.addAll(eraseInParts(
+                    reason, batch.stream().map(ErasureTarget::session).toList(), true));
+            notified.progress(from + batch.size(), sessions.size());
+        }
+        receipts.addAll(eraseInParts(reason, List.of(ErasureTarget.label(label)), true));
+        return new LabelErasure(found.sessions(), found.held(), receipts);
+    }
+
+    /**
+     * Like {@link #eraseLabel} for the label {@code user}, but first erases each session's conversation. Adapters call
+     * this with the keys that they use.
+     *
+     * @param user the value of the label
+     * @param reason the reason, which is kept in the receipts and the audit log
+     * @param shared the treatment of sessions that other users share
+     * @param conversation returns the keys of a conversation, given its ID
+     * @return the sessions and the receipts
+     */
+    public LabelErasure forgetUser(
+            String user, String reason, LabelErasure.Shared shared, Function<String, ErasureTarget> conversation) {
+        return eraseLabel("user=" + Objects.requireNonNull(user, "user"), reason, shared, new LabelErasure.Listener() {
+            @Override
+            public void beforeSession(String sessionId) {
+                var unused = erase(reason, List.of(conversation.apply(sessionId)), true);
+            }
+        });
+    }
+
+    private LabelErasure findLabel(String label, String shared) {
+        var request = FindLabelRequest.newBuilder()
+                .setNamespace(namespace)
+                .setLabel(label)
+                .setShared(shared);
+        Map<String, LabelErasure.Session> sessions = new LinkedHashMap<>();
+        while (true) {
+            var page = caller.await(caller.call(ErasureServiceGrpc.getFindLabelMethod(), request.build(), null));
+            for (var one : page.getSessionsList()) {
+                sessions.put(
+                        one.getId(),
+                        new LabelErasure.Session(
+                                one.getId(), one.getRuns(), one.getShared(), one.getRunning(), one.getKept()));
+            }
+            if (page.getCursor().isEmpty()) {
+                return new LabelErasure(List.copyOf(sessions.values()), page.getHeld(), List.of());
+            }
+            request.setCursor(page.getCursor());
+        }
     }
 
     /**

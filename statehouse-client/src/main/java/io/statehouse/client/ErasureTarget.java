@@ -98,6 +98,16 @@ public final class ErasureTarget {
         return new ErasureTarget(of(Kind.INDEX, agentId, ""));
     }
 
+    /**
+     * {@return a label's budgets, spending, totals and lifted hold, but not its sessions} Requires an erasure with names.
+     * {@link ErasureClient#eraseLabel} erases both.
+     *
+     * @param label the label, as {@code NAME=VALUE}
+     */
+    public static ErasureTarget label(String label) {
+        return new ErasureTarget(of(Kind.LABEL, "", label));
+    }
+
     @Override
     public boolean equals(Object other) {
         return other instanceof ErasureTarget target && wire.equals(target.wire);

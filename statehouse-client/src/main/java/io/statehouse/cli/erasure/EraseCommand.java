@@ -29,6 +29,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
+            "  statehousectl erase --label user=u-42 --reason 'request 4410' --yes",
             "  statehousectl erase --session research-7 --reason 'request 4411' --yes",
             "  statehousectl erase config api-key --past --reason 'leaked key' --yes --now",
             "  statehousectl find --text - --json < secret > found",
@@ -62,6 +63,22 @@ public final class EraseCommand extends CliCommand {
             description = "Erase an event session, with its tool results and approvals.")
     @Nullable
     String sessionId;
+
+    @Option(
+            names = "--label",
+            paramLabel = "NAME=VALUE",
+            description =
+                    "Erase the sessions, budgets, spending and totals with this label, such as a user's. Implies --names.")
+    @Nullable
+    String label;
+
+    @Option(
+            names = "--shared",
+            paramLabel = "ACTION",
+            description =
+                    "With --label, for sessions that also have another value of the label: refuse, keep, or erase them whole. Default: refuse.")
+    @Nullable
+    String shared;
 
     @Option(
             names = "--tool-call",
@@ -121,7 +138,14 @@ public final class EraseCommand extends CliCommand {
         if (isConfirmed && reason.isBlank()) {
             throw new UsageError("--yes requires --reason, such as a ticket number");
         }
-        if (targets.isEmpty() && protectedKeys.isEmpty()) {
+        if (label != null) {
+            var eraser = new LabelEraser(session, label, shared);
+            if (!isConfirmed) {
+                eraser.preview();
+            } else if (!eraser.erase(reason, isNow)) {
+                exit = CommandExit.ERROR;
+            }
+        } else if (targets.isEmpty() && protectedKeys.isEmpty()) {
             session.output().remark("Nothing to erase: the list is empty");
         } else if (!targets.isEmpty() && isConfirmed) {
             erase(targets);
@@ -147,18 +171,30 @@ public final class EraseCommand extends CliCommand {
         long ofAgent = Stream.of(key != null, prefix != null, isAll)
                 .filter(given -> given)
                 .count();
-        long others = Stream.of(sessionId != null, toolCall != null, approval != null, isWholeNamespace, from != null)
+        long others = Stream.of(
+                        label != null,
+                        sessionId != null,
+                        toolCall != null,
+                        approval != null,
+                        isWholeNamespace,
+                        from != null)
                 .filter(given -> given)
                 .count();
         if (ofAgent + others != 1 || (agent != null) != (ofAgent == 1)) {
             throw new UsageError(
-                    "specify one of AGENT KEY, AGENT --prefix, AGENT --all, --session, --tool-call, --approval, --whole-namespace or --from");
+                    "specify one of AGENT KEY, AGENT --prefix, AGENT --all, --label, --session, --tool-call, --approval, --whole-namespace or --from");
         }
         if (isPast && (key == null || withNames)) {
             throw new UsageError("--past requires AGENT KEY, and cannot be combined with --names");
         }
         if (acceptsValueLoss && from == null) {
             throw new UsageError("--accept-value-loss requires --from");
+        }
+        if (shared != null && label == null) {
+            throw new UsageError("--shared requires --label");
+        }
+        if (label != null) {
+            return List.of(ErasureTarget.label(label));
         }
         if (from != null) {
             return listed(from);

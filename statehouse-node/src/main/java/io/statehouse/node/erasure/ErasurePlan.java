@@ -1,8 +1,8 @@
 package io.statehouse.node.erasure;
 
 import static io.statehouse.node.erasure.ToolRecords.document;
+import static io.statehouse.node.erasure.ToolRecords.text;
 
-import io.statehouse.node.agent.method.ToolCallKey;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.limit.JsonGuard;
@@ -11,25 +11,18 @@ import io.statehouse.node.reserved.SharedAgents;
 import io.statehouse.node.reserved.StoredApproval;
 import io.statehouse.node.service.PastViews;
 import io.statehouse.node.timeline.SessionIndexKeys;
-import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.Agent;
-import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Limits;
-import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.apply.StateMachine;
-import io.statehouse.statemachine.command.CommitCondition;
-import io.statehouse.statemachine.command.CommitOrigin;
+import io.statehouse.statemachine.codec.JournalRecord;
 import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.command.ErasureScope;
 import io.statehouse.statemachine.command.ErasureTarget;
-import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.event.KeyEvent;
-import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonNode.JsonArray;
-import io.statehouse.statemachine.json.JsonNode.JsonObject;
 import io.statehouse.statemachine.json.JsonNode.JsonString;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.ListPage;
@@ -41,25 +34,17 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Translates requested targets into the keys to erase, as of one view.
  *
- * <p>Tool calls are not erased but overwritten with a blank record, because a tool whose record is gone would run again.
+ * <p>A session or label may have more dependent keys than one erasure can list. The plan then covers only the first of them, and keeps
+ * the keys through which the next plan finds the rest.
  */
 final class ErasurePlan {
-    /** How clients name the pieces of a large result: Java and TypeScript, then Python. */
-    private static final List<String> PIECE_NAMES = List.of("%s/%d", "%s/%06d");
-
-    private static final int LISTED_HEARTBEATS_MAX = 4;
     private static final int PAGE_KEYS = 1_000;
     private static final long PAGE_BYTES = 4 << 20;
 
@@ -73,7 +58,17 @@ final class ErasurePlan {
     private final boolean withNames;
     private boolean isPartial;
     private final Set<ErasureTarget> targets = new LinkedHashSet<>();
-    private final Map<Key, CommitTransaction> blankings = new LinkedHashMap<>();
+    private final Map<Key, Blanking> blankings = new LinkedHashMap<>();
+    private final ToolTargets namedCalls;
+    private final LabelKeys labels;
+
+    /** Groups of keys that must be erased together, and that no later plan lists again. */
+    private final Set<List<ErasureTarget>> dependents = new LinkedHashSet<>();
+
+    /** The sessions' tool records, each with whether retention has left a commitment to one of its values. */
+    private final Map<SessionCall, Boolean> calls = new LinkedHashMap<>();
+
+    private record SessionCall(String session, Key record) {}
 
     private ErasurePlan(PastViews past, String namespace, boolean withNames) {
         this.machine = past.machine();
@@ -84,6 +79,8 @@ final class ErasurePlan {
         this.spending = new SessionSpending(past, namespace, reservations);
         this.agentSpending = new AgentSpending(past, namespace, reservations);
         this.withNames = withNames;
+        this.namedCalls = new ToolTargets(view, namespace);
+        this.labels = new LabelKeys(past, namespace, reservations);
     }
 
     /** Makes a plan. With {@code isSplit}, it covers only the first entries of a large index, or the first of many reservations. */
@@ -99,6 +96,8 @@ final class ErasurePlan {
         for (RequestedTarget target : requested) {
             if (withNames && target instanceof RequestedTarget.Session session) {
                 plan.spending.add(session.id());
+            } else if (target instanceof RequestedTarget.Label label) {
+                plan.labels.add(label);
             }
         }
         plan.agentSpending.add(withNames ? spenders(requested) : List.of());
@@ -108,14 +107,16 @@ final class ErasurePlan {
             plan.isPartial = true;
             return plan;
         }
-        plan.targets.addAll(plan.spending.budgets());
+        Stream.concat(plan.spending.budgets().stream(), plan.labels.targets())
+                .forEach(key -> plan.dependents.add(List.of(key)));
         Set<String> sessions = new HashSet<>();
         for (RequestedTarget target : requested) {
             switch (target) {
                 case RequestedTarget.Keys keys -> plan.addKeys(plan.lists.widen(keys.target(), requested));
                 case RequestedTarget.Index index -> {}
-                case RequestedTarget.ToolCall call -> plan.addToolCall(call.key());
-                case RequestedTarget.Approval approval -> plan.addApproval(approval.id());
+                case RequestedTarget.ToolCall call -> plan.namedCalls.addToolCall(call.key());
+                case RequestedTarget.Label label -> plan.targets.add(plan.labels.holds(label));
+                case RequestedTarget.Approval approval -> plan.targets.addAll(plan.approvalKeys(approval.id()));
                 case RequestedTarget.Session session -> {
                     sessions.add(session.id());
                     plan.addSession(session.id());
@@ -125,7 +126,43 @@ final class ErasurePlan {
         if (!sessions.isEmpty()) {
             plan.addApprovalsOf(sessions);
         }
+        plan.targets.addAll(plan.namedCalls.targets());
+        plan.blankings.putAll(plan.namedCalls.blankings());
+        plan.addDependents(isSplit);
         return plan;
+    }
+
+    /** Adds as many dependent keys and tool calls as fit. */
+    private void addDependents(boolean isSplit) {
+        var room = new TargetRoom(namespace, targets);
+        dependents.forEach(room::offer);
+        List<ErasureTarget> tombstones = new ArrayList<>();
+        for (Map.Entry<SessionCall, Boolean> call : calls.entrySet()) {
+            var found = new ToolTargets(view, namespace);
+            Key record = call.getKey().record();
+            found.addToolRecord(record, call.getKey().session());
+            boolean hasCommitments =
+                    call.getValue() && found.targets().contains(ErasureTarget.past(SharedAgents.TOOLS, record.name()));
+            if (!found.hasValues() && !hasCommitments) {
+                tombstones.addAll(found.targets());
+            } else if (room.offer(found.targets())) {
+                blankings.putAll(found.blankings());
+            } else {
+                break;
+            }
+        }
+        isPartial = room.isExceeded();
+        if (isPartial && room.accepted().isEmpty()) {
+            throw room.refusal();
+        }
+        if (isPartial && isSplit) {
+            // Reservations are found through the keys of budgets, so they cannot wait.
+            targets.retainAll(reservations.targets());
+        }
+        // An earlier erasure without names has left the actors of these commits. They look the same afterwards, so they
+        // cause no further part.
+        tombstones.forEach(tombstone -> room.offer(List.of(tombstone)));
+        targets.addAll(room.accepted());
     }
 
     private static List<ErasureTarget> indexEntries(
@@ -176,13 +213,21 @@ final class ErasurePlan {
         return isPartial;
     }
 
+    /** Whether the scope has all that the request covers. */
+    boolean isComplete() {
+        return !isPartial && !reservations.isFull();
+    }
+
     ErasureScope scope() {
         return new ErasureScope(namespace, List.copyOf(targets), withNames);
     }
 
     /** Returns the commits that must overwrite current tool records, reservations and usage sums first. After them, the plan must be made again. */
     List<CommitTransaction> blankings() {
-        return Stream.of(List.copyOf(blankings.values()), reservations.blankings(), agentSpending.moves())
+        return Stream.of(
+                        Blanking.commits(List.copyOf(blankings.values())),
+                        reservations.blankings(),
+                        agentSpending.moves())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -190,7 +235,7 @@ final class ErasurePlan {
     private void addKeys(ErasureTarget target) {
         Key key = key(target.agent(), target.name());
         if (target.kind() == ErasureTarget.Kind.VERSION && ToolRecords.areIn(target.agent())) {
-            addToolVersion(key, target);
+            namedCalls.addToolVersion(key, target);
             return;
         }
         boolean isRefusedIfShared = switch (target.kind()) {
@@ -205,50 +250,45 @@ final class ErasurePlan {
         targets.add(target);
     }
 
-    /** The versions of a record repeat most of its text, so one of them stands for the whole call. */
-    private void addToolVersion(Key key, ErasureTarget target) {
-        StoredEntry current = view.find(key);
-        if (current == null || current.version() != target.version() || current.value() == null) {
-            targets.add(target);
-        }
-        if (target.agent().equals(SharedAgents.TOOLS)) {
-            addToolRecord(key, null);
-        } else {
-            addHeartbeats(key);
-        }
-    }
-
     /** Whatever belongs to a session outside its own agent was written in one of the session's commits. */
     private void addSession(String id) {
         String agentId = LayerKeys.SESSION + id;
         targets.add(ErasureTarget.agent(agentId));
         targets.add(ErasureTarget.key(LayerKeys.RUN_STATES, id));
-        Set<Key> tools = new LinkedHashSet<>();
         AgentCommits.forEach(machine, namespace, agentId, commit -> {
-            addCompanions(commit, id, tools);
+            addCompanions(commit, id);
             return true;
         });
-        tools.forEach(key -> addToolRecord(key, id));
         addIndexEntries(id);
     }
 
-    private void addCompanions(CommittedTransaction commit, String id, Set<Key> tools) {
+    private void addCompanions(CommittedTransaction commit, String id) {
         for (KeyEvent event : commit.events()) {
             Agent agent = event.key().agent();
             if (!agent.namespace().equals(namespace)) {
                 continue;
             }
             if (agent.id().equals(SharedAgents.TOOLS)) {
-                tools.add(event.key());
+                calls.merge(new SessionCall(id, event.key()), hasOnlyCommitment(commit, event), Boolean::logicalOr);
             } else if (event instanceof KeyEvent.EntryPut put && !put.value().isInParts()) {
                 if (agent.id().equals(LayerKeys.SESSION_CATALOGUE) && isId(put.value(), id)) {
                     // By version, because the same list position holds other sessions on other timelines.
                     targets.add(ErasureTarget.version(put.key(), put.version(), commit.commitTs()));
                 } else if (LayerKeys.SESSION_INDEXES.contains(agent.id()) && isId(put.value(), id)) {
-                    targets.add(ErasureTarget.key(agent.id(), put.key().name()));
+                    dependents.add(
+                            List.of(ErasureTarget.key(agent.id(), put.key().name())));
                 }
             }
         }
+    }
+
+    private boolean hasOnlyCommitment(CommittedTransaction commit, KeyEvent event) {
+        if (!(event instanceof KeyEvent.EntryErased)) {
+            return false;
+        }
+        JournalRecord record = machine.journal().record(commit.commitTs());
+        int position = record.commit().events().indexOf(event);
+        return position >= 0 && record.hasCommitment(position);
     }
 
     private static boolean isId(JsonBytes value, String id) {
@@ -275,120 +315,6 @@ final class ErasurePlan {
         }
     }
 
-    private void addToolCall(String callKey) {
-        Key named = key(SharedAgents.TOOLS, ToolCallKey.recordName(callKey));
-        // The record of a masked business key has another name.
-        Key key = versions(named).stream()
-                .limit(2)
-                .map(version -> ToolRecords.pointedTo(version.value()))
-                .filter(Objects::nonNull)
-                .map(name -> key(SharedAgents.TOOLS, name))
-                .findFirst()
-                .orElse(named);
-        if (!key.equals(named)) {
-            addToolRecord(named, null);
-        }
-        if (view.find(key) == null) {
-            throw new ServiceException(
-                    ErrorKind.NOT_FOUND, "no tool call has this key", Map.of("thing", "tool effect"));
-        }
-        addToolRecord(key, null);
-    }
-
-    /** Adds the versions of a tool call's record; with a session, not those of a later call by another session under the same key. */
-    private void addToolRecord(Key key, @Nullable String session) {
-        List<StoredEntry> versions = versions(key);
-        NavigableMap<CommitTs, Boolean> isOwnSince = new TreeMap<>();
-        for (StoredEntry version : versions) {
-            if (ToolRecords.pointedTo(version.value()) != null) {
-                // A pointer holds only a hash, and keeps the call from running again under another mask.
-                continue;
-            }
-            Map<String, JsonNode> record = document(version.value());
-            String owner = text(record, "session");
-            boolean isOwn = session == null || owner.isEmpty() || owner.equals(session);
-            isOwnSince.put(version.commitTs(), isOwn);
-            if (isOwn) {
-                addOrBlank(key, version, versions.getFirst());
-                addLargeResult(record);
-            }
-        }
-        Key heartbeat = key(SharedAgents.TOOL_CLAIMS, key.name());
-        if (isOwnSince.containsValue(false)) {
-            List<StoredEntry> heartbeats = versions(heartbeat);
-            for (StoredEntry version : heartbeats) {
-                Map.Entry<CommitTs, Boolean> claim = isOwnSince.floorEntry(version.commitTs());
-                if (claim != null && claim.getValue()) {
-                    addOrBlank(heartbeat, version, heartbeats.getFirst());
-                }
-            }
-            return;
-        }
-        // Versions that retention has removed keep their commitments and labels, which only a walk finds.
-        if (versions.isEmpty() || versions.getLast().version() > 1) {
-            targets.add(ErasureTarget.past(SharedAgents.TOOLS, key.name()));
-        }
-        addHeartbeats(heartbeat);
-    }
-
-    /** Heartbeats name the holder. One target covers them if there are many, or if retention has removed some. */
-    private void addHeartbeats(Key key) {
-        List<StoredEntry> newest = view.versions(key, Long.MAX_VALUE, LISTED_HEARTBEATS_MAX, Long.MAX_VALUE);
-        boolean isAll = !newest.isEmpty() && newest.getLast().version() == 1;
-        if (!isAll) {
-            targets.add(ErasureTarget.past(key.agent().id(), key.name()));
-        }
-        newest.stream()
-                .limit(isAll ? newest.size() : 1)
-                .filter(version -> version.value() != null)
-                .forEach(version -> addOrBlank(key, version, newest.getFirst()));
-    }
-
-    /** Adds a version of a record or heartbeat. The current value is overwritten first, unless it is blank already. */
-    private void addOrBlank(Key key, StoredEntry version, StoredEntry current) {
-        JsonBytes value = version.value();
-        if (value != null && version.version() == current.version()) {
-            JsonBytes blank = ToolRecords.blank(key, value);
-            if (blank.equals(value)) {
-                return;
-            }
-            KeyOperation put = new KeyOperation.Put(key, blank, PastViews.lifetime(current));
-            CommitCondition unchanged = new CommitCondition.VersionEquals(key, current.version());
-            TxnId id =
-                    new TxnId("erase-" + current.commitTs() + "-" + key.agent().id() + "-" + key.name());
-            blankings.put(
-                    key, new CommitTransaction(id, List.of(put), List.of(unchanged), List.of(), CommitOrigin.NONE));
-        }
-        // A current version counts only in the preview. Before the erasure starts, the blanking has made it a past one.
-        targets.add(ErasureTarget.version(key, version.version(), version.commitTs()));
-    }
-
-    /** Clients store a large result in pieces, and a reference to them in the record. */
-    private void addLargeResult(Map<String, JsonNode> record) {
-        if (record.get("output") instanceof JsonObject output
-                && output.members().size() == 1
-                && output.members().get("@result") instanceof JsonString name) {
-            PIECE_NAMES.forEach(format -> addPieces(format, name.value()));
-        }
-    }
-
-    /** Probes by number, because a listing omits expired pieces, whose values are still in the history. */
-    private void addPieces(String format, String name) {
-        for (int number = 0; ; number++) {
-            Key piece = key(ReservedKeys.TOOL_RESULTS, String.format(Locale.ROOT, format, name, number));
-            List<StoredEntry> versions = versions(piece);
-            if (versions.isEmpty()) {
-                return;
-            }
-            if (versions.getLast().version() == 1) {
-                addVersions(piece);
-            } else {
-                // Retention has removed the value's row. Only a walk finds its commitment and released parts.
-                targets.add(ErasureTarget.key(ReservedKeys.TOOL_RESULTS, piece.name()));
-            }
-        }
-    }
-
     private void addApprovalsOf(Set<String> sessions) {
         String prefix = StoredApproval.requestKey(namespace, "").name();
         String after = null;
@@ -398,7 +324,7 @@ final class ErasurePlan {
                     new PageRequest(prefix, after, PAGE_KEYS, PAGE_BYTES));
             for (NamedEntry request : page.items()) {
                 if (sessions.contains(text(document(request.entry().value()), "session"))) {
-                    addApproval(request.name().substring(prefix.length()));
+                    dependents.add(approvalKeys(request.name().substring(prefix.length())));
                 }
             }
             after = page.next();
@@ -406,7 +332,7 @@ final class ErasurePlan {
     }
 
     /** An erased approval grants nothing, so it can go entirely. */
-    private void addApproval(String id) {
+    private List<ErasureTarget> approvalKeys(String id) {
         List<Key> keys = new ArrayList<>(List.of(
                 StoredApproval.requestKey(namespace, id),
                 StoredApproval.openKey(namespace, id),
@@ -418,7 +344,9 @@ final class ErasurePlan {
                 keys.add(StoredApproval.grantKey(namespace, id, digest));
             }
         }
-        keys.forEach(key -> targets.add(ErasureTarget.key(key.agent().id(), key.name())));
+        return keys.stream()
+                .map(key -> ErasureTarget.key(key.agent().id(), key.name()))
+                .toList();
     }
 
     private void addVersions(Key key) {
@@ -433,9 +361,5 @@ final class ErasurePlan {
 
     private Key key(String agent, String name) {
         return new Agent(namespace, agent).key(name);
-    }
-
-    private static String text(Map<String, JsonNode> document, String name) {
-        return document.get(name) instanceof JsonString text ? text.value() : "";
     }
 }

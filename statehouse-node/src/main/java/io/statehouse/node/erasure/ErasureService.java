@@ -23,7 +23,6 @@ import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.command.Erase;
-import io.statehouse.statemachine.command.ErasureScope;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.decide.RequestRules;
 import io.statehouse.statemachine.erasure.ErasurePreview;
@@ -76,6 +75,9 @@ public final class ErasureService {
     public CompletableFuture<Started> erase(CallContext caller, Request request) {
         requireOperator(caller, request.namespace());
         guard.check(request.txnId());
+        if (!request.withNames() && request.targets().stream().anyMatch(RequestedTarget.Label.class::isInstance)) {
+            throw Refusals.invalid("names", "must be true to erase a label, which is part of the names of keys");
+        }
         return state.leading().thenCompose(leading -> erase(caller, request, BLANKING_ROUNDS_MAX));
     }
 
@@ -147,10 +149,16 @@ public final class ErasureService {
         requireOperator(caller, namespace);
         return state.queryHistory(caller, namespace, ReadPoint.NOW, past -> {
             requireOneNamespace(past, namespace);
-            ErasureScope scope =
-                    ErasurePlan.of(past, namespace, targets, false, false).scope();
-            requireValid(new Erase(new TxnId("preview"), scope, "preview", ""));
-            return past.machine().previewErasure(scope);
+            ErasurePlan plan = ErasurePlan.of(past, namespace, targets, false, false);
+            requireValid(new Erase(new TxnId("preview"), plan.scope(), "preview", ""));
+            ErasurePreview counted = past.machine().previewErasure(plan.scope());
+            return new ErasurePreview(
+                    counted.versions(),
+                    counted.commits(),
+                    counted.legacyCommits(),
+                    counted.timelines(),
+                    counted.readers(),
+                    counted.isComplete() && plan.isComplete());
         });
     }
 
@@ -194,6 +202,16 @@ public final class ErasureService {
         return state.queryHistory(caller, namespace, ReadPoint.NOW, past -> {
             requireOneNamespace(past, namespace);
             return new TextSearch(past, namespace, pattern).page(from);
+        });
+    }
+
+    public CompletableFuture<LabelSearch.Page> findLabel(
+            CallContext caller, String namespace, String label, LabelSearch.SharedSessions shared, String cursor) {
+        requireOperator(caller, namespace);
+        RequestedTarget.Label parsed = RequestedTarget.Label.parse(label);
+        return state.queryHistory(caller, namespace, ReadPoint.NOW, past -> {
+            requireOneNamespace(past, namespace);
+            return new LabelSearch(past, namespace, parsed, shared).page(cursor);
         });
     }
 

@@ -1,15 +1,11 @@
 package io.statehouse.node.erasure;
 
-import io.statehouse.node.service.PastViews;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Sha256;
 import io.statehouse.statemachine.TxnId;
-import io.statehouse.statemachine.command.CommitCondition;
-import io.statehouse.statemachine.command.CommitOrigin;
 import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.command.ErasureTarget;
-import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.StateView;
 import java.nio.charset.StandardCharsets;
@@ -38,8 +34,7 @@ final class ReservationVersions {
 
     private final StateView view;
     private final Set<ErasureTarget> targets = new LinkedHashSet<>();
-    private final List<KeyOperation> blanks = new ArrayList<>();
-    private final List<CommitCondition> unchanged = new ArrayList<>();
+    private final List<Blanking> blanks = new ArrayList<>();
 
     ReservationVersions(StateView view) {
         this.view = view;
@@ -62,9 +57,7 @@ final class ReservationVersions {
             }
             boolean isNew = targets.add(ErasureTarget.version(key, version.version(), version.commitTs()));
             if (isNew && current != null && !current.isTombstone() && current.version() == version.version()) {
-                JsonBytes blank = blanking.apply(value, version.wallMillis());
-                blanks.add(new KeyOperation.Put(key, blank, PastViews.lifetime(current)));
-                unchanged.add(new CommitCondition.VersionEquals(key, current.version()));
+                blanks.add(new Blanking(key, current, blanking.apply(value, version.wallMillis())));
             }
         }
     }
@@ -81,15 +74,7 @@ final class ReservationVersions {
 
     /** Returns the commits that turn the current ones among those versions into past ones. */
     List<CommitTransaction> blankings() {
-        List<CommitTransaction> commits = new ArrayList<>();
-        for (int from = 0; from < blanks.size(); from += BLANKED_PER_COMMIT) {
-            int to = Math.min(blanks.size(), from + BLANKED_PER_COMMIT);
-            List<CommitCondition> conditions = unchanged.subList(from, to);
-            // Another plan gets another id only if it blanks other versions.
-            TxnId id = idOf(conditions.toString());
-            commits.add(new CommitTransaction(id, blanks.subList(from, to), conditions, List.of(), CommitOrigin.NONE));
-        }
-        return commits;
+        return Blanking.commits(blanks);
     }
 
     /** Derives a transaction id from a text, which must hold no erased name, because ids are never erased. */

@@ -75,4 +75,9 @@ final class ToolRecords {
                 ? object.members()
                 : Map.of();
     }
+
+    /** Returns a member of a document, or an empty string if it is not a string. */
+    static String text(Map<String, JsonNode> document, String name) {
+        return document.get(name) instanceof JsonString text ? text.value() : "";
+    }
 }

@@ -13,7 +13,7 @@ import io.statehouse.statemachine.Key;
 /** The keys of an event session. Each session is one agent, so it has its own history. */
 public record EventKeys(Agent agent) {
     /** Followed by the hash of a run's id: its record. */
-    static final String RUN_RECORD = LayerKeys.RUN + "record/";
+    public static final String RUN_RECORD = LayerKeys.RUN + "record/";
 
     /** Followed by the hash of a run's id: its current scores. */
     static final String RUN_SCORES = LayerKeys.RUN + "scores/";

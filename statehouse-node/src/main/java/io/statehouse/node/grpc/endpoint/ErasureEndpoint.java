@@ -13,6 +13,8 @@ import io.statehouse.proto.v1.EraseResponse;
 import io.statehouse.proto.v1.ErasureServiceGrpc;
 import io.statehouse.proto.v1.ExportErasuresRequest;
 import io.statehouse.proto.v1.ExportErasuresResponse;
+import io.statehouse.proto.v1.FindLabelRequest;
+import io.statehouse.proto.v1.FindLabelResponse;
 import io.statehouse.proto.v1.FindTextRequest;
 import io.statehouse.proto.v1.FindTextResponse;
 import io.statehouse.proto.v1.ListErasuresRequest;
@@ -110,5 +112,18 @@ record ErasureEndpoint(Calls calls, LeaderCalls leader, ErasureService erasures)
                                 request.getText(),
                                 ErasureMapper.position(request))
                         .thenApply(ErasureMapper::found));
+    }
+
+    @Override
+    public void findLabel(FindLabelRequest request, StreamObserver<FindLabelResponse> observer) {
+        calls.respond(
+                observer,
+                () -> erasures.findLabel(
+                                Calls.caller(),
+                                ApiMapper.namespace(request.getNamespace()),
+                                request.getLabel(),
+                                ErasureMapper.shared(request.getShared()),
+                                request.getCursor())
+                        .thenApply(ErasureMapper::sessions));
     }
 }

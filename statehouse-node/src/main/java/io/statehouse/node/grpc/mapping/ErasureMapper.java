@@ -1,6 +1,7 @@
 package io.statehouse.node.grpc.mapping;
 
 import com.google.protobuf.ByteString;
+import io.statehouse.node.erasure.LabelSearch;
 import io.statehouse.node.erasure.Receipts;
 import io.statehouse.node.erasure.RequestedTarget;
 import io.statehouse.node.erasure.TextSearch;
@@ -8,8 +9,10 @@ import io.statehouse.node.error.Refusals;
 import io.statehouse.node.limit.LimitGuard;
 import io.statehouse.proto.v1.ErasureReceipt;
 import io.statehouse.proto.v1.ExportedErasure;
+import io.statehouse.proto.v1.FindLabelResponse;
 import io.statehouse.proto.v1.FindTextRequest;
 import io.statehouse.proto.v1.FindTextResponse;
+import io.statehouse.proto.v1.LabeledSession;
 import io.statehouse.proto.v1.MemberCleanup;
 import io.statehouse.proto.v1.PreviewErasureResponse;
 import io.statehouse.proto.v1.TextMatch;
@@ -61,6 +64,7 @@ public final class ErasureMapper {
                                 ErasureTarget.version(key, wire.getVersion(), new CommitTs(wire.getCommitTs()))));
             }
             case SESSION -> only(wire, false, true, new RequestedTarget.Session(name));
+            case LABEL -> only(wire, false, true, RequestedTarget.Label.parse(name));
             case INDEX -> only(wire, true, false, new RequestedTarget.Index(agent));
             case TOOL_CALL -> only(wire, false, true, new RequestedTarget.ToolCall(name));
             case APPROVAL -> only(wire, false, true, new RequestedTarget.Approval(name));
@@ -169,5 +173,29 @@ public final class ErasureMapper {
                         : wire.setTimelineId(next.timeline())
                                 .setAfterTs(next.after().value()))
                 .build();
+    }
+
+    public static LabelSearch.SharedSessions shared(String wire) {
+        return switch (wire) {
+            case "" -> LabelSearch.SharedSessions.PREVIEW;
+            case "refuse" -> LabelSearch.SharedSessions.REFUSE;
+            case "keep" -> LabelSearch.SharedSessions.KEEP;
+            case "erase" -> LabelSearch.SharedSessions.ERASE;
+            default -> throw Refusals.invalid("shared", "not refuse, keep or erase");
+        };
+    }
+
+    public static FindLabelResponse sessions(LabelSearch.Page page) {
+        FindLabelResponse.Builder wire =
+                FindLabelResponse.newBuilder().setCursor(page.cursor()).setHeld(page.isHeld());
+        for (LabelSearch.Session session : page.sessions()) {
+            wire.addSessions(LabeledSession.newBuilder()
+                    .setId(session.id())
+                    .setRuns(session.runs())
+                    .setShared(session.isShared())
+                    .setRunning(session.isRunning())
+                    .setKept(session.isKept()));
+        }
+        return wire.build();
     }
 }

@@ -1,0 +1,215 @@
+package io.statehouse.cli.erasure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.statehouse.cli.CommandShell;
+import io.statehouse.cli.agent.ScriptedRun;
+import io.statehouse.cli.command.CommandExit;
+import io.statehouse.client.AgentClient;
+import io.statehouse.client.Commit;
+import io.statehouse.client.ErasureTarget;
+import io.statehouse.client.Json;
+import io.statehouse.client.LabelErasure;
+import io.statehouse.client.TextMatch;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The erasure of everything with a label. */
+class ErasedUserTest extends ErasureFixture {
+    private static final String USER = "u-" + MARKER;
+    private static final String LABEL = "user=" + USER;
+
+    private ScriptedRun start(String session, String user) {
+        ScriptedRun run = new ScriptedRun(agents, session, "r-" + UUID.randomUUID());
+        run.start(user, "message of " + run.id());
+        return run;
+    }
+
+    private static void createSession(AgentClient client, String session, String user) {
+        client.execute(
+                "events.record", Map.of("session_id", session, "create", Map.of("labels", Map.of("user", user))));
+    }
+
+    private String reserve(String user, int money) {
+        return String.valueOf(call("budget.reserve", Map.of("labels", List.of("user=" + user), "money", money))
+                .get("id"));
+    }
+
+    private CommandShell.Run erase(String shared) {
+        return shell("", "erase", "--label", LABEL, "--shared", shared, "--reason", "request", "--yes");
+    }
+
+    private void assertErased() {
+        String out = ok("erase", "--label", LABEL, "--reason", "request", "--yes");
+        assertThat(find(MARKER)).as(out).isEmpty();
+    }
+
+    @Test
+    void runsApprovalsToolRecordsBudgetsAndLiftedHoldsAreErased() {
+        ok("budget", "set", "namespace");
+        ok("budget", "set", "label:user=*", "--money", "50");
+        ok("budget", "set", "label:user=*", "--per", "month", "--money", "50");
+        ok("budget", "set", "label:" + LABEL, "--per", "day", "--money", "20");
+        ok("holds", "set", "label:" + LABEL);
+        ok("holds", "lift", "label:" + LABEL);
+        ScriptedRun paid = start("chat-" + USER, USER);
+        paid.finish(paid.begin(Map.of()), "succeeded", SECRET);
+        paid.release("completed");
+        ScriptedRun paused = start("paused", USER);
+        paused.begin(Map.of("approval", true));
+        paused.release("paused");
+        ok("budget", "settle", reserve(USER, 1));
+        String open = reserve(USER, 2);
+        ok("budget", "settle", reserve("bob", 4));
+        String bob = ok("budget", "show", "label:user=bob");
+        assertThat(ok("erase", "--label", LABEL)).contains("Would erase 2 sessions with 2 runs", "paused: 1 run");
+
+        assertErased();
+
+        ok("budget", "settle", open);
+        assertThat(find(MARKER)).isEmpty();
+        assertThat(ok("budget", "show", "namespace")).contains("Spent: 7 money");
+        assertThat(ok("budget", "show", "label:user=bob")).isEqualTo(bob).contains("(default label:user=*)");
+        assertThat(ok("budget", "list")).contains("50 money each");
+        assertThat(ok("erasure", "list", "--json")).doesNotContain(MARKER);
+        assertThat(erase("refuse").screen()).contains("erased already");
+    }
+
+    @Test
+    void usersWhoseIdsBeginWithTheErasedOneKeepEverything() {
+        ok("budget", "set", "label:user=*", "--money", "50");
+        for (String user : List.of(USER, USER + "0", USER + "/1")) {
+            start(user, user).release("completed");
+            reserve(user, 1);
+        }
+        String account = ok("budget", "show", "label:" + LABEL + "/1");
+        List<TextMatch> versions = find(USER + "0");
+
+        assertThat(erase("refuse").screen()).contains("Erased 1 of 1 session");
+
+        assertThat(ok("budget", "show", "label:" + LABEL + "/1")).isEqualTo(account);
+        assertThat(find(USER + "0")).isEqualTo(versions);
+    }
+
+    @Test
+    void sessionsWithoutRunsDeletedSessionsAndTimelinesAreFound() {
+        createSession(agents, "plain", USER);
+        start("deleted", USER).release("completed");
+        start("purged", USER).release("completed");
+        ok("session", "delete", "deleted");
+        ok("session", "delete", "purged", "--purge");
+        db.timelines().create("try");
+        createSession(db.onTimeline("try").agentLayer(), "branch", USER);
+
+        assertThat(db.erasures().previewLabel(LABEL).sessions())
+                .extracting(LabelErasure.Session::id)
+                .containsExactlyInAnyOrder("plain", "deleted", "purged", "branch");
+        assertErased();
+    }
+
+    @Test
+    void sharedSessionIsErasedOnlyOnRequest() {
+        createSession(agents, "alone", USER);
+        start("group", "bob-id").release("completed");
+        start("group", USER).release("completed");
+        assertThat(ok("erase", "--label", LABEL)).contains("group: 1 run, shared");
+
+        assertThat(erase("refuse").screen()).contains("shared with another user");
+        assertThat(db.erasures().list()).isEmpty();
+
+        CommandShell.Run kept = erase("keep");
+        assertThat(kept.code()).isEqualTo(CommandExit.ERROR);
+        assertThat(kept.screen()).contains("remains in the shared session group");
+        assertThat(db.erasures().previewLabel(LABEL).sessions())
+                .extracting(LabelErasure.Session::id)
+                .containsExactly("group");
+
+        assertThat(erase("erase").code()).isEqualTo(CommandExit.OK);
+        assertThat(find(MARKER)).isEmpty();
+    }
+
+    @Test
+    void runningRunIsRefusedAndAHoldStaysUntilItIsLifted() {
+        ScriptedRun run = start("chat", USER);
+        ok("holds", "set", "label:" + LABEL);
+        assertThat(erase("erase").screen()).contains("has a running run");
+        ok("runs", "cancel", "chat", run.id());
+
+        assertThat(erase("refuse").screen()).contains("Erased 1 session", "The hold on this label is still set");
+
+        assertThat(ok("holds", "list")).contains(LABEL);
+        ok("holds", "lift", "label:" + LABEL);
+        assertErased();
+    }
+
+    @Test
+    void interruptedErasureOfSeveralPagesIsCompletedByRepeatingIt() {
+        IntStream.range(0, 230).forEach(number -> createSession(agents, USER + "-" + number, USER));
+        var failing = new LabelErasure.Listener() {
+            @Override
+            public void progress(int erased, int total) {
+                throw new IllegalStateException(erased + " of " + total);
+            }
+        };
+
+        assertThatThrownBy(() -> db.erasures().eraseLabel(LABEL, "request", LabelErasure.Shared.REFUSE, failing))
+                .hasMessage("25 of 230");
+
+        assertErased();
+    }
+
+    @Test
+    void reservationIsFoundAfterRetentionHasRemovedItsPlace() {
+        ok("budget", "set", "label:user=*");
+        ok("budget", "settle", reserve(USER, 1));
+        int before = find(MARKER).size();
+        ok("retention", "set", namespace, "--max-commits", "1");
+        await().atMost(Duration.ofMinutes(1)).until(() -> {
+            db.put("other", "tick", Json.of(1));
+            return find(MARKER).size() < before;
+        });
+
+        assertErased();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"user", "user=", "=ada", "user=*"})
+    void labelMustNameOneValue(String label) {
+        assertThatThrownBy(() -> db.erasures().previewLabel(label)).hasMessageContaining("label");
+    }
+
+    /** The calls are written in bulk, as the commits of a session would write them. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void sessionWithMoreToolCallsThanOneErasureListsIsErasedInParts(boolean names) {
+        createSession(agents, "long", USER);
+        for (int batch = 0; batch < 36; batch++) {
+            for (String status : List.of("running", "succeeded")) {
+                Commit.Builder commit = Commit.builder().put("@events:long", "totals", Json.of(Map.of()));
+                for (int number = 0; number < 100; number++) {
+                    commit.put(
+                            "@tools",
+                            batch + "-" + number,
+                            Json.of(Map.of("session", "long", "status", status, "output", SECRET)));
+                }
+                db.commit(commit.build());
+            }
+        }
+        List<ErasureTarget> session = List.of(ErasureTarget.session("long"));
+        assertThat(db.erasures().preview(session).complete()).isFalse();
+
+        db.erasures().erase("request", session, names);
+
+        assertThat(find(MARKER)).isEmpty();
+        assertThat(db.erasures().list()).hasSize(2);
+        assertThat(db.get("@tools", "35-99").require().text()).contains("succeeded");
+    }
+}

@@ -1,0 +1,245 @@
+package io.statehouse.node.erasure;
+
+import io.statehouse.node.agent.method.Keys;
+import io.statehouse.node.agent.method.Keyspace;
+import io.statehouse.node.agent.session.EventKeys;
+import io.statehouse.node.agent.session.StoredRun;
+import io.statehouse.node.error.ErrorKind;
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.reserved.LayerKeys;
+import io.statehouse.node.service.PastViews;
+import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
+import io.statehouse.statemachine.Agent;
+import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.JsonBytes;
+import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.TimelineId;
+import io.statehouse.statemachine.apply.StateMachine;
+import io.statehouse.statemachine.event.CommittedTransaction;
+import io.statehouse.statemachine.event.KeyEvent;
+import io.statehouse.statemachine.json.JsonNode.JsonObject;
+import io.statehouse.statemachine.state.StoredEntry;
+import io.statehouse.statemachine.view.ListPage;
+import io.statehouse.statemachine.view.NamedEntry;
+import io.statehouse.statemachine.view.PageRequest;
+import io.statehouse.statemachine.view.StateView;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Searches one bounded page of a namespace's sessions for a label.
+ *
+ * <p>It uses no index, because those omit pruned sessions and the runs of timelines. On main it visits every session that was ever
+ * written, and on other timelines their own commits.
+ */
+public final class LabelSearch {
+    /** A page ends with the session or commit at which it has read this many keys and operations. */
+    private static final int READS_MAX = 20_000;
+
+    private static final int SESSIONS_MAX = 200;
+    private static final int PAGE_KEYS = 500;
+    private static final long PAGE_BYTES = 4 << 20;
+
+    /** On main, the last agent visited; on another timeline, its number and the last commit visited. */
+    private static final Pattern CURSOR = Pattern.compile("|@.*|([1-9][0-9]{0,8})/([0-9]{1,18})", Pattern.DOTALL);
+
+    private final StateMachine machine;
+    private final StateView view;
+    private final Keyspace main;
+    private final RequestedTarget.Label label;
+    private final SharedSessions shared;
+    private final Map<String, Session> found = new LinkedHashMap<>();
+    private long reads;
+
+    LabelSearch(PastViews past, String namespace, RequestedTarget.Label label, SharedSessions shared) {
+        this.machine = past.machine();
+        this.view = past.present();
+        this.main = new MainKeyspace(namespace, view.wallMillis());
+        this.label = label;
+        this.shared = shared;
+    }
+
+    /** The treatment of a session that also has another value of the label. Later turns quote earlier ones, so it cannot be split. */
+    public enum SharedSessions {
+        PREVIEW,
+        REFUSE,
+        KEEP,
+        ERASE
+    }
+
+    /** A session with the label; the API describes the members. */
+    public record Session(String id, int runs, boolean isShared, boolean isRunning, boolean isKept) {}
+
+    /** Some sessions; {@code cursor} is empty on the last page. */
+    public record Page(List<Session> sessions, String cursor, boolean isHeld) {
+        public Page {
+            sessions = List.copyOf(sessions);
+        }
+    }
+
+    Page page(String cursor) {
+        Matcher position = CURSOR.matcher(cursor);
+        if (!position.matches()) {
+            throw Refusals.invalid("cursor", "not that of an earlier response");
+        }
+        String next = position.group(1) == null
+                ? searchMain(cursor)
+                : searchTimelines(Integer.parseInt(position.group(1)), new CommitTs(Long.parseLong(position.group(2))));
+        return new Page(List.copyOf(found.values()), next, Keys.hasValue(view, label.holdKey(main)));
+    }
+
+    private String searchMain(String cursor) {
+        String after = cursor.isEmpty() ? null : cursor;
+        do {
+            ListPage<String> page = view.agents(
+                    TimelineId.MAIN,
+                    main.namespace(),
+                    new PageRequest(LayerKeys.SESSION, after, PAGE_KEYS, PAGE_BYTES));
+            for (String agentId : page.items()) {
+                if (mayHaveLabel(new EventKeys(main.agent(agentId)))) {
+                    examine(agentId);
+                }
+                if (isFull()) {
+                    return agentId;
+                }
+            }
+            after = page.next();
+        } while (after != null);
+        return searchTimelines(1, CommitTs.ZERO);
+    }
+
+    /** Labels never change, so the current keys are enough for a session that was never deleted. */
+    private boolean mayHaveLabel(EventKeys keys) {
+        reads++;
+        StoredEntry session = view.find(keys.session());
+        if (session == null || session.version() > 1 || hasLabel(session.value())) {
+            return session != null;
+        }
+        String after = null;
+        do {
+            ListPage<NamedEntry> runs =
+                    view.scan(keys.agent(), new PageRequest(EventKeys.RUN_RECORD, after, PAGE_KEYS, PAGE_BYTES));
+            reads += runs.items().size();
+            if (runs.items().stream().anyMatch(run -> hasLabel(run.entry().value()))) {
+                return true;
+            }
+            after = runs.next();
+        } while (after != null);
+        return false;
+    }
+
+    private String searchTimelines(int first, CommitTs from) {
+        int timeline = first;
+        CommitTs after = from;
+        while (timeline <= machine.lastTimeline()) {
+            if (isFull()) {
+                return timeline + "/" + after.value();
+            }
+            reads++;
+            CommittedTransaction commit =
+                    machine.journal().next(new Agent(new TimelineId(timeline), main.namespace(), ""), after);
+            if (commit == null) {
+                timeline++;
+                after = CommitTs.ZERO;
+            } else {
+                records(commit)
+                        .filter(put -> hasLabel(put.value()))
+                        .forEach(put -> examine(put.key().agent().id()));
+                after = commit.commitTs();
+            }
+        }
+        return "";
+    }
+
+    private boolean isFull() {
+        return reads >= READS_MAX || found.size() >= SESSIONS_MAX;
+    }
+
+    /** Reads the whole history of a session, which is what its erasure would remove, and adds the session if that has the label. */
+    private void examine(String agentId) {
+        if (found.containsKey(agentId)) {
+            return;
+        }
+        // An empty value stands for a record without the label.
+        Map<String, String> byRecord = new HashMap<>();
+        Set<String> values = new HashSet<>();
+        AgentCommits.forEach(machine, main.namespace(), agentId, commit -> {
+            records(commit)
+                    .filter(put -> put.key().agent().id().equals(agentId))
+                    .forEach(put -> {
+                        String value = valueIn(put.value());
+                        byRecord.put(put.key().name(), value);
+                        values.add(value);
+                    });
+            return true;
+        });
+        values.remove("");
+        if (values.contains(label.value())) {
+            found.put(agentId, describe(agentId, byRecord, values.size() > 1));
+        }
+    }
+
+    private Session describe(String agentId, Map<String, String> byRecord, boolean isShared) {
+        boolean isInherited = label.value().equals(byRecord.remove(LayerKeys.SESSION_DOCUMENT));
+        long runs = byRecord.values().stream()
+                .filter(value -> value.isEmpty() ? isInherited : value.equals(label.value()))
+                .count();
+        EventKeys keys = new EventKeys(main.agent(agentId));
+        boolean isRunning = byRecord.keySet().stream()
+                .map(name -> StoredRun.byHash(view, keys, name.substring(EventKeys.RUN_RECORD.length())))
+                .anyMatch(run -> run != null && run.status() == RunStatus.RUNNING && !run.isAbandoned(main, view));
+        boolean isKept = isShared && shared == SharedSessions.KEEP;
+        if (isShared && shared == SharedSessions.REFUSE) {
+            throw refusal(
+                    "shared",
+                    "is shared with another " + label.name()
+                            + " and can only be erased whole; set the option shared to erase or keep");
+        }
+        // Its worker would write the conversation again.
+        if (isRunning && !isKept && shared != SharedSessions.PREVIEW) {
+            throw refusal("running", "has a running run; wait for it or cancel it");
+        }
+        return new Session(agentId.substring(LayerKeys.SESSION.length()), (int) runs, isShared, isRunning, isKept);
+    }
+
+    /** Errors get logged, so this one does not name the session. */
+    private static ServiceException refusal(String reason, String fact) {
+        return new ServiceException(
+                ErrorKind.RULE_BROKEN,
+                "a session with this label " + fact + "; the preview lists the sessions; nothing was erased",
+                Map.of("reason", reason));
+    }
+
+    /** Returns the commit's writes of session documents and run records. */
+    private Stream<KeyEvent.EntryPut> records(CommittedTransaction commit) {
+        reads += commit.events().size();
+        return commit.events().stream()
+                .filter(event -> event instanceof KeyEvent.EntryPut && isRecord(event.key()))
+                .map(KeyEvent.EntryPut.class::cast);
+    }
+
+    private boolean isRecord(Key key) {
+        return key.agent().namespace().equals(main.namespace())
+                && LayerKeys.isOfSession(key.agent())
+                && (key.name().equals(LayerKeys.SESSION_DOCUMENT) || key.name().startsWith(EventKeys.RUN_RECORD));
+    }
+
+    private boolean hasLabel(@Nullable JsonBytes record) {
+        return valueIn(record).equals(label.value());
+    }
+
+    private String valueIn(@Nullable JsonBytes record) {
+        return ToolRecords.document(record).get("labels") instanceof JsonObject labels
+                ? ToolRecords.text(labels.members(), label.name())
+                : "";
+    }
+}
