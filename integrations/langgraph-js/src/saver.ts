@@ -13,7 +13,7 @@ import {
   type PendingWrite,
   type SerializerProtocol,
 } from "@langchain/langgraph-checkpoint";
-import type { Erasure, ForgetOptions, Statehouse } from "statehouse-client";
+import type { Erasure, ForgetOptions, ForgetUserOptions, LabelErasure, Statehouse } from "statehouse-client";
 import { CheckpointCache } from "./cache.js";
 import { Codec } from "./codec.js";
 import { type ConnectionOptions, connect, runsNamespace } from "./connect.js";
@@ -208,6 +208,19 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
     const targets = [{ agent: agentOf(threadId), all: true } as const, INDEX_ENTRIES];
     const runsNamespace = options.runsNamespace ?? this.runsNamespace;
     return this.db.erasures.forget(String(threadId), targets, { ...options, runsNamespace });
+  }
+
+  /**
+   * Erases the runs with the label `user`, their threads, and the user's budgets and totals from all history.
+   *
+   * Needs the operator role, and cannot be undone. Repeat it after any failure. Store items stay.
+   */
+  forgetUser(user: string, options: ForgetUserOptions): Promise<LabelErasure> {
+    const runsNamespace = options.runsNamespace ?? this.runsNamespace;
+    return this.db.erasures.forgetUser(user, { ...options, runsNamespace }, (threadId) => {
+      this.cache.deleteThread(agentOf(threadId));
+      return [{ agent: agentOf(threadId), all: true }, INDEX_ENTRIES];
+    });
   }
 
   /** Indexes all stored threads for listings across threads. Needed only if version 0.1 wrote after the first such listing. */

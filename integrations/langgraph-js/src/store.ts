@@ -15,6 +15,8 @@ import {
 } from "@langchain/langgraph-checkpoint";
 import {
   type Entry,
+  type EraseOptions,
+  type Erasure,
   LimitExceeded,
   type ScanOptions,
   type Statehouse,
@@ -81,6 +83,17 @@ export class StatehouseStore extends BaseStore {
       await this.write(some);
     }
     return results as OperationResults<Op>;
+  }
+
+  /**
+   * Erases an item from all history or, without `key`, all items in and below a namespace, including deleted ones.
+   *
+   * Needs the operator role, and cannot be undone.
+   */
+  async forget(namespace: string[], options: Omit<EraseOptions, "names"> & { key?: string }): Promise<Erasure> {
+    validateNamespace(namespace, { allowReservedRoot: true });
+    const items = options.key === undefined ? { prefix: prefixOf(namespace) } : { key: keyOf(namespace, options.key) };
+    return this.db.erasures.erase([{ agent: AGENT, ...items }], { ...options, names: true });
   }
 
   private async read(one: Operation): Promise<unknown> {

@@ -23,7 +23,9 @@ import {
   type Entry,
   type Erasure,
   type ForgetOptions,
+  type ForgetUserOptions,
   itemKey,
+  type LabelErasure,
   type Moment,
   newId,
   OutcomeUnknown,
@@ -89,8 +91,7 @@ export class StatehouseSession
       singleWriter,
       ...(given.timeline && { timeline: given.timeline }),
     };
-    // Agent IDs cannot be empty, and those that start with @ are reserved.
-    this.agent = String(sessionId).replace(/^[@%]/, encodeURIComponent) || "%";
+    this.agent = agentOf(sessionId);
     this.singleWriter = singleWriter;
     this.db = (client?.with(options) ?? new Statehouse(options)).with({ role: "history" });
     this.runsNamespace = (client ?? new Statehouse({ ...given, namespace: undefined })).erasures.namespace;
@@ -152,6 +153,21 @@ export class StatehouseSession
   forget(options: ForgetOptions): Promise<Erasure[]> {
     const runsNamespace = options.runsNamespace ?? this.runsNamespace;
     return this.db.erasures.forget(String(this.id), [{ agent: this.agent, all: true }], { ...options, runsNamespace });
+  }
+
+  /**
+   * Erases the runs with the label `user`, their sessions, and the user's budgets and totals from all history.
+   *
+   * Needs the operator role, and cannot be undone. Repeat it after any failure. Takes the constructor's connection options.
+   */
+  static forgetUser(
+    user: string,
+    options: ForgetUserOptions & Omit<StatehouseSessionOptions, "sessionId" | "singleWriter">,
+  ): Promise<LabelErasure> {
+    const { reason, shared, progress, signal, runsNamespace, ...connection } = options;
+    const session = new StatehouseSession(connection);
+    const forgetting = { reason, shared, progress, signal, runsNamespace: runsNamespace ?? session.runsNamespace };
+    return session.db.erasures.forgetUser(user, forgetting, (id) => [{ agent: agentOf(id), all: true }]);
   }
 
   /** Replaces all items with a compacted history. */
@@ -298,4 +314,9 @@ export class StatehouseSession
     }
     return fate.commit;
   }
+}
+
+/** Agent IDs cannot be empty, and those that start with @ are reserved. */
+function agentOf(sessionId: string): string {
+  return String(sessionId).replace(/^[@%]/, encodeURIComponent) || "%";
 }

@@ -27,3 +27,18 @@ test("a forgotten session leaves no item, event or name, and can be used again",
   await session.addItems(said("again"));
   assert.deepEqual(await session.getItems(), said("again"));
 });
+
+test("a forgotten user leaves no session", async () => {
+  const [client, { namespace }] = [new Statehouse(options()), options()];
+  for (const name of ["erased", "kept"]) {
+    await client.execute("events.record", { session_id: `${name}-id`, create: { labels: { user: `${name}-text` } } });
+    await new StatehouseSession({ client, namespace, sessionId: `${name}-id` }).addItems(said(`${name}-text`));
+  }
+
+  await StatehouseSession.forgetUser("erased-text", { client, namespace, reason: "test" });
+
+  for (const { erasures } of [client, client.with({ namespace })]) {
+    assert.equal((await erasures.find("erased-").next()).value, undefined);
+    assert.notEqual((await erasures.find("kept-text").next()).value, undefined);
+  }
+});

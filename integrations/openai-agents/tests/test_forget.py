@@ -27,3 +27,19 @@ def test_forgotten_session_leaves_no_item_paused_run_or_name(address, namespace,
         asyncio.run(forget())
 
     assert_forgotten(address, namespace, f"{namespace}-threads")
+
+
+def test_forgotten_user_leaves_no_session_or_spending(address, namespace, tmp_path):
+    async def forget():
+        await StatehouseSession.forget_user("erased-text", shop.db, namespace=f"{namespace}-threads", reason="test")
+
+    shop = Shop(address, namespace, tmp_path)
+    with shop.db:
+        shop.db.budgets.set("label:user=*", money="1")
+        for name in ("erased", "kept"):
+            support = Support(shop, guards={"refund": Guard()}, labels={"user": f"{name}-text"}, reserve="0.01")
+            assert support.say(f"{name}-id", f"pay {name}-text 5") == "Done: sent 5"
+
+        asyncio.run(forget())
+
+    assert_forgotten(address, namespace, f"{namespace}-threads")

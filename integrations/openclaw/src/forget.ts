@@ -1,6 +1,6 @@
 /** Erases a conversation. This is a separate entry point, because it runs without OpenClaw. */
 
-import type { EraseOptions, Erasure, Statehouse } from "statehouse-client";
+import type { EraseOptions, Erasure, ForgetUserOptions, LabelErasure, Statehouse } from "statehouse-client";
 import { NAMESPACE } from "./plugin.js";
 import { agentOf } from "./texts.js";
 
@@ -15,4 +15,18 @@ export function forgetSession(client: Statehouse, sessionId: string, options: Fo
   const { erasures } = client.with({ namespace: options.namespace ?? NAMESPACE });
   const runsNamespace = client.erasures.namespace;
   return erasures.forget(sessionId, [{ agent: agentOf(sessionId), all: true }], { ...options, runsNamespace });
+}
+
+/**
+ * Erases the event sessions with the label `user`, OpenClaw's sessions with the same ids, and the user's budgets and
+ * totals from all history. Needs the operator role, and cannot be undone. Repeat it after any failure.
+ */
+export function forgetUser(
+  client: Statehouse,
+  user: string,
+  options: ForgetUserOptions & ForgetSessionOptions,
+): Promise<LabelErasure> {
+  const { erasures } = client.with({ namespace: options.namespace ?? NAMESPACE });
+  const runsNamespace = options.runsNamespace ?? client.erasures.namespace;
+  return erasures.forgetUser(user, { ...options, runsNamespace }, (id) => [{ agent: agentOf(id), all: true }]);
 }

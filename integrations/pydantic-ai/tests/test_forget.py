@@ -25,3 +25,20 @@ def test_forgotten_conversation_leaves_no_message_run_or_name(address, namespace
         asyncio.run(forget())
 
     assert_forgotten(address, namespace, f"{namespace}-threads")
+
+
+def test_forgotten_user_leaves_no_conversation_or_spending(address, namespace, tmp_path):
+    async def forget():
+        async with StatehouseConversationStore(shop.db, namespace=f"{namespace}-threads") as store:
+            await store.forget_user("erased-text", reason="test")
+
+    shop = Shop(address, namespace, tmp_path)
+    with shop.db:
+        shop.db.budgets.set("label:user=*", money="1")
+        for name in ("erased", "kept"):
+            support = Support(shop, guards={"refund": Guard()}, labels={"user": f"{name}-text"}, reserve="0.01")
+            assert support.say(f"{name}-id", f"pay {name}-text 5") == "Done: sent 5"
+
+        asyncio.run(forget())
+
+    assert_forgotten(address, namespace, f"{namespace}-threads")

@@ -22,7 +22,7 @@ from claude_agent_sdk import (
 )
 from statehouse import Append, AsyncClient, AsyncClientTransaction, Client, Delete, Entry, Exists, LimitExceeded
 from statehouse.adapter import AsyncAdapter, KeyedLocks, pack, unpack
-from statehouse.erasure import Erasure, Target
+from statehouse.erasure import Erasure, LabelErasure, Progress, Shared, Target
 
 
 class StatehouseSessionStore(AsyncAdapter, SessionStore):
@@ -120,6 +120,40 @@ class StatehouseSessionStore(AsyncAdapter, SessionStore):
         logs = [f"{project}/{name}", *[agent async for agent in self._db.agents(f"{project}/{name}/")]]
         heads = [Target.key(project, log.removeprefix(f"{project}/")) for log in logs]
         return await self._forget(key["session_id"], [*heads, *map(Target.agent, logs)], reason, runs_namespace)
+
+    async def forget_user(
+        self,
+        user: str,
+        *,
+        project_keys: Sequence[str],
+        reason: str,
+        runs_namespace: str | None = None,
+        shared: Shared = "refuse",
+        progress: Progress | None = None,
+    ) -> LabelErasure:
+        """Erases the runs with the label `user`, their transcripts, and the user's budgets and totals from all history.
+
+        Needs the operator role, and cannot be undone. Repeat it after any failure. See `Erasures.erase_label`.
+        The SDK has no users, so a transcript in `project_keys` is found only if the event session with its id has the
+        label.
+        """
+        if isinstance(project_keys, str) or not project_keys:
+            raise ValueError(f"project_keys is {project_keys!r}; pass a list of the projects that the user has used")
+
+        async def forget(id: str) -> None:
+            for project in project_keys:
+                await self.forget(
+                    {"project_key": project, "session_id": id}, reason=reason, runs_namespace=self._db.options.namespace
+                )
+
+        return await self._db.erasures.forget_user(
+            user,
+            forget,
+            reason=reason,
+            runs_namespace=runs_namespace or self._client.options.namespace,
+            shared=shared,
+            progress=progress,
+        )
 
     async def _append_prefix(self, key: SessionKey, entries: list[SessionStoreEntry]) -> int:
         """Appends as many entries as fit in one commit, and returns their number."""

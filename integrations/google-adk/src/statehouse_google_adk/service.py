@@ -8,6 +8,7 @@ again gets a new log number.
 import asyncio
 import re
 from collections.abc import Sequence
+from dataclasses import replace
 from typing import Any
 from urllib.parse import parse_qsl, unquote, urlsplit
 
@@ -35,10 +36,11 @@ from statehouse import (
     item_key,
 )
 from statehouse.adapter import AsyncAdapter, KeyedLocks, pack, unpack
-from statehouse.erasure import Erasure, Target
+from statehouse.erasure import Erasure, LabelErasure, Progress, Shared, Target
 
 from ._state import Delta, additions, merged, unpacked
 
+_LOGS_PER_ERASURE = 500
 _MARKER = re.compile(r"(\d+)\.(\d+)")
 """The log number and head version that a `Session` object was read at."""
 
@@ -160,6 +162,41 @@ class StatehouseSessionService(AsyncAdapter, BaseSessionService):
         return await self._forget(
             session_id, [head, Target.agent(_log_agent(app_name, user_id, session_id))], reason, runs_namespace
         )
+
+    async def forget_user(
+        self,
+        *,
+        app_name: str,
+        user_id: str,
+        reason: str,
+        runs_namespace: str | None = None,
+        shared: Shared = "refuse",
+        progress: Progress | None = None,
+    ) -> LabelErasure:
+        """Erases a user's sessions and state in an app, and the runs, budgets and totals with the label `user`.
+
+        Needs the operator role, and cannot be undone. Repeat it after any failure. See `Erasures.erase_label`.
+        """
+        erasures, app = self._db.erasures, _app(app_name)
+        done = await erasures.forget_user(
+            user_id,
+            reason=reason,
+            runs_namespace=runs_namespace or self._client.options.namespace,
+            shared=shared,
+            progress=progress,
+        )
+        heads = [Target.prefix(app, _head_key(user_id, "")), Target.key(app, _user_key(user_id))]
+        receipts = [await erasures.erase(*heads, reason=reason, names=True)]
+        # A session may exist only on a timeline.
+        views = [
+            self._db.with_options(timeline=name)
+            for name in ["main", *(one.name for one in await self._db.timelines.list())]
+        ]
+        logs = sorted({log for view in views async for log in view.agents(_log_agent(app_name, user_id, ""))})
+        for start in range(0, len(logs), _LOGS_PER_ERASURE):
+            batch = map(Target.agent, logs[start : start + _LOGS_PER_ERASURE])
+            receipts.append(await erasures.erase(*batch, reason=reason, names=True))
+        return replace(done, receipts=(*done.receipts, *receipts))
 
     async def get_user_state(self, *, app_name: str, user_id: str) -> dict[str, Any]:
         """Returns the state that a user's sessions share, without the `user:` prefix."""

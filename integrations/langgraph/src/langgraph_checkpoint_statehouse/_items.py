@@ -21,6 +21,7 @@ from typing import Any
 from uuid import UUID
 
 from statehouse import Entry
+from statehouse.erasure import Target
 
 from ._names import escape, unescape
 
@@ -47,6 +48,19 @@ def scan_prefix(name: str) -> str:
     """Returns the part of a name's prefix that shortened keys keep."""
     encoded = name.encode(errors="surrogatepass")
     return name if len(encoded) <= _KEPT_BYTES else encoded[:_KEPT_BYTES].decode(errors="ignore")
+
+
+def erasure_target(namespace: Sequence[str], key: str | None) -> Target:
+    """Returns the target for an item, or for a namespace if there is no key."""
+    if isinstance(namespace, str) or not namespace:
+        raise ValueError(f"namespace is {namespace!r}; pass a tuple of labels, such as ('users', 'u-42')")
+    if key is not None:
+        return Target.key(AGENT, key_of(name_of(namespace, key)))
+    prefix = name_of(namespace, "")
+    if scan_prefix(prefix) != prefix:
+        # The part that shortened keys keep may also begin other namespaces.
+        raise ValueError(f"the namespace is longer than {_KEPT_BYTES} bytes; forget its items by key")
+    return Target.prefix(AGENT, prefix)
 
 
 def is_shortened(key: str) -> bool:

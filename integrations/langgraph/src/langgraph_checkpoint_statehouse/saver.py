@@ -18,7 +18,7 @@ from langgraph.checkpoint.serde.types import _Transcript, _TranscriptRef
 
 from statehouse import AsyncClient, Client, Tls
 from statehouse.adapter import Role, lingering, namespace_of
-from statehouse.erasure import Erasure, Target
+from statehouse.erasure import Erasure, LabelErasure, Progress, Shared, Target
 
 from . import _index, _inflight, _names, _reads, _threads, _transcripts, _versions
 from ._cache import Cache
@@ -224,6 +224,48 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
         targets = _erasure_targets(str(thread_id))
         return await self._adb.erasures.forget(
             str(thread_id), targets, reason=reason, runs_namespace=runs_namespace or self._runs_namespace
+        )
+
+    def forget_user(
+        self,
+        user: str,
+        *,
+        reason: str,
+        runs_namespace: str | None = None,
+        shared: Shared = "refuse",
+        progress: Progress | None = None,
+    ) -> LabelErasure:
+        """Erases the runs with the label `user`, their threads, and the user's budgets and totals from all history.
+
+        Needs the operator role, and cannot be undone. Repeat it after any failure. See `Erasures.erase_label`.
+        Store items stay; see `StatehouseStore.forget`.
+        """
+        return self._db.erasures.forget_user(
+            user,
+            lambda id: self.forget_thread(id, reason=reason, runs_namespace=self._db.options.namespace),
+            reason=reason,
+            runs_namespace=runs_namespace or self._runs_namespace,
+            shared=shared,
+            progress=progress,
+        )
+
+    async def aforget_user(
+        self,
+        user: str,
+        *,
+        reason: str,
+        runs_namespace: str | None = None,
+        shared: Shared = "refuse",
+        progress: Progress | None = None,
+    ) -> LabelErasure:
+        """Async version of `forget_user`."""
+        return await self._adb.erasures.forget_user(
+            user,
+            lambda id: self.aforget_thread(id, reason=reason, runs_namespace=self._db.options.namespace),
+            reason=reason,
+            runs_namespace=runs_namespace or self._runs_namespace,
+            shared=shared,
+            progress=progress,
         )
 
     def delete_for_runs(self, run_ids: Sequence[str]) -> None:

@@ -9,11 +9,12 @@ from langgraph.store.base import BaseStore, IndexConfig, Item, Op, PutOp, Result
 
 from statehouse import AsyncClient, Client, Tls, UnserializableValue
 from statehouse.adapter import Role, report_reads, step_reads
+from statehouse.erasure import Erasure
 
 from ._batch import Batch, key_of
 from ._clients import connect
 from ._flows import arun, run
-from ._items import AGENT, plain
+from ._items import AGENT, erasure_target, plain
 from ._vectors import Embedded, Index
 
 
@@ -96,6 +97,17 @@ class StatehouseStore(BaseStore):
         results = run(self._db, batch.run())
         report_reads(self._db, AGENT, batch.returned)
         return results
+
+    def forget(self, namespace: tuple[str, ...], key: str | None = None, *, reason: str) -> Erasure:
+        """Erases an item from all history or, without `key`, all items in and below a namespace, including deleted ones.
+
+        Needs the operator role, and cannot be undone.
+        """
+        return self._db.erasures.erase(erasure_target(namespace, key), reason=reason, names=True)
+
+    async def aforget(self, namespace: tuple[str, ...], key: str | None = None, *, reason: str) -> Erasure:
+        """Async version of `forget`."""
+        return await self._adb.erasures.erase(erasure_target(namespace, key), reason=reason, names=True)
 
     def setup(self) -> None:
         """Does nothing: there is no schema to create. Exists for code written for LangGraph's SQL stores."""

@@ -30,7 +30,7 @@ from statehouse import (
     item_key,
 )
 from statehouse.adapter import AsyncAdapter, KeyedLocks, pack, unpack
-from statehouse.erasure import Erasure, Target
+from statehouse.erasure import Erasure, LabelErasure, Progress, Shared, Target
 
 from ._fence import WRITE_FENCE
 from ._runs import Run, Runs
@@ -141,6 +141,35 @@ class StatehouseSession(AsyncAdapter, SessionABC):
         that was passed to the constructor or, without one, to the namespace that a new client would use.
         """
         return await self._forget(str(self.session_id), [Target.agent(self._agent)], reason, runs_namespace)
+
+    @staticmethod
+    async def forget_user(
+        user: str,
+        client: AsyncClient | Client | str | None = None,
+        *,
+        namespace: str = "openai-agents",
+        reason: str,
+        runs_namespace: str | None = None,
+        shared: Shared = "refuse",
+        progress: Progress | None = None,
+    ) -> LabelErasure:
+        """Erases the runs with the label `user`, their sessions, and the user's budgets and totals from all history.
+
+        Needs the operator role, and cannot be undone. Repeat it after any failure. See `Erasures.erase_label`.
+        `client` and `namespace` are those of the constructor.
+        """
+        async with AsyncAdapter(client, namespace, None) as adapter:
+            db = adapter._client
+            return await db.erasures.forget_user(
+                user,
+                lambda id: StatehouseSession(id, db, namespace=namespace).forget(
+                    reason=reason, runs_namespace=namespace
+                ),
+                reason=reason,
+                runs_namespace=runs_namespace,
+                shared=shared,
+                progress=progress,
+            )
 
     def at(self, moment: int | datetime) -> "PastSession":
         """Returns a read-only view of the session at a time or a `commit_ts`."""

@@ -21,7 +21,7 @@ from pydantic_ai.conversation_store import (
 )
 from statehouse import AsyncClient, AsyncClientTransaction, Client, Entry, Refused, UnserializableValue, new_id
 from statehouse.adapter import AsyncAdapter, pack, unpack
-from statehouse.erasure import Erasure, Target
+from statehouse.erasure import Erasure, LabelErasure, Progress, Shared, Target
 
 from . import _index, _locations
 
@@ -176,6 +176,28 @@ class StatehouseConversationStore(AsyncAdapter, ConversationStore):
         indexes = [Target.index(_PLACES), Target.index("index")]
         return await self._forget(
             conversation_id, [*records, *map(Target.agent, logs), *indexes], reason, runs_namespace
+        )
+
+    async def forget_user(
+        self,
+        user: str,
+        *,
+        reason: str,
+        runs_namespace: str | None = None,
+        shared: Shared = "refuse",
+        progress: Progress | None = None,
+    ) -> LabelErasure:
+        """Erases the runs with the label `user`, their conversations, and the user's budgets and totals from all history.
+
+        Needs the operator role, and cannot be undone. Repeat it after any failure. See `Erasures.erase_label`.
+        """
+        return await self._db.erasures.forget_user(
+            user,
+            lambda id: self.forget(id, reason=reason, runs_namespace=self._db.options.namespace),
+            reason=reason,
+            runs_namespace=runs_namespace or self._client.options.namespace,
+            shared=shared,
+            progress=progress,
         )
 
     async def _ensure_index(self) -> bool:

@@ -10,6 +10,7 @@ import dev.langchain4j.internal.CurrentInvocation;
 import dev.langchain4j.store.memory.chat.ChatMemoryStore;
 import io.statehouse.client.Erasure;
 import io.statehouse.client.Json;
+import io.statehouse.client.LabelErasure;
 import io.statehouse.client.StatehouseClient;
 import io.statehouse.memory.Conversations;
 import io.statehouse.memory.Conversations.Step;
@@ -112,5 +113,18 @@ public final class StatehouseChatMemoryStore implements ChatMemoryStore {
      */
     public Erasure forget(Object memoryId, String reason) {
         return conversations.forget(memoryId.toString(), reason);
+    }
+
+    /**
+     * Erases a user from all history: the sessions and runs with the label {@code user}, the memories with the same IDs,
+     * and the user's budgets and totals. This needs the operator role, and cannot be undone. Repeat it after any failure.
+     *
+     * @param user the value of the label
+     * @param reason the reason, which is kept in the receipts and the audit log and so must not identify the person
+     * @param shared the treatment of sessions that other users share
+     * @return the sessions and the receipts
+     */
+    public LabelErasure forgetUser(String user, String reason, LabelErasure.Shared shared) {
+        return conversations.forgetUser(user, reason, shared);
     }
 }

@@ -23,6 +23,7 @@ import dev.langchain4j.service.TokenStream;
 import dev.langchain4j.store.memory.chat.ChatMemoryStore;
 import dev.langchain4j.store.memory.chat.InMemoryChatMemoryStore;
 import io.statehouse.client.Event;
+import io.statehouse.client.LabelErasure;
 import io.statehouse.client.Replay;
 import io.statehouse.client.ReplayQuery;
 import io.statehouse.client.StatehouseClient;
@@ -32,6 +33,7 @@ import io.statehouse.junit.StatehouseTest;
 import io.statehouse.memory.ConversationTakenOverException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -96,6 +98,29 @@ class StatehouseChatMemoryStoreTest {
         assertThat(store.getMessages("kept-id")).isEqualTo(texts("kept-text"));
         store.updateMessages("erased-id", texts("again"));
         assertThat(store.getMessages("erased-id")).isEqualTo(texts("again"));
+    }
+
+    @Test
+    void forgottenUserLeavesNoConversation(StatehouseClient client) {
+        var store = new StatehouseChatMemoryStore(client);
+        for (String name : List.of("erased", "kept")) {
+            client.agentLayer()
+                    .execute(
+                            "events.record",
+                            Map.of(
+                                    "session_id",
+                                    name + "-id",
+                                    "create",
+                                    Map.of("labels", Map.of("user", name + "-user"))));
+            store.updateMessages(name + "-id", texts(name + "-text"));
+        }
+
+        assertThat(store.forgetUser("erased-user", "test", LabelErasure.Shared.REFUSE)
+                        .sessions())
+                .hasSize(1);
+
+        assertThat(find(client, "erased-")).isEmpty();
+        assertThat(find(client, "kept-text")).isNotEmpty();
     }
 
     private static List<TextMatch> find(StatehouseClient client, String text) {

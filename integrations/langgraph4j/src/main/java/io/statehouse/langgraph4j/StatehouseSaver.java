@@ -3,6 +3,7 @@ package io.statehouse.langgraph4j;
 import io.statehouse.client.Erasure;
 import io.statehouse.client.ErasureTarget;
 import io.statehouse.client.Json;
+import io.statehouse.client.LabelErasure;
 import io.statehouse.client.RefusalCode;
 import io.statehouse.client.StateKey;
 import io.statehouse.client.StatehouseClient;
@@ -253,5 +254,18 @@ public final class StatehouseSaver implements BaseCheckpointSaver {
      */
     public Erasure forget(String threadId, String reason) {
         return client.erasures().forget(threadId, reason, List.of(ErasureTarget.agent(AgentNames.of(threadId))));
+    }
+
+    /**
+     * Erases a user from all history: the sessions and runs with the label {@code user}, the threads with the same IDs,
+     * and the user's budgets and totals. This needs the operator role, and cannot be undone. Repeat it after any failure.
+     *
+     * @param user the value of the label
+     * @param reason the reason, which is kept in the receipts and the audit log and so must not identify the person
+     * @param shared the treatment of sessions that other users share
+     * @return the sessions and the receipts
+     */
+    public LabelErasure forgetUser(String user, String reason, LabelErasure.Shared shared) {
+        return client.erasures().forgetUser(user, reason, shared, id -> ErasureTarget.agent(AgentNames.of(id)));
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.statehouse.client.Event;
 import io.statehouse.client.Json;
+import io.statehouse.client.LabelErasure;
 import io.statehouse.client.Replay;
 import io.statehouse.client.ReplayQuery;
 import io.statehouse.client.StatehouseClient;
@@ -169,6 +170,31 @@ class StatehouseSaverTest {
         assertThat(saver.get(THREAD)).isPresent();
         saver.put(erased, checkpoint("a", Map.of("text", "again")));
         assertThat(saver.list(erased)).hasSize(1);
+    }
+
+    @Test
+    void forgottenUserLeavesNoConversation(StatehouseClient client) throws Exception {
+        StatehouseSaver saver = statehouse(client);
+        for (String name : List.of("erased", "kept")) {
+            client.agentLayer()
+                    .execute(
+                            "events.record",
+                            Map.of(
+                                    "session_id",
+                                    name + "-id",
+                                    "create",
+                                    Map.of("labels", Map.of("user", name + "-user"))));
+            saver.put(
+                    RunnableConfig.builder().threadId(name + "-id").build(),
+                    checkpoint("a", Map.of("text", name + "-text")));
+        }
+
+        assertThat(saver.forgetUser("erased-user", "test", LabelErasure.Shared.REFUSE)
+                        .sessions())
+                .hasSize(1);
+
+        assertThat(find(client, "erased-")).isEmpty();
+        assertThat(find(client, "kept-text")).isNotEmpty();
     }
 
     private static List<TextMatch> find(StatehouseClient client, String text) {

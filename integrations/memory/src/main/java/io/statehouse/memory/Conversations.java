@@ -5,6 +5,7 @@ import io.statehouse.client.Condition;
 import io.statehouse.client.Erasure;
 import io.statehouse.client.ErasureTarget;
 import io.statehouse.client.Json;
+import io.statehouse.client.LabelErasure;
 import io.statehouse.client.Range;
 import io.statehouse.client.Read;
 import io.statehouse.client.ReadBatch;
@@ -302,5 +303,19 @@ public final class Conversations {
     public Erasure forget(String id, String reason) {
         lastRead.remove();
         return client.erasures().forget(id, reason, List.of(ErasureTarget.agent(AgentNames.of(id))));
+    }
+
+    /**
+     * Erases a user from all history: the sessions and runs with the label {@code user}, the conversations with the same IDs,
+     * and the user's budgets and totals. This needs the operator role, and cannot be undone. Repeat it after any failure.
+     *
+     * @param user the value of the label
+     * @param reason the reason, which is kept in the receipts and the audit log and so must not identify the person
+     * @param shared the treatment of sessions that other users share
+     * @return the sessions and the receipts
+     */
+    public LabelErasure forgetUser(String user, String reason, LabelErasure.Shared shared) {
+        lastRead.remove();
+        return client.erasures().forgetUser(user, reason, shared, id -> ErasureTarget.agent(AgentNames.of(id)));
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.statehouse.client.Budgets;
 import io.statehouse.client.Commit;
 import io.statehouse.client.Json;
+import io.statehouse.client.LabelErasure;
 import io.statehouse.client.RefusalCode;
 import io.statehouse.client.Spend;
 import io.statehouse.client.StateKey;
@@ -40,6 +41,7 @@ import org.springframework.ai.chat.client.ChatClient;
 import org.springframework.ai.chat.client.ChatClientAttributes;
 import org.springframework.ai.chat.client.advisor.MessageChatMemoryAdvisor;
 import org.springframework.ai.chat.memory.MessageWindowChatMemory;
+import org.springframework.ai.chat.messages.UserMessage;
 import org.springframework.ai.tool.annotation.Tool;
 
 @StatehouseTest
@@ -187,6 +189,30 @@ class StatehouseRunsTest {
         say(chat, "again");
         assertThat(repository.findByConversationId("s")).hasSize(2);
         assertThat(types(client, "s")).containsExactly("user_message", "llm_request", "llm_response");
+    }
+
+    @Test
+    void forgottenUserLeavesNoConversation(StatehouseClient client) {
+        var repository = new StatehouseChatMemoryRepository(client);
+        for (String name : List.of("erased", "kept")) {
+            client.agentLayer()
+                    .execute(
+                            "events.record",
+                            Map.of(
+                                    "session_id",
+                                    name + "-id",
+                                    "create",
+                                    Map.of("labels", Map.of("user", name + "-user"))));
+            repository.saveAll(name + "-id", List.of(new UserMessage(name + "-text")));
+        }
+
+        assertThat(repository
+                        .forgetUser("erased-user", "test", LabelErasure.Shared.REFUSE)
+                        .sessions())
+                .hasSize(1);
+
+        assertThat(find(client, "erased-")).isEmpty();
+        assertThat(find(client, "kept-text")).isNotEmpty();
     }
 
     private static List<TextMatch> find(StatehouseClient client, String text) {
