@@ -58,7 +58,9 @@ def test_erased_user_is_in_no_namespace_and_the_other_is_unchanged(support):
         assert support.say(user, f"ticket-{number}", f"pay second-of-{user} 6") == PAUSED
 
     def others():
-        return support.find(KEPT), db.budgets.get(f"label:user={KEPT}"), db.budgets.usage()
+        totals = db.query("runs.totals", {"by": "label", "label": "user"})
+        (group,) = (one for one in totals["groups"] if one["name"] == KEPT)
+        return support.find(KEPT), group, totals["sums"], db.budgets.get(f"label:user={KEPT}"), db.budgets.usage()
 
     before, steps = others(), []
     assert all(support.find(ERASED))
@@ -70,6 +72,8 @@ def test_erased_user_is_in_no_namespace_and_the_other_is_unchanged(support):
 
     assert support.find(ERASED) == [[], [], []]
     assert others() == before
+    assert [run["labels"]["user"] for run in db.query("runs.find", {})["runs"]] == [KEPT] * 3
+    assert {call["user"] for call in db.query("runs.export", {})["calls"]} == {KEPT}
     assert steps == [(2, 2)]
     assert ERASED not in repr(done.receipts)
     assert support.say("another", "new", f"pay order-of-{ERASED} 5") != PAUSED

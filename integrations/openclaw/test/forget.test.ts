@@ -29,7 +29,7 @@ test("a forgotten user leaves no session", async () => {
   const gateway = new Gateway({ addresses, namespace });
   for (const name of ["erased", "kept"]) {
     await client.execute("events.record", { session_id: `${name}-id`, create: { labels: { user: `${name}-text` } } });
-    await gateway.call({ toolName: "pay", params: { note: `${name}-text` } }, { sessionId: `${name}-id`, sessionKey: name });
+    await gateway.call({ toolName: "pay", params: { note: `${name}-text` } }, { sessionId: `${name}-id` });
   }
 
   await forgetUser(client, "erased-text", { reason: "test", namespace });

@@ -84,6 +84,32 @@ class ErasedUserTest extends ErasureFixture {
     }
 
     @Test
+    void agentErasedWithNamesLeavesTheTotals() {
+        start("chat", USER).release("completed");
+        assertErased();
+        assertThat(find("support")).isNotEmpty();
+
+        ok("erase", "support", "--all", "--names", "--reason", "request", "--yes");
+
+        assertThat(find("support")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void labelLeavesTheTotalsWithItsLastSession(boolean names) {
+        Map<String, String> byUser = Map.of("by", "label", "label", "user");
+        start("first", USER).release("completed");
+        start("second", USER).release("completed");
+
+        db.erasures().erase("request", List.of(ErasureTarget.session("second")), names);
+        assertThat(agents.query("runs.totals", byUser).text()).contains(USER);
+
+        db.erasures().erase("request", List.of(ErasureTarget.session("first")), names);
+        assertThat(find(MARKER)).isEmpty();
+        assertThat(agents.query("runs.totals", byUser).text()).contains("\"runs\":2");
+    }
+
+    @Test
     void usersWhoseIdsBeginWithTheErasedOneKeepEverything() {
         ok("budget", "set", "label:user=*", "--money", "50");
         for (String user : List.of(USER, USER + "0", USER + "/1")) {
@@ -126,6 +152,10 @@ class ErasedUserTest extends ErasureFixture {
         assertThat(db.erasures().list()).isEmpty();
 
         CommandShell.Run kept = erase("keep");
+        assertThat(agents.query("runs.totals", Map.of("by", "label", "label", "user"))
+                        .text())
+                .contains("bob-id")
+                .doesNotContain(USER);
         assertThat(kept.code()).isEqualTo(CommandExit.ERROR);
         assertThat(kept.screen()).contains("remains in the shared session group");
         assertThat(db.erasures().previewLabel(LABEL).sessions())

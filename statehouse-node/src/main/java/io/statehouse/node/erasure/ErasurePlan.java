@@ -3,6 +3,7 @@ package io.statehouse.node.erasure;
 import static io.statehouse.node.erasure.ToolRecords.document;
 import static io.statehouse.node.erasure.ToolRecords.text;
 
+import io.statehouse.node.agent.totals.ReviewKeys;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.limit.JsonGuard;
@@ -68,6 +69,9 @@ final class ErasurePlan {
     /** The sessions' tool records, each with whether retention has left a commitment to one of its values. */
     private final Map<SessionCall, Boolean> calls = new LinkedHashMap<>();
 
+    /** The totals of labels to which the sessions have added. */
+    private final Set<Key> labelTotals = new LinkedHashSet<>();
+
     private record SessionCall(String session, Key record) {}
 
     private ErasurePlan(PastViews past, String namespace, boolean withNames) {
@@ -100,7 +104,10 @@ final class ErasurePlan {
                 plan.labels.add(label);
             }
         }
-        plan.agentSpending.add(withNames ? spenders(requested) : List.of());
+        List<String> spenders = withNames ? spenders(requested) : List.of();
+        plan.agentSpending.add(spenders);
+        spenders.forEach(
+                agent -> ReviewKeys.ofAgent(plan.view, namespace, agent).forEach(plan::addDependent));
         plan.targets.addAll(plan.reservations.targets());
         plan.targets.addAll(plan.agentSpending.keys());
         if (isSplit && (plan.reservations.isFull() || plan.agentSpending.isFull())) {
@@ -125,6 +132,9 @@ final class ErasurePlan {
         }
         if (!sessions.isEmpty()) {
             plan.addApprovalsOf(sessions);
+            plan.labelTotals.stream()
+                    .filter(total -> OrphanedTotals.isOrphaned(plan.machine, plan.view, total, sessions))
+                    .forEach(plan::addDependent);
         }
         plan.targets.addAll(plan.namedCalls.targets());
         plan.blankings.putAll(plan.namedCalls.blankings());
@@ -270,16 +280,25 @@ final class ErasurePlan {
             }
             if (agent.id().equals(SharedAgents.TOOLS)) {
                 calls.merge(new SessionCall(id, event.key()), hasOnlyCommitment(commit, event), Boolean::logicalOr);
+            } else if (ReviewKeys.isOfLabel(event.key()) && (withNames || event instanceof KeyEvent.EntryPut)) {
+                labelTotals.add(event.key());
+            } else if (ReviewKeys.isOfSession(event.key())) {
+                if (withNames || event instanceof KeyEvent.EntryPut || hasOnlyCommitment(commit, event)) {
+                    addDependent(event.key());
+                }
             } else if (event instanceof KeyEvent.EntryPut put && !put.value().isInParts()) {
                 if (agent.id().equals(LayerKeys.SESSION_CATALOGUE) && isId(put.value(), id)) {
                     // By version, because the same list position holds other sessions on other timelines.
                     targets.add(ErasureTarget.version(put.key(), put.version(), commit.commitTs()));
                 } else if (LayerKeys.SESSION_INDEXES.contains(agent.id()) && isId(put.value(), id)) {
-                    dependents.add(
-                            List.of(ErasureTarget.key(agent.id(), put.key().name())));
+                    addDependent(put.key());
                 }
             }
         }
+    }
+
+    private void addDependent(Key key) {
+        dependents.add(List.of(ErasureTarget.key(key.agent().id(), key.name())));
     }
 
     private boolean hasOnlyCommitment(CommittedTransaction commit, KeyEvent event) {

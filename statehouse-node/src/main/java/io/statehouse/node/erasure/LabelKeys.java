@@ -3,6 +3,7 @@ package io.statehouse.node.erasure;
 import io.statehouse.node.agent.budget.LabelBudgets;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.Keyspace;
+import io.statehouse.node.agent.totals.ReviewKeys;
 import io.statehouse.node.reserved.SharedAgents;
 import io.statehouse.node.service.PastViews;
 import io.statehouse.statemachine.Agent;
@@ -19,7 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Finds a label outside its sessions: in reservations, in the names of its budgets and accounts, and in a lifted hold. */
+/** Finds a label outside its sessions: in reservations, in the names of its budgets and accounts, in totals, and in a lifted hold. */
 final class LabelKeys {
     private static final int PAGE_KEYS = 1_000;
     private static final long PAGE_BYTES = 4 << 20;
@@ -61,9 +62,10 @@ final class LabelKeys {
                 .map(main.agent(SharedAgents.BUDGETS)::key)
                 .filter(limits -> view.find(limits) != null)
                 .forEach(keys::add);
+        keys.addAll(ReviewKeys.ofLabel(view, main.namespace(), label.name(), label.value()));
     }
 
-    /** Returns the keys whose names hold the labels. Once any number of the first ones are erased, the others are still found. */
+    /** Returns the keys that belong to the labels. Once any number of the first ones are erased, the others are still found. */
     Stream<ErasureTarget> targets() {
         return keys.stream().map(key -> ErasureTarget.key(key.agent().id(), key.name()));
     }

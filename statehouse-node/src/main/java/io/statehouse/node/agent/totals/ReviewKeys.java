@@ -26,6 +26,12 @@ public final class ReviewKeys {
                         || (name.startsWith(CallLog.PREFIX) && KeyOperation.Append.listOf(name) != null));
     }
 
+    /** Returns whether a key holds totals of one value of a label. */
+    public static boolean isOfLabel(Key key) {
+        return key.agent().id().equals(ReservedKeys.RUN_REVIEW)
+                && (key.name().startsWith("sums/label/") || key.name().startsWith("times/label/"));
+    }
+
     /** Returns the keys that hold, or have held, the totals of a label. */
     public static List<Key> ofLabel(StateView view, String namespace, String name, String value) {
         return of(view, namespace, Dimension.label(name).group(value));
