@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -217,6 +218,7 @@ class ErasedUserTest extends ErasureFixture {
     }
 
     /** The calls are written in bulk, as the commits of a session would write them. */
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void sessionWithMoreToolCallsThanOneErasureListsIsErasedInParts(boolean names) {
