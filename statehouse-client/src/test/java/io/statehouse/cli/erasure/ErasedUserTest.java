@@ -218,7 +218,7 @@ class ErasedUserTest extends ErasureFixture {
     }
 
     /** The calls are written in bulk, as the commits of a session would write them. */
-    @Tag("long")
+    @Tag("cluster")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void sessionWithMoreToolCallsThanOneErasureListsIsErasedInParts(boolean names) {
