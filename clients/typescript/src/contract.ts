@@ -965,6 +965,94 @@ export type RenewLease = {
   readonly ttl_ms?: number | undefined;
 };
 
+/** Reads a report's cases in order; 200 by default. */
+export type GetRerun = {
+  readonly id: string;
+  readonly limit?: number | undefined;
+  readonly cursor?: string | undefined;
+};
+
+/** The source of a rerun's model responses. */
+export type RerunModel = "recorded" | "live";
+
+/** The number of finished cases with each status. */
+export type RerunCounts = {
+  readonly same?: number;
+  readonly minor?: number;
+  readonly different?: number;
+  readonly failed?: number;
+  readonly error?: number;
+  readonly skipped?: number;
+};
+
+/** A stored header. */
+export type RerunInfo = {
+  readonly id: string;
+  readonly name: string | null;
+  readonly model: RerunModel;
+  readonly conversations: number;
+  readonly repeats: number;
+  readonly counts: RerunCounts;
+  readonly cost_usd: number;
+  readonly updated_at: string;
+};
+
+/** A stored case. */
+export type RerunCase = {
+  readonly number: number;
+  readonly session_id: string;
+  readonly result: Record<string, Json>;
+};
+
+/** A page of cases, which may be short; `cursor` is null after the last. */
+export type RerunCasePage = {
+  readonly report: RerunInfo;
+  readonly cases: Array<RerunCase>;
+  readonly cursor: string | null;
+};
+
+/** Lists reports, newest first; 50 by default. */
+export type ListReruns = {
+  readonly limit?: number | undefined;
+  readonly cursor?: string | undefined;
+};
+
+/** A page of reports; `cursor` is null after the last. */
+export type RerunPage = {
+  readonly reports: Array<RerunInfo>;
+  readonly cursor: string | null;
+};
+
+/** The part of a report that survives the erasure of its conversations. `id` is a version 7 UUID. */
+export type RerunHeader = {
+  readonly id: string;
+  readonly name?: string | undefined;
+  readonly model: RerunModel;
+  readonly conversations: number;
+  readonly repeats: number;
+  readonly counts: RerunCounts;
+  readonly cost_usd: number | JsonText;
+};
+
+/** One rerun of a session. `event_key` names a recorded event, which a new session with the same id lacks. */
+export type NewRerunCase = {
+  readonly number: number;
+  readonly session_id: string;
+  readonly event_key: string;
+  readonly result: Record<string, unknown>;
+};
+
+/** Creates or replaces a report's header, and optionally one of its cases. */
+export type SaveRerun = {
+  readonly report: RerunHeader;
+  readonly entry?: NewRerunCase | undefined;
+};
+
+/** `is_stored` is false if the case's session no longer exists. */
+export type SavedRerun = {
+  readonly is_stored: boolean;
+};
+
 /** The kind of an invocation: a new message, a continuation by the framework, or an explicit resume. */
 export type AcquireMode = "new" | "continue" | "resume";
 
@@ -1607,6 +1695,8 @@ export interface Reads {
   "guild.documents": [GuildRef, Array<string>];
   "holds.list": [ListHolds, HoldList];
   "lease.get": [GetLease, LeaseInfo];
+  "reruns.get": [GetRerun, RerunCasePage];
+  "reruns.list": [ListReruns, RerunPage];
   "runs.attention": [GetAttention, AttentionSummary];
   "runs.export": [ExportCalls, ExportedCalls];
   "runs.find": [FindRuns, FoundRuns];
@@ -1648,6 +1738,7 @@ export interface Writes {
   "lease.acquire": [AcquireLease, LeaseGrant];
   "lease.release": [ReleaseLease, null];
   "lease.renew": [RenewLease, Array<HeldLease>];
+  "reruns.save": [SaveRerun, SavedRerun];
   "runs.acquire": [AcquireRun, RunAcquisition];
   "runs.cancel": [CancelRun, CancelledRun];
   "runs.heartbeat": [RenewWorker, null];

@@ -882,6 +882,83 @@ class RenewLease(TypedDict):
     holder: str
     ttl_ms: NotRequired[int | None]
 
+class GetRerun(TypedDict):
+    """Reads a report's cases in order; 200 by default."""
+    id: str
+    limit: NotRequired[int | None]
+    cursor: NotRequired[str | None]
+
+RerunModel = Literal["recorded", "live"]
+"""The source of a rerun's model responses."""
+
+class RerunCounts(TypedDict):
+    """The number of finished cases with each status."""
+    same: NotRequired[int]
+    minor: NotRequired[int]
+    different: NotRequired[int]
+    failed: NotRequired[int]
+    error: NotRequired[int]
+    skipped: NotRequired[int]
+
+class RerunInfo(TypedDict):
+    """A stored header."""
+    id: str
+    name: str | None
+    model: RerunModel
+    conversations: int
+    repeats: int
+    counts: RerunCounts
+    cost_usd: Decimal | float
+    updated_at: str
+
+class RerunCase(TypedDict):
+    """A stored case."""
+    number: int
+    session_id: str
+    result: dict[str, Any]
+
+class RerunCasePage(TypedDict):
+    """A page of cases, which may be short; `cursor` is null after the last."""
+    report: RerunInfo
+    cases: list[RerunCase]
+    cursor: str | None
+
+class ListReruns(TypedDict):
+    """Lists reports, newest first; 50 by default."""
+    limit: NotRequired[int | None]
+    cursor: NotRequired[str | None]
+
+class RerunPage(TypedDict):
+    """A page of reports; `cursor` is null after the last."""
+    reports: list[RerunInfo]
+    cursor: str | None
+
+class RerunHeader(TypedDict):
+    """The part of a report that survives the erasure of its conversations. `id` is a version 7 UUID."""
+    id: str
+    name: NotRequired[str | None]
+    model: RerunModel
+    conversations: int
+    repeats: int
+    counts: RerunCounts
+    cost_usd: Decimal | float
+
+class NewRerunCase(TypedDict):
+    """One rerun of a session. `event_key` names a recorded event, which a new session with the same id lacks."""
+    number: int
+    session_id: str
+    event_key: str
+    result: Mapping[str, Any]
+
+class SaveRerun(TypedDict):
+    """Creates or replaces a report's header, and optionally one of its cases."""
+    report: RerunHeader
+    entry: NotRequired[NewRerunCase | None]
+
+class SavedRerun(TypedDict):
+    """`is_stored` is false if the case's session no longer exists."""
+    is_stored: bool
+
 AcquireMode = Literal["new", "continue", "resume"]
 """The kind of an invocation: a new message, a continuation by the framework, or an explicit resume."""
 
@@ -1490,6 +1567,9 @@ LEASE_ACQUIRE: Method[AcquireLease, LeaseGrant] = Method("lease.acquire")
 LEASE_GET: Method[GetLease, LeaseInfo] = Method("lease.get")
 LEASE_RELEASE: Method[ReleaseLease, None] = Method("lease.release")
 LEASE_RENEW: Method[RenewLease, list[HeldLease]] = Method("lease.renew")
+RERUNS_GET: Method[GetRerun, RerunCasePage] = Method("reruns.get")
+RERUNS_LIST: Method[ListReruns, RerunPage] = Method("reruns.list")
+RERUNS_SAVE: Method[SaveRerun, SavedRerun] = Method("reruns.save")
 RUNS_ACQUIRE: Method[AcquireRun, RunAcquisition] = Method("runs.acquire")
 RUNS_ATTENTION: Method[GetAttention, AttentionSummary] = Method("runs.attention")
 RUNS_CANCEL: Method[CancelRun, CancelledRun] = Method("runs.cancel")

@@ -11,6 +11,7 @@ import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.method.MethodResult;
 import io.statehouse.node.agent.method.Params;
 import io.statehouse.node.agent.pause.PauseListing;
+import io.statehouse.node.agent.review.RerunReports;
 import io.statehouse.node.agent.review.ReviewMethods;
 import io.statehouse.node.agent.run.HoldMethods;
 import io.statehouse.node.agent.run.RunAttention;
@@ -117,6 +118,7 @@ public final class AgentEngine {
         methods.putAll(RunFollowing.all());
         methods.putAll(RunAttention.all());
         methods.putAll(ReviewMethods.all());
+        methods.putAll(RerunReports.all());
         methods.putAll(HoldMethods.all());
         methods.putAll(GuardMethods.all());
         methods.putAll(new ReservationMethods(runs).all());

@@ -58,7 +58,7 @@ public record EventKeys(Agent agent) {
     }
 
     /** Returns the key that exists once an event with this idempotency key has been recorded. */
-    Key marker(String eventKey) {
+    public Key marker(String eventKey) {
         return agent.key(LayerKeys.RECORDED + hash(eventKey));
     }
 

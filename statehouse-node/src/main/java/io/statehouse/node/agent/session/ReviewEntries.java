@@ -6,6 +6,7 @@ import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.totals.CallLog;
 import io.statehouse.node.agent.totals.CountedCall;
 import io.statehouse.node.agent.totals.IndexedRun;
+import io.statehouse.node.agent.totals.RerunKeys;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.Key;
@@ -35,6 +36,9 @@ final class ReviewEntries {
 
     /** Returns the entries that belong to a key of the session. */
     List<Key> of(Key key) {
+        if (key.name().startsWith(RerunKeys.CASE)) {
+            return List.of(RerunKeys.entry(call.agent(ReservedKeys.RUN_REVIEW), key.name()));
+        }
         boolean isRun = key.name().startsWith(EventKeys.RUN_RECORD);
         boolean isEvent = ReservedKeys.SESSION_EVENTS.equals(KeyOperation.Append.listOf(key.name()));
         StoredEntry entry = (isRun || isEvent) && call.timeline().equals(TimelineId.MAIN) ? view.find(key) : null;
