@@ -52,7 +52,7 @@ final class CallExport {
     private CallExport(MethodCall call, StateView view, ExportCalls request) {
         this.call = call;
         this.view = view;
-        this.period = ReviewPeriod.any(request.since(), request.until());
+        this.period = ReviewPeriod.any(request.since(), request.until(), call.nowMillis(view));
         this.cursor = new ExportCursor(request.cursor(), period.since());
         this.withText = Defaults.isTrue(request.includeText());
         this.limit = Defaults.limit(request.limit(), LIMIT_DEFAULT);
