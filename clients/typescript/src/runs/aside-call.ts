@@ -85,6 +85,7 @@ export class AsideCall extends ModelStep {
     return {
       run: hasBegun ? owner.id : undefined,
       aside: true,
+      trace_id: this.traceId,
       ...(info.attempt > 1 && !this.isFurther && { attempt: info.attempt }),
     };
   }

@@ -31,6 +31,7 @@ export type Piece = string | [from: number, to: number];
 export interface Fields {
   /** Absent in the events of version 0.2. */
   run?: string | undefined;
+  trace_id?: string | undefined;
   /** The responses of earlier attempts that this one replaces. */
   replaces?: string[] | undefined;
   /** The attempt that received a response, unless it was the first. */

@@ -68,7 +68,7 @@ export class ModelCall extends ModelStep {
   }
 
   protected get common(): Fields {
-    return { run: this.owner.id };
+    return { run: this.owner.id, trace_id: this.traceId };
   }
 
   /** Opens the run. Returns a response of an earlier attempt, or records the request. */

@@ -16,6 +16,7 @@ import { requestEvents } from "./request-events.js";
 import { currentRerun } from "./rerun.js";
 import type { Run } from "./run.js";
 import type { Settings } from "./settings.js";
+import { activeTraceId } from "./trace.js";
 
 /** One model call. Use `run`; a streaming binding calls `begin` and then `finish` or `fail`. */
 export abstract class ModelStep {
@@ -23,6 +24,7 @@ export abstract class ModelStep {
   protected readonly rerun = currentRerun.getStore();
   protected readonly enclosing = enclosingTools();
   protected readonly asked: Asked;
+  protected readonly traceId = activeTraceId();
   protected key = "";
   protected began = 0;
   private readonly setup: Setup;

@@ -13,6 +13,7 @@ import { hasPlaceholder, isPlaceholder } from "./placeholders.js";
 import type { Run } from "./run.js";
 import type { Settings } from "./settings.js";
 import type { ToolRequest } from "./tool-request.js";
+import { activeTraceId } from "./trace.js";
 
 /** Collects events until a commit can carry them, so that a call takes as few commits as possible. */
 export class ToolEvents {
@@ -23,6 +24,7 @@ export class ToolEvents {
   private readonly began = performance.now();
   private readonly reads: Reads = new Map();
   private readonly outer = enclosingTools();
+  private readonly traceId = activeTraceId();
   private unsent: RunEvent[] = [];
 
   constructor(
@@ -38,7 +40,7 @@ export class ToolEvents {
     const key = `${this.key}/${suffix}`;
     if (!this.journal.log.events.has(key) && !this.unsent.some(({ payload }) => payload.key === key)) {
       const about = { tool_name: this.call.name, ...metadata };
-      const all = { run: this.run.id, call_id: this.call.id, ...fields };
+      const all = { run: this.run.id, call_id: this.call.id, trace_id: this.traceId, ...fields };
       this.unsent.push(newEvent(type, key, this.lane, all, about, [cause, `${this.key}/called`]));
     }
   }

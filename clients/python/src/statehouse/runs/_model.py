@@ -24,6 +24,7 @@ from ._run import End, Run
 from ._scope import Membership, ends_with_user
 from ._settings import running_tool
 from ._threads import offload
+from ._trace import trace_fields
 from .guard import Pause, RunPaused
 from .messages import Json, ModelReply, ModelRequest, error_text, text_part
 from .rerun import current_rerun
@@ -47,7 +48,7 @@ class ModelCall:
         self._journal = self._settings.journals.get(session_id)
         self._lane, self._rerun = self._settings.lane(), current_rerun()
         self._track, self._membership = (self._lane, branch), Membership(recorder, session_id)
-        self._outer = running_tool()
+        self._outer, self._trace = running_tool(), trace_fields()
         self._names: list[str] = []
         self._is_masked = False
         self._key = self._digest = ""
@@ -202,7 +203,8 @@ class ModelCall:
 
     def _event(self, type: str, key: str, fields: Json, metadata: Json = {}, *after: str | None) -> Event:
         branch = {"branch": self._track[1]} if self._track[1] and type.startswith("llm_") else {}
-        return new_event(type, key, self._lane, {"run": self._run.info.id, **branch, **fields}, metadata, *after)
+        fields = {"run": self._run.info.id, **self._trace, **branch, **fields}
+        return new_event(type, key, self._lane, fields, metadata, *after)
 
     def _events(self, setup: Json) -> list[Event]:
         """Returns the new user messages, and the request as a delta against the lane's previous one."""

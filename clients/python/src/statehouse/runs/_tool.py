@@ -20,6 +20,7 @@ from ._scope import Membership
 from ._settings import RunningTool, running_tool
 from ._steps import Flow, Invoke, NotStarted, Outcome, adrive, drive
 from ._threads import offload
+from ._trace import trace_fields
 from .guard import NOT_DONE, UNKNOWN, CallInfo, ErrorResult, Finding, Guard, GuardError, Pause, RunPaused
 from .messages import Json, ToolResult, call_part, error_text, tool_message
 from .rerun import Rerun, current_rerun
@@ -69,6 +70,7 @@ class ToolCall:
         self._effect: Effect | None = None
         self._step: RunningTool | None = None
         self._unsent: list[Event] = []
+        self._trace = trace_fields()
         self._began = time.monotonic()
 
     def run(
@@ -387,7 +389,7 @@ class ToolCall:
 
     def _event(self, type: str, suffix: str, fields: Json, cause: str | None = None) -> Event:
         key, metadata = f"{self._key}/{suffix}", {"tool_name": self._call.name}
-        fields = {"run": self._run.info.id, "call_id": self._call.id} | fields
+        fields = {"run": self._run.info.id, "call_id": self._call.id} | self._trace | fields
         return new_event(type, key, self._lane, fields, metadata, cause, f"{self._key}/called")
 
     def _missing(self, event: Event) -> list[Event]:

@@ -39,6 +39,9 @@ public final class Run {
     private final Set<String> directTools;
     private final AtomicBoolean isResuming;
 
+    /** The trace in which the request began, since a stream continues on threads that have none. */
+    private final @Nullable String traceId;
+
     /** Null if each step finds its scope in {@link #inferredRuns}. */
     private final @Nullable RunScope scope;
 
@@ -60,6 +63,7 @@ public final class Run {
         this.inferred = null;
         this.branch = "";
         this.isAside = false;
+        this.traceId = ActiveTrace.id();
         this.isResuming = new AtomicBoolean(options.isResuming);
         RunningTool tool = RunningTool.current();
         this.enclosing = tool;
@@ -81,6 +85,7 @@ public final class Run {
 
     private Run(Run request, String branch, InferredRuns.@Nullable Inferred inferred, Lane lane, boolean isAside) {
         this.isAside = isAside;
+        this.traceId = request.traceId;
         this.settings = request.settings;
         this.journals = request.journals;
         this.sessionId = request.sessionId;
@@ -351,7 +356,10 @@ public final class Run {
         if (!branch.isEmpty() && type.startsWith("llm_")) {
             fields.addProperty("branch", branch);
         }
-        return RunEvent.of(type, key, lane, scope().info().id(), fields);
+        String trace = traceId == null ? ActiveTrace.id() : traceId;
+        // Of a large payload, the server's totals read only the leading members.
+        JsonObject all = trace == null ? fields : Trees.merge(Trees.object("trace_id", trace), fields);
+        return RunEvent.of(type, key, lane, scope().info().id(), all);
     }
 
     void beginStep() {
