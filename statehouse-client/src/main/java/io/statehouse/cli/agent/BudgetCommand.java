@@ -4,6 +4,7 @@ import io.statehouse.cli.agent.AgentCalls.Response;
 import io.statehouse.cli.command.CliCommand;
 import io.statehouse.cli.input.OptionValues;
 import io.statehouse.cli.output.JsonText;
+import io.statehouse.cli.output.Money;
 import io.statehouse.client.Json;
 import io.statehouse.proto.agent.BudgetContract;
 import io.statehouse.proto.agent.BudgetContract.BudgetDetail;
@@ -24,6 +25,7 @@ import io.statehouse.proto.agent.BudgetContract.SetBudget;
 import io.statehouse.proto.agent.BudgetContract.SettleReservation;
 import io.statehouse.proto.agent.BudgetContract.SettledReservation;
 import io.statehouse.proto.agent.RawJson;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -73,14 +75,14 @@ public final class BudgetCommand {
         }
     }
 
-    /** Formats amounts, such as {@code 0.25 money, 3 calls}. */
+    /** Formats amounts, such as {@code $0.25, 3 calls}. */
     private static String amounts(Quantities amounts) {
         List<String> parts = new ArrayList<>();
         if (amounts.tokens() != null) {
             parts.add(amounts.tokens() + " tokens");
         }
         if (amounts.money() != null) {
-            parts.add(amounts.money().toPlainString() + " money");
+            parts.add(Money.of(amounts.money()));
         }
         if (amounts.calls() != null) {
             parts.add(amounts.calls() + " calls");
@@ -380,8 +382,11 @@ public final class BudgetCommand {
                         : String.join(
                                 ", ",
                                 JsonText.fields(value).stream()
-                                        .map(unit -> unit.name() + " " + unit.json())
+                                        .map(unit -> unit.name() + " " + cell(value, unit.name()))
                                         .toList());
+            }
+            if (name.equals("money") && !value.equals("null")) {
+                return Money.of(new BigDecimal(value));
             }
             String text = value.startsWith("\"") ? JsonText.string(value) : value;
             return text.isEmpty() ? "-" : text;

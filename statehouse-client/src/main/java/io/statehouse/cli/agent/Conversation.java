@@ -60,6 +60,11 @@ final class Conversation {
                 line(
                         "state read",
                         Plural.of(items(JsonText.field(payload, "reads")).size(), "key"));
+            case "score" ->
+                line(
+                        "score",
+                        JsonText.text(payload, "name") + "=" + JsonText.field(payload, "value")
+                                + optional(" by ", payload, "author") + optional(": ", payload, "comment"));
             case "gap" -> line("gap", "events not recorded: " + JsonText.field(payload, "dropped"));
             default -> null;
         };
@@ -111,7 +116,7 @@ final class Conversation {
     private static Optional<String> usage(MetadataInfo metadata) {
         long tokens = EventTimeline.tokens(metadata);
         Cost charged = Cost.of(metadata);
-        String cost = charged.equals(Cost.NONE) ? "" : ", " + charged.text(0);
+        String cost = charged.equals(Cost.NONE) ? "" : ", " + charged.text();
         return tokens == 0 && cost.isEmpty()
                 ? Optional.empty()
                 : Optional.of("(" + Plural.of(tokens, "token") + cost + ")");

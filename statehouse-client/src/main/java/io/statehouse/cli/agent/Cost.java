@@ -2,6 +2,7 @@ package io.statehouse.cli.agent;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.statehouse.cli.output.Money;
 import io.statehouse.cli.output.Plural;
 import io.statehouse.proto.agent.EventContract.MetadataInfo;
 import io.statehouse.proto.agent.EventContract.TokenTotals;
@@ -31,9 +32,9 @@ record Cost(BigDecimal usd, long estimatedCalls, long unpricedCalls) {
         return new Cost(usd.add(other.usd), estimatedCalls + other.estimatedCalls, unpricedCalls + other.unpricedCalls);
     }
 
-    /** Formats the cost with at least {@code digitsMin} decimal places. An unknown cost is never shown as zero. */
-    String text(int digitsMin) {
-        String known = SessionStats.dollars(usd, digitsMin) + (estimatedCalls > 0 ? " estimated" : "");
+    /** Formats the cost. An unknown cost is never shown as zero. */
+    String text() {
+        String known = Money.of(usd) + (estimatedCalls > 0 ? " estimated" : "");
         if (unpricedCalls == 0) {
             return known;
         }

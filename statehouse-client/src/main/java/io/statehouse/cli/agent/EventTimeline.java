@@ -116,7 +116,7 @@ final class EventTimeline implements EventPage {
     @Override
     public void end() {
         Duration time = first == null || last == null ? Duration.ZERO : Duration.between(first, last);
-        output.line("╰─ Total: " + events + " events | " + tokens + " tokens | " + cost.text(0) + " | " + toolCalls
+        output.line("╰─ Total: " + events + " events | " + tokens + " tokens | " + cost.text() + " | " + toolCalls
                 + " tool calls | " + SessionStats.seconds(time));
     }
 }

@@ -25,13 +25,17 @@ import picocli.CommandLine.Parameters;
 /** The {@code runs} command, for the runs that agents record. */
 @Command(
         name = "runs",
-        description = "Lists, follows, cancels and retries the runs of agents.",
+        description = "Lists, controls, reviews and exports the runs of agents.",
         subcommands = {
             RunsCommand.ListAll.class,
             RunsCommand.Show.class,
             RunControlCommands.Follow.class,
             RunControlCommands.Cancel.class,
-            RunControlCommands.Retry.class
+            RunControlCommands.Retry.class,
+            RunTotalsCommand.class,
+            RunFindCommand.class,
+            RunScoreCommand.class,
+            RunExportCommand.class
         })
 public final class RunsCommand {
     @Command(

@@ -8,7 +8,6 @@ import io.statehouse.proto.agent.EventContract.EventTotals;
 import io.statehouse.proto.agent.EventContract.TokenTotals;
 import io.statehouse.proto.agent.SessionContract.SessionInfo;
 import java.math.BigDecimal;
-import java.math.RoundingMode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,7 +18,6 @@ import java.util.stream.Collectors;
 
 /** Formats the totals of a session. */
 final class SessionStats {
-    private static final int CENTS_DIGITS = 4;
     private static final int MILLIS_PER_CENTISECOND = 10;
 
     private final SessionInfo session;
@@ -64,7 +62,7 @@ final class SessionStats {
         rows.add(List.of("Tokens in:", "" + tokens.in()));
         rows.add(List.of("Tokens out:", "" + tokens.out()));
         rows.add(List.of("Tokens total:", "" + tokens.in().add(tokens.out())));
-        rows.add(List.of("Cost (USD):", Cost.of(tokens).text(CENTS_DIGITS)));
+        rows.add(List.of("Cost (USD):", Cost.of(tokens).text()));
         types.forEach((type, count) -> rows.add(List.of("  " + type, "" + count)));
         return Columns.of(rows);
     }
@@ -83,7 +81,7 @@ final class SessionStats {
                 .number("errors", errors)
                 .json("tokens_in", tokens.in())
                 .json("tokens_out", tokens.out())
-                .json("cost_usd", plain(tokens.costUsd(), 0))
+                .json("cost_usd", tokens.costUsd().stripTrailingZeros().toPlainString())
                 .json("types", byType);
         Cost cost = Cost.of(tokens);
         return cost.estimatedCalls() + cost.unpricedCalls() == 0
@@ -93,16 +91,5 @@ final class SessionStats {
 
     static String seconds(Duration time) {
         return BigDecimal.valueOf(time.toMillis() / MILLIS_PER_CENTISECOND, 2) + "s";
-    }
-
-    /** Formats an amount with all its digits, and at least {@code digitsMin} decimal places. */
-    static String dollars(BigDecimal amount, int digitsMin) {
-        return "$" + plain(amount, digitsMin);
-    }
-
-    private static String plain(BigDecimal amount, int digitsMin) {
-        BigDecimal shortest = amount.stripTrailingZeros();
-        return shortest.setScale(Math.max(digitsMin, shortest.scale()), RoundingMode.UNNECESSARY)
-                .toPlainString();
     }
 }

@@ -77,9 +77,9 @@ class ErasedUserTest extends ErasureFixture {
 
         ok("budget", "settle", open);
         assertThat(find(MARKER)).isEmpty();
-        assertThat(ok("budget", "show", "namespace")).contains("Spent: 7 money");
+        assertThat(ok("budget", "show", "namespace")).contains("Spent: $7.00");
         assertThat(ok("budget", "show", "label:user=bob")).isEqualTo(bob).contains("(default label:user=*)");
-        assertThat(ok("budget", "list")).contains("50 money each");
+        assertThat(ok("budget", "list")).contains("$50.00 each");
         assertThat(ok("erasure", "list", "--json")).doesNotContain(MARKER);
         assertThat(erase("refuse").screen()).contains("erased already");
     }

@@ -63,7 +63,7 @@ class TypedAmountsTest {
     @Test
     void budgetsTakeDollarsAndSuffixes() {
         assertThat(succeeds("budget", "set", "agent:a", "--money", "$25", "--tokens", "100k"))
-                .contains("100000 tokens, 25 money");
+                .contains("100000 tokens, $25.00");
         assertThat(fails("budget", "set", "agent:a", "--money", "25,00")).contains("ambiguous: write 25.00 or 2500");
     }
 
