@@ -1,6 +1,7 @@
 """The calls of the agent layer that the clients of all languages share."""
 
 import json
+from datetime import date, datetime
 from decimal import Decimal
 from pathlib import Path
 from types import SimpleNamespace
@@ -62,6 +63,25 @@ def merge(db):
     return {"value": document.value, "version": document.version}
 
 
+def totals(db):
+    day = date(2026, 1, 2)
+    result = db.runs.totals(since=day, until=datetime.fromisoformat("2026-01-03T01:00+02:00"), label="user", limit=1)
+    sums = result.groups[0].days[day]
+    counts = [sums.failed_runs, sums.runs, sums.model_calls, sums.tool_calls, sums.errors, sums.tokens_in]
+    counts += [sums.tokens_out, sums.estimated_calls, sums.unpriced_calls, sums.p50_ms, sums.p95_ms]
+    return {"counts": counts, "cost": str(result.sums.cost_usd), "unsettled": str(result.unsettled_usd)}
+
+
+def find(db):
+    filters = {"agent": "a", "labels": {"user": "u"}, "status": "failed", "tool": "t", "text": "x"}
+    runs = db.runs.find(since="7d", score="n", score_min=0, score_max=0.5, sort="cost", limit=2, **filters)
+    return [[run.id, str(run.cost_usd), run.excerpt, str(run.scores[0].value)] for run in runs]
+
+
+def export(db):
+    return {page.cursor: [str(call["cost_usd"]) for call in page.calls] for page in db.runs.export(cursor="1")}
+
+
 CALLS = {
     "acquire": lambda db: tokens(db.leases("w").acquire("a", "b", ttl=5)),
     "take_over": lambda db: tokens(db.leases("w").take_over("a", "b", ttl=5)),
@@ -77,6 +97,10 @@ CALLS = {
     "events": lambda db: [one.sequence for one in db.sessions.events("s", types=["llm_response"])],
     "purge": lambda db: db.sessions.delete("s", purge=True),
     "merge": merge,
+    "totals": totals,
+    "find": find,
+    "score": lambda db: db.runs.score("s", "thumbs", False, comment="slow", author="w"),
+    "export": export,
 }
 
 

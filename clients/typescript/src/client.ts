@@ -28,6 +28,7 @@ import {
 } from "./reads.js";
 import { type Moment, reading, transaction } from "./requests.js";
 import * as responses from "./responses.js";
+import { Runs } from "./review.js";
 import { Sessions } from "./sessions.js";
 import { Timelines } from "./timelines.js";
 import { Tools } from "./tools.js";
@@ -295,6 +296,11 @@ export class Statehouse {
   /** The API for spending limits and usage. */
   get budgets(): Budgets {
     return new Budgets(this.calls);
+  }
+
+  /** The API for the totals, search, scores and export of recorded runs. */
+  get runs(): Runs {
+    return new Runs(this.calls);
   }
 
   /** The API for sessions: logs of typed events with token and cost totals. */

@@ -54,6 +54,7 @@ export type { StatehouseOptions, ViewOptions } from "./options.js";
 export type { Fetch } from "./post.js";
 export type { Batch, BatchQuery, ReadingOptions, ScanOptions } from "./reads.js";
 export type { FieldCondition, Fresh, Listing, Moment } from "./requests.js";
+export type * from "./review.js";
 export type {
   AppendOptions,
   EventMetadata,

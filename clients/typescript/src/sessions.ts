@@ -302,7 +302,7 @@ export function exact(amount: Money | undefined): JsonText | undefined {
 }
 
 /** Formats a time as JSON does, which rejects an invalid `Date`. */
-function timeText(time: Date | undefined): string | undefined {
+export function timeText(time: Date | undefined): string | undefined {
   return time && (decode(encode(time, "the time").text) as string);
 }
 

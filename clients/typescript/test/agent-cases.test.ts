@@ -5,6 +5,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { AmbiguousEffect, type Approval, EffectUnderWay, EffectUnknown, Statehouse } from "../src/index.js";
+import { all } from "./common.js";
 import { PACKAGE } from "./nodes.js";
 
 interface Case {
@@ -79,6 +80,28 @@ const CALLS: Record<string, (db: Statehouse, given: Case["arguments"]) => Promis
   merge: async (db) => {
     const { value, version } = await db.documents.guild("g").merge({ b: null }, { ifVersion: 3 });
     return { value, version };
+  },
+  totals: async (db) => {
+    const result = await db.runs.totals({
+      since: "2026-01-02",
+      until: new Date("2026-01-03T01:00+02:00"),
+      label: "user",
+      limit: 1,
+    });
+    const sums = result.groups[0]?.days["2026-01-02"] ?? assert.fail();
+    const calls = [sums.failedRuns, sums.runs, sums.modelCalls, sums.toolCalls, sums.errors];
+    const counts = [...calls, sums.tokensIn, sums.tokensOut, sums.estimatedCalls, sums.unpricedCalls, sums.p50Ms, sums.p95Ms];
+    return { counts, cost: result.sums.costUsd, unsettled: result.unsettledUsd };
+  },
+  find: async (db) => {
+    const filters = { agent: "a", labels: { user: "u" }, status: "failed", tool: "t", text: "x" } as const;
+    const runs = db.runs.find({ since: "7d", score: "n", scoreMin: 0, scoreMax: 0.5, sort: "cost", limit: 2, ...filters });
+    return (await all(runs)).map((run) => [run.id, run.costUsd, run.excerpt, JSON.stringify(run.scores[0]?.value)]);
+  },
+  score: (db) => db.runs.score("s", "thumbs", false, { comment: "slow", author: "w" }),
+  export: async (db) => {
+    const pages = await all(db.runs.export({ cursor: "1" }));
+    return Object.fromEntries(pages.map(({ cursor, calls }) => [cursor, calls.map((call) => call.cost_usd)]));
   },
 };
 

@@ -68,6 +68,7 @@ from .exceptions import (
 )
 from .exceptions import ConnectionError as ConnectionError
 from .options import Retry, Tls
+from .review import FoundRun, RunTotals
 from .sync import Client, ClientTransaction, Statehouse, Transaction, Watch
 from .types import Operation, ReplayEvent, StateResult
 from .values import (
@@ -129,6 +130,7 @@ __all__ = [
     "Explanation",
     "Fate",
     "Fenced",
+    "FoundRun",
     "FuturePoint",
     "InvalidRequest",
     "JsonPatch",
@@ -156,6 +158,7 @@ __all__ = [
     "Retry",
     "Revert",
     "RuleBroken",
+    "RunTotals",
     "SessionEvent",
     "SessionInfo",
     "SessionState",

@@ -21,6 +21,7 @@ from .documents import AsyncDocuments
 from .erasures import AsyncErasures
 from .history import AsyncHistory
 from .leases import AsyncLeases
+from .review import AsyncRuns
 from .sessions import AsyncSessions
 from .timelines import AsyncTimelines
 from .tools import AsyncTools
@@ -285,6 +286,11 @@ class AsyncClient(AsyncHistory):
     def budgets(self) -> AsyncBudgets:
         """The API for spending limits and usage."""
         return AsyncBudgets(self._calls)
+
+    @property
+    def runs(self) -> AsyncRuns:
+        """The API for the totals, search, scores and export of recorded runs."""
+        return AsyncRuns(self._calls)
 
     @property
     def sessions(self) -> AsyncSessions:

@@ -22,6 +22,7 @@ from .documents import Documents
 from .erasures import Erasures
 from .history import History
 from .leases import Leases
+from .review import Runs
 from .sessions import Sessions
 from .timelines import Timelines
 from .tools import Tools
@@ -286,6 +287,11 @@ class Client(History):
     def budgets(self) -> Budgets:
         """The API for spending limits and usage."""
         return Budgets(self._calls)
+
+    @property
+    def runs(self) -> Runs:
+        """The API for the totals, search, scores and export of recorded runs."""
+        return Runs(self._calls)
 
     @property
     def sessions(self) -> Sessions:

@@ -329,6 +329,11 @@ public final class AgentClient {
         return new Budgets(this);
     }
 
+    /** {@return a client for the totals, search, scores and export of recorded runs} */
+    public Runs runs() {
+        return new Runs(this);
+    }
+
     /**
      * Opens a bridge that serves a Model Context Protocol client, such as a desktop agent.
      *

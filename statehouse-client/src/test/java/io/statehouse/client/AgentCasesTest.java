@@ -1,5 +1,6 @@
 package io.statehouse.client;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
@@ -20,11 +21,13 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Named;
@@ -156,8 +159,60 @@ class AgentCasesTest {
                         db.documents().guild("g").ifVersion(3).merge(Json.parse("{\"b\": null}"));
                 yield Map.of("value", document.value(), "version", document.version());
             }
+            case "totals" -> totals(db.runs());
+            case "find" -> find(db.runs());
+            case "score" -> db.runs().score("s", new Score("thumbs", 0, "slow", "w"));
+            case "export" ->
+                db.runs().export("1").collect(Collectors.toMap(Runs.CallPage::cursor, AgentCasesTest::costs));
             default -> throw new AssertionError(one.get("call"));
         };
+    }
+
+    private static Object totals(Runs runs) {
+        LocalDate day = LocalDate.of(2026, 1, 2);
+        RunTotals totals = runs.totalsByLabel(Days.of(day, day), "user", 1);
+        RunSums sums = requireNonNull(totals.groups().get(0).days().get(day));
+        List<Number> counts = List.of(
+                sums.failedRuns(),
+                sums.runs(),
+                sums.modelCalls(),
+                sums.toolCalls(),
+                sums.errors(),
+                sums.tokensIn(),
+                sums.tokensOut(),
+                sums.estimatedCalls(),
+                sums.unpricedCalls(),
+                requireNonNull(sums.p50()).toMillis(),
+                requireNonNull(sums.p95()).toMillis());
+        return Map.of("counts", counts, "cost", "" + totals.sums().costUsd(), "unsettled", "" + totals.unsettledUsd());
+    }
+
+    private static Object find(Runs runs) {
+        RunQuery query = RunQuery.lastDays(7)
+                .limit(2)
+                .sort(RunQuery.Sort.COST)
+                .label("user", "u")
+                .status("failed")
+                .tool("t")
+                .text("x")
+                .score("n", 0, 0.5)
+                .agent("a");
+        return runs.find(query)
+                .map(run -> List.of(
+                        run.id(),
+                        "" + run.costUsd(),
+                        "" + run.excerpt(),
+                        "" + run.scores().get(0).value()))
+                .toList();
+    }
+
+    private static List<String> costs(Runs.CallPage page) {
+        return page.calls().stream()
+                .map(call -> JsonParser.parseString(call.text())
+                        .getAsJsonObject()
+                        .get("cost_usd")
+                        .getAsString())
+                .toList();
     }
 
     private static Object once(AgentClient db, JsonObject arguments) {
