@@ -356,6 +356,11 @@ abstract class RunFixture {
         call("runs.heartbeat", "{'worker':'clock','lease_ms':1}");
     }
 
+    /** Advances the time of the next commit, but not of its decision. */
+    void passWithoutCommit(Duration time) {
+        clock.pass(time);
+    }
+
     /** Runs some work for each number below a count at once, and returns the results by number. */
     static <T> List<T> race(int count, IntFunction<T> work) {
         Map<Integer, T> results = new ConcurrentHashMap<>();
@@ -402,8 +407,17 @@ abstract class RunFixture {
         return parse(post(writer, path, members));
     }
 
+    /** Returns the status of a transaction id. After a conflict, a method commits under another id. */
+    String transactionStatus(String txnId) {
+        return parse(postBody(writer, "StatehouseService/GetTransaction", "{'txnId':'" + txnId + "'}"))
+                .text("status");
+    }
+
     private String post(String token, String path, String members) {
-        String body = "{'namespace':'" + namespace + "'," + members + "}";
+        return postBody(token, path, "{'namespace':'" + namespace + "'," + members + "}");
+    }
+
+    private String postBody(String token, String path, String body) {
         HttpRequest request = HttpRequest.newBuilder(
                         URI.create("http://127.0.0.1:" + node.httpPort() + "/statehouse.v1." + path))
                 .header("Content-Type", "application/json")
