@@ -11,8 +11,7 @@ from .terms import RESERVE, SPENDER, price_of
 def charges_match_the_bill(logs: Logs) -> Iterator[str]:
     """A completed call is charged its price, and any other that was billed its price or its whole reservation."""
     bills, events = _bills(logs, "session"), logs.store.of("event")
-    # Workers on the released clients have no budget.
-    exempt = {job["session"] for job in logs.driver.of("job") if job["clients"] == "released"}
+    exempt = sessions_without_budget(logs)
     for charge in logs.store.of("charge"):
         session, charged = charge["session"], Decimal(charge["money"])
         if session in exempt:
@@ -23,13 +22,9 @@ def charges_match_the_bill(logs: Logs) -> Iterator[str]:
             for event in events
             if (event["session"], event["event"]) == (session, "llm_response")
         )
-        possible = {sum(completed.elements(), Decimal())}
-        for price in (billed - completed).elements():
-            possible = {total + amount for total in possible for amount in (price, RESERVE)}
         if wrong := completed - billed:
             yield f"{session}: a response is recorded at {min(wrong)} USD, which is not on the bill"
-        # A worker may also die between its reservation and its request.
-        elif not any(charged >= total and (charged - total) % RESERVE == 0 for total in possible):
+        elif not explains(billed, completed, charged):
             yield f"{session}: {billed.total()} calls were billed {sum(bills[session])} USD, and charged {charged}"
 
 
@@ -39,6 +34,20 @@ def no_budget_exceeded(logs: Logs) -> Iterator[str]:
     for budget in logs.driver.of("budget"):
         if billed > Decimal(budget["money"]):
             yield f"{SPENDER} was billed {billed} USD under a budget of {budget['money']}"
+
+
+def explains(billed: Counter[Decimal], completed: Counter[Decimal], charged: Decimal) -> bool:
+    """Returns whether a charge is the price of each completed call, plus the price or the reservation of each other."""
+    possible = {sum(completed.elements(), Decimal())}
+    for price in (billed - completed).elements():
+        possible = {total + amount for total in possible for amount in (price, RESERVE)}
+    # A worker may also die between its reservation and its request.
+    return any(charged >= total and (charged - total) % RESERVE == 0 for total in possible)
+
+
+def sessions_without_budget(logs: Logs) -> set[str]:
+    """Returns the sessions that had a worker on the released clients, which reserves nothing."""
+    return {job["session"] for job in logs.driver.of("job") if job["clients"] == "released"}
 
 
 def _bills(logs: Logs, by: str) -> defaultdict[str, list[Decimal]]:

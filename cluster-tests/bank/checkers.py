@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterator
 from .billing import charges_match_the_bill, no_budget_exceeded
 from .logs import Logs, Record
 from .terms import KEYED_TOOLS, account_of, email_of, needs_approval
+from .totals import totals_match_the_bill
 
 _ACCOUNT = re.compile(r"account-of-[\w-]+\.")
 _SECRET = re.compile(r"sk-bank[0-9a-f]{24}")
@@ -162,6 +163,7 @@ CHECKERS: dict[str, Callable[[Logs], Iterator[str]]] = {
         no_claim_after_a_stop,
         charges_match_the_bill,
         no_budget_exceeded,
+        totals_match_the_bill,
     )
 }
 

@@ -68,6 +68,12 @@ def _ignore_hold(execute: _Execute, method: str, params: Record) -> Any:
     return execute(method, params)
 
 
+def _drop_output_tokens(execute: _Execute, method: str, params: Record) -> Any:
+    for event in params.get("record", {}).get("events", ()):
+        event["metadata"].pop("tokens_out", None)
+    return execute(method, params)
+
+
 def _skip_secrets() -> None:
     masking._SECRET = re.compile(r"sk-[A-Z]{20,}")
 
@@ -83,4 +89,5 @@ MUTANTS = {
     "ignore-hold": Mutant("no_claim_after_a_stop", partial(_intercept, _ignore_hold), is_served=True),
     "undercharge": Mutant("charges_match_the_bill", _changing("budget.settle", money="0.01")),
     "reserve-nothing": Mutant("no_budget_exceeded", _changing("budget.reserve", money="0")),
+    "drop-output-tokens": Mutant("totals_match_the_bill", partial(_intercept, _drop_output_tokens)),
 }

@@ -8,6 +8,7 @@ from .checkers import CHECKERS
 from .logs import Logs, Record
 from .scenario import generate
 from .terms import BINDINGS, SPENDER, account_of, email_of
+from .totals import SOURCES
 from .verdict import judge
 
 ORDER = "order-1"
@@ -201,3 +202,45 @@ def test_claim_during_a_stop_of_its_scope_is_reported(scope: str, first: int, un
     logs.store.add("claim", commit=5, run="r", tool="refund", session="s")
     logs.driver.add("stop", scope=scope, first=first, last=until)
     assert ("no_claim_after_a_stop" in violated(logs)) == (covers and scope != "tool:wire")
+
+
+def reported_history() -> Logs:
+    """Returns the logs of a recorded model call, and of one that was billed and then cut off by a kill."""
+    logs, cost = history(), "0.01005"
+    logs.model.append(logs.model[0] | {"usage": {"prompt_tokens": 600}})
+    logs.store.add("event", session="s", sequence=2, event="llm_response", payload={}, cost=cost)
+    call = {"kind": "model", "status": "ok", "tokens_in": 500, "tokens_out": 0, "cost_basis": None}
+    logs.store.add("exported", session_id="s", sequence=2, cost_usd=cost, **call)
+    for source in SOURCES:
+        logs.store.add("sums", source=source, group="ada", sums={"cost_usd": cost})
+    logs.store.add("account", session="s", money="0.02205", reservations=1)
+    logs.store.add("unsettled", calls=1, money="0.012")
+    return logs
+
+
+@pytest.mark.parametrize(
+    ("type", "change", "violation"),
+    [
+        ("sums", {"sums": {"cost_usd": "0.010050000000000001"}}, "0.010050000000000001 in DuckDB"),
+        ("sums", {"group": "bob"}, "0 in DuckDB"),
+        ("exported", {"type": "lost"}, "exported 0 times"),
+        ("exported", {"tokens_out": 1}, "not on the bill"),
+        ("exported", {"cost_usd": "0"}, "not on the bill"),
+        ("account", {"money": "0.023"}, "do not add up"),
+        ("unsettled", {"calls": 0, "money": "0"}, "1 reservations are open"),
+        ("unsettled", {"calls": 2, "money": "0.024"}, "exceed the charges"),
+    ],
+)
+def test_report_that_differs_is_a_violation(type: str, change: dict[str, Any], violation: str) -> None:
+    logs = reported_history()
+    assert violated(logs) == set()
+    last(logs, "store", type).update(change)
+    assert violation in judge(logs).violations["totals_match_the_bill"][0]
+
+
+def test_charged_call_without_an_event_is_counted_but_is_no_violation() -> None:
+    logs = reported_history()
+    assert judge(logs).counts["seeds with a charge in no total"] == 0
+    last(logs, "store", "account").update(money="0.02011", reservations=0)
+    last(logs, "store", "unsettled").update(calls=0, money="0")
+    assert (violated(logs), judge(logs).counts["seeds with a charge in no total"]) == (set(), 1)

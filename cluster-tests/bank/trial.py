@@ -19,6 +19,7 @@ from .logs import Logs
 from .loopback import listening, serving
 from .model import Model
 from .payments import Bank
+from .reports import Reports
 from .scenario import Conversation, Scenario
 from .served_application import ServedApplication
 from .staff import Staff
@@ -53,7 +54,7 @@ class Trial:
         self._started = dict.fromkeys(scenario.conversations, 0)
 
     async def run(self) -> None:
-        """Runs every conversation to its end, and then copies the store's content."""
+        """Runs every conversation to its end, and then copies the store's content and reports."""
         scenario, fleet = self._scenario, self._fleet
         self.logs.driver.add(
             "start",
@@ -78,6 +79,7 @@ class Trial:
             self._spawn(self._begin(store, staff))
             await self._await_tasks()
             await store.copy(sessions, scenario.mode != "released", self.logs.store)
+        self.logs.store.extend(await asyncio.to_thread(Reports(self._cluster, self._namespace).read, sessions))
 
     async def _set_budgets(self, db: AsyncClient, sessions: list[str]) -> None:
         """A session's budget has no limit, and only sums its charges."""
