@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.statehouse.node.agent.Rpc;
 import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.totals.CallLog;
+import io.statehouse.statemachine.Agent;
+import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonNode.JsonString;
+import io.statehouse.statemachine.state.StoredEntry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -80,8 +85,7 @@ class CallExportTest extends ReviewFixture {
         List<JsonNode> index = keys("index/");
         for (int n = 0; n < 3; n++) {
             Attempt run = start("s", "r" + n, user("ada"));
-            // The call is decided on one day and committed on the next.
-            passWithoutCommit(DAY);
+            pass(DAY);
             record("s", response(run.id, "2"));
             record("kept", response("", "0"));
             call("runs.score", "{'session_id':'s','name':'n','value':1}");
@@ -99,6 +103,21 @@ class CallExportTest extends ReviewFixture {
         assertThat(keys("calls/")).hasSize(calls - 3);
         assertThat(new Export().next()).hasSize(4);
         assertThat(costs("'label':'user'")).containsExactly("ada 6");
+    }
+
+    @Test
+    void purgeFindsACallThatWasDecidedAndCommittedOnDifferentDays() {
+        record("s", response("", "1"));
+        StoredEntry event = Objects.requireNonNull(
+                view().find(KeyOperation.Append.item(agent("@events:s").key("events"), 1)));
+        Agent review = agent("@run-review");
+
+        for (long shift : List.of(-DAY.toMillis(), DAY.toMillis())) {
+            var shifted =
+                    new StoredEntry(event.value(), 1, event.commitTs(), event.wallMillis() + shift, event.txnId());
+            assertThat(CallLog.itemOf(view(), review, shifted))
+                    .isEqualTo(KeyOperation.Append.item(review.key("calls/" + today()), 1));
+        }
     }
 
     @Test

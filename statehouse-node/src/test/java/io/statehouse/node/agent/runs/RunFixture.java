@@ -10,11 +10,13 @@ import io.statehouse.node.security.SecuredNode;
 import io.statehouse.proto.v1.AccessRole;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.server.SoloLog;
+import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.Grant;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.storage.TreeStore;
+import io.statehouse.statemachine.view.StateView;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -55,6 +57,7 @@ abstract class RunFixture {
     private final HandClock clock = new HandClock();
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final StateMachine machine = StateMachine.open(new TreeStore(), Limits.DEFAULT);
     private SecuredNode node;
     private String writer;
     private String operator;
@@ -67,11 +70,8 @@ abstract class RunFixture {
     void startNode() {
         // The node takes the later of its own time and the log's.
         clock.pass(Duration.ofDays(36_500));
-        node = new SecuredNode(SoloLog.open(
-                new Member("n1", "127.0.0.1:1", "127.0.0.1:1"),
-                StateMachine.open(new TreeStore(), Limits.DEFAULT),
-                clock,
-                new SplittableRandom(1)));
+        node = new SecuredNode(
+                SoloLog.open(new Member("n1", "127.0.0.1:1", "127.0.0.1:1"), machine, clock, new SplittableRandom(1)));
         operator = node.token(SecuredNode.BOOTSTRAP, "root", AccessRole.ACCESS_ROLE_ADMIN, Grant.EVERYWHERE);
         writer = node.token(operator, "agent", AccessRole.ACCESS_ROLE_WRITER, Grant.EVERYWHERE);
     }
@@ -356,9 +356,12 @@ abstract class RunFixture {
         call("runs.heartbeat", "{'worker':'clock','lease_ms':1}");
     }
 
-    /** Advances the time of the next commit, but not of its decision. */
-    void passWithoutCommit(Duration time) {
-        clock.pass(time);
+    StateView view() {
+        return machine.view();
+    }
+
+    Agent agent(String id) {
+        return new Agent(namespace, id);
     }
 
     /** Runs some work for each number below a count at once, and returns the results by number. */
