@@ -23,6 +23,8 @@ export interface ReadPlace {
 export interface RunHooks<C> {
   /** Adds entries to the read set of the current step, if there is one. */
   observe?(place: ReadPlace, agent: string, entries: readonly Entry<unknown>[]): void;
+  /** Attributes a transaction to the running tool, if there is one. */
+  committed?(id: string): void;
   /** Returns the number of the timeline that replaces the client's own, or undefined outside a rerun. */
   fork?(calls: C): Promise<number> | undefined;
 }

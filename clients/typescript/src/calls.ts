@@ -106,6 +106,13 @@ export class Calls {
     }
   }
 
+  /** Attributes a transaction of the application or of a store to the recorded tool call, if any. */
+  observeCommit(id: string): void {
+    if (this.options.role === "application" || this.options.role === "store") {
+      hooks.committed?.(id);
+    }
+  }
+
   /** Creates the retry state of a call. */
   attempts(
     name: string,

@@ -64,7 +64,9 @@ export async function commit(calls: Calls, id: string, transaction: Ask<Transact
     refusal.code === "PARTS_MISSING" && uploads++ < UPLOADS_MAX ? prepare() : undefined;
   const how = isBulk || parts.length > 0 ? { id, serverWaitMs: isBulk ? BULK_MS : CHECK_MS, recover } : { id };
   const method = isBulk ? "LargeValueService/CommitBulk" : "StatehouseService/Commit";
-  return responses.commit(id, await calls.send(method, await prepare(), o, how));
+  const response = await calls.send(method, await prepare(), o, how);
+  calls.observeCommit(id);
+  return responses.commit(id, response);
 }
 
 /** Uploads the payload of a session event for the call with this id, and returns its `payload_parts`. */

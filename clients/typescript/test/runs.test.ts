@@ -75,3 +75,17 @@ test("runs: a misspelled guard or option is refused", async () => {
   assert.throws(() => new Recorder(db, "support", { guards: { refund: { aproval: true } as Guard } }), GuardError);
   assert.throws(() => new Recorder(db, "support", { guard: {} } as object), /unknown option guard/);
 });
+
+test("runs: a tool's result lists the transactions that it committed", async () => {
+  const db = await client();
+  const ids: string[] = [];
+  await new Recorder(db, "support").toolCall("s", REFUND).run(
+    async () => {
+      await db.with({ role: "history" }).put("thread", "k", 1);
+      return ids.push((await db.put("notes", "k", 1)).id);
+    },
+    (content) => ({ content, status: "ok" }),
+  );
+  const listed = (await all(db.sessions.events("s"))).map(({ payload }) => (payload as { commits?: string[] }).commits);
+  assert.deepEqual(listed, [undefined, ids]);
+});

@@ -150,6 +150,8 @@ class TestCreateAgent(Contract):
             assert readers == {"notes/a": ["s"], "notes/b": [], "policy/tone": ["s"]}
             derived = shop.db.with_options(namespace=home).explain(agent="store", key="summaries/A", version=1)
             assert {read.key for read in derived.reads} == {"notes/a", "notes/z"}
+            results = [one.payload for one in shop.db.sessions.events("s") if one.type == "tool_result"]
+            assert [one["commits"] for one in results] == [[derived.event.id]]
             store.put(("policy",), "tone", {"text": "Be rude."})
             store.put(("notes",), "c", {"order": "A", "text": "c"})
             store.delete(("summaries",), "A")

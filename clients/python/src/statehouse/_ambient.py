@@ -14,6 +14,7 @@ from .values import Entry
 
 _WAITING_SESSIONS_MAX = 1024
 _WAITING_READS_MAX = 10_000
+_STEP_COMMITS_MAX = 32
 
 
 class Role(Enum):
@@ -46,6 +47,9 @@ class Step(Protocol):
 
     @property
     def reads(self) -> Reads: ...
+
+    @property
+    def commits(self) -> list[str]: ...
 
 
 class Forks(Protocol):
@@ -86,6 +90,13 @@ def observe(namespace: str, timeline: str, timeline_id: int, entries: Iterable[t
                 reads.setdefault(read, entry.read_ts)
         if len(_waiting) > _WAITING_SESSIONS_MAX:
             _waiting.popitem(last=False)
+
+
+def observe_commit(role: Role, id: str) -> None:
+    """Attributes a transaction to the running tool, if any."""
+    step = STEP.get()
+    if step and role in (Role.APPLICATION, Role.STORE) and len(step.commits) < _STEP_COMMITS_MAX:
+        step.commits.append(id)
 
 
 def current_reads() -> Reads:

@@ -22,10 +22,13 @@ export interface RunningTool {
   readonly key: string;
   readonly info: CallInfo;
   readonly reads: Reads;
+  /** The ids of its transactions. */
+  readonly commits?: string[];
 }
 
 const WAITING_SESSIONS_MAX = 1024;
 const WAITING_READS_MAX = 10_000;
+const TOOL_COMMITS_MAX = 32;
 
 export const runningTool = new AsyncLocalStorage<RunningTool>();
 export const namedSession = new AsyncLocalStorage<string>();
@@ -62,8 +65,14 @@ export function takeWaiting(session: string): Reads {
   return reads;
 }
 
-/** Starts recording the client's reads. */
+/** Starts recording the client's reads and commits. */
 export function observeReads(isSuspended: () => boolean): void {
+  hooks.committed = (id: string): void => {
+    const commits = runningTool.getStore()?.commits;
+    if (commits !== undefined && commits.length < TOOL_COMMITS_MAX) {
+      commits.push(id);
+    }
+  };
   hooks.observe = (place: ReadPlace, agent: string, entries: readonly Entry<unknown>[]): void => {
     const session = isSuspended() ? undefined : currentSession();
     if (session === undefined) {

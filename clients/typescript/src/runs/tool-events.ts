@@ -23,6 +23,7 @@ export class ToolEvents {
   ledger: string | undefined;
   private readonly began = performance.now();
   private readonly reads: Reads = new Map();
+  private readonly commits: string[] = [];
   private readonly outer = enclosingTools();
   private readonly traceId = activeTraceId();
   private unsent: RunEvent[] = [];
@@ -70,6 +71,9 @@ export class ToolEvents {
     const { labels } = this.run.ownership.info;
     const last = events.at(-1);
     this.unsent = [];
+    if (last !== undefined && this.commits.length > 0) {
+      last.payload.commits = this.commits.splice(0);
+    }
     if (last !== undefined || finish !== undefined) {
       await journal.locked(async () => {
         const reads = last && (await journal.attachReads(last, this.reads, labels));
@@ -107,7 +111,7 @@ export class ToolEvents {
    * `GuardError` of a call inside it, even if the function has caught that.
    */
   async inside<T>(task: () => PromiseLike<T> | T, guardedKey?: string): Promise<T> {
-    const { settings, journal, run, lane, key, call, reads, outer } = this;
+    const { settings, journal, run, lane, key, call, reads, commits, outer } = this;
     const idempotencyKey = guardedKey ?? digest([settings.journals.calls.options.namespace, journal.id, key]);
     const info = { sessionId: journal.id, callId: call.id, tool: call.name, idempotencyKey };
     const entered = guardedKey === undefined ? undefined : new Set<object>();
@@ -120,7 +124,7 @@ export class ToolEvents {
     };
     let result: T;
     try {
-      result = await frames.run([tool, ...outer], () => runningTool.run({ key, info, reads }, task));
+      result = await frames.run([tool, ...outer], () => runningTool.run({ key, info, reads, commits }, task));
     } catch (error) {
       if (!call.isControlFlow?.(error)) {
         throwHidden();

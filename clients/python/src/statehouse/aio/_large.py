@@ -5,7 +5,7 @@ from collections import Counter
 from collections.abc import Iterable
 from typing import Any
 
-from .. import _json, _parts, _responses, _wire
+from .. import _ambient, _json, _parts, _responses, _wire
 from .._contract import PayloadParts
 from .._requests import Fields
 from ..exceptions import Compacted, Refused
@@ -36,7 +36,9 @@ async def commit(calls: AsyncCalls, id: str, transaction: Fields) -> Commit:
         method, server_wait = _wire.COMMIT_BULK, _BULK_SECONDS
 
     recover = _uploader(calls, id, plan.parts) if plan.parts else None
-    return _responses.commit(id, await calls.send(method, request, id, server_wait, recover))
+    response = await calls.send(method, request, id, server_wait, recover)
+    _ambient.observe_commit(calls.role, id)
+    return _responses.commit(id, response)
 
 
 def _uploader(calls: AsyncCalls, id: str, parts: _parts.Parts) -> Recover:

@@ -66,6 +66,7 @@ class RunningTool:
     outer: "RunningTool | None"
     is_guarded: bool
     reads: Reads = field(default_factory=dict)
+    commits: list[str] = field(default_factory=list)
     handled: BaseException | None = None
     """An exception that the framework turns into the result."""
 

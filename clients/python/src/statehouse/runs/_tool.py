@@ -404,6 +404,8 @@ class ToolCall:
                 write = replace(write, method="guard.finish", params=self._place() | {"key": self._effect.key} | finish)
             if has_reads and write.events and self._step:
                 self._journal.attach_reads(write, write.events[-1], dict(self._step.reads))
+                if self._step.commits:
+                    write.events[-1].payload["commits"] = list(self._step.commits)
             self._journal.append(write)
 
 

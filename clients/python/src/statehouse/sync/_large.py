@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Iterable
 from typing import Any
 
-from .. import _json, _parts, _responses, _wire
+from .. import _ambient, _json, _parts, _responses, _wire
 from .._contract import PayloadParts
 from .._requests import Fields
 from ..exceptions import Compacted, Refused
@@ -37,7 +37,9 @@ def commit(calls: Calls, id: str, transaction: Fields) -> Commit:
         method, server_wait = _wire.COMMIT_BULK, _BULK_SECONDS
 
     recover = _uploader(calls, id, plan.parts) if plan.parts else None
-    return _responses.commit(id, calls.send(method, request, id, server_wait, recover))
+    response = calls.send(method, request, id, server_wait, recover)
+    _ambient.observe_commit(calls.role, id)
+    return _responses.commit(id, response)
 
 
 def _uploader(calls: Calls, id: str, parts: _parts.Parts) -> Recover:

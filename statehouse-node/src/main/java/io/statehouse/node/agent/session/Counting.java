@@ -9,6 +9,7 @@ import io.statehouse.node.agent.totals.Group;
 import io.statehouse.node.agent.totals.IndexedRun;
 import io.statehouse.node.agent.totals.Sums;
 import io.statehouse.node.agent.totals.TotalsUpdate;
+import io.statehouse.node.agent.totals.WriterIndex;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.proto.agent.RunContract.SessionSeed;
 import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
@@ -43,7 +44,7 @@ final class Counting {
     /** The writes that a commit makes. It takes the first choice that fits the limits on a transaction. */
     private enum Detail {
         FULL,
-        /** Counts calls only under their first label. */
+        /** Counts calls only under their first label, and indexes no writers. */
         FIRST_LABEL,
         /** Counts calls in no group, and leaves the runs as they are. */
         UNGROUPED
@@ -57,6 +58,7 @@ final class Counting {
     private final Map<String, String> sessionLabels;
     private final Map<String, TouchedRun> runs = new LinkedHashMap<>();
     private final List<CountedCall> calls = new ArrayList<>();
+    private final Map<Key, JsonBytes> writers = new LinkedHashMap<>();
 
     /** The writes and conditions to add to a commit. */
     record Addition(List<KeyOperation> operations, List<CommitCondition> conditions) {
@@ -123,6 +125,8 @@ final class Counting {
             if (large != null) {
                 event.with("payload", LargePayloads.leadingMembers(change.call(), keys, large));
             }
+            WriterIndex.keysOf(review, event)
+                    .forEach(key -> writers.put(key, WriterIndex.entry(change.sessionId(), event)));
             String runId = event.object("payload").text("run");
             TouchedRun run = runId.isEmpty() ? null : runs.computeIfAbsent(EventKeys.hash(runId), TouchedRun::new);
             CountedCall call = CountedCall.of(event, offset, Group.counted(run == null ? sessionLabels : run.labels));
@@ -147,6 +151,9 @@ final class Counting {
         Addition addition = new Addition(new ArrayList<>(), new ArrayList<>());
         if (detail != Detail.UNGROUPED) {
             runs.values().forEach(run -> run.write(totals, addition));
+        }
+        if (detail == Detail.FULL) {
+            writers.forEach((key, entry) -> addition.operations.add(new KeyOperation.Put(key, entry)));
         }
         addition.operations.addAll(totals.operations());
         return addition;

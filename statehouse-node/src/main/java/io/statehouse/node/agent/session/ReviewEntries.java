@@ -7,6 +7,7 @@ import io.statehouse.node.agent.totals.CallLog;
 import io.statehouse.node.agent.totals.CountedCall;
 import io.statehouse.node.agent.totals.IndexedRun;
 import io.statehouse.node.agent.totals.RerunKeys;
+import io.statehouse.node.agent.totals.WriterIndex;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.Key;
@@ -16,8 +17,9 @@ import io.statehouse.statemachine.json.JsonNode.JsonObject;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.StateView;
 import java.util.List;
+import java.util.stream.Stream;
 
-/** Finds the entries of the run index and the call log that one page of a purge must delete. The daily totals stay. */
+/** Finds the entries of the indexes and the call log that one page of a purge must delete. The daily totals stay. */
 final class ReviewEntries {
     private final MethodCall call;
     private final StateView view;
@@ -56,6 +58,12 @@ final class ReviewEntries {
                     view, review, StoredRun.withoutSession(stored).position(sessionId));
             return indexed == null ? List.of() : indexed.keys(review);
         }
+        Stream<Key> writers = WriterIndex.keysOf(review, stored).stream().filter(one -> Keys.hasValue(view, one));
+        return Stream.concat(writers, loggedCalls(review, entry, stored).stream())
+                .toList();
+    }
+
+    private List<Key> loggedCalls(Agent review, StoredEntry entry, DocumentBuilder stored) {
         boolean mayEndCall = CountedCall.kindOf(stored) != null || stored.has(LargePayloads.KEY);
         Key item = mayEndCall ? CallLog.itemOf(view, review, entry) : null;
         DocumentBuilder calls = item == null ? null : Keys.document(view, item);
