@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { isReachable } from "../../main/resources/ui/links.js";
+import { externalUrl, isReachable } from "../../main/resources/ui/links.js";
 
 const reached = (/** @type {string[]} */ all, /** @type {string} */ here) => all.map(address => isReachable(address, all, here));
 
@@ -13,4 +13,10 @@ test("behind published ports no address leads anywhere, and none is offered", ()
     assert.deepEqual(reached(["n1:3030", "n2:3030", "n3:3030"], "localhost:3031"), [false, false, false]);
     assert.deepEqual(reached(["localhost:3030", "localhost:3030"], "localhost:3030"), [false, false]);
     assert.deepEqual(reached(["127.0.0.1:3030", ""], "dashboard.example.org"), [false, false]);
+});
+
+test("only web and mail addresses become links", () => {
+    const safe = ["https://a.example/x", "HTTP://a.example", "mailto:a@a.example"];
+    const others = [" java\tscript:alert(1)", "data:text/html,x", "file:///x", "//a.example", "/ui/", "https://bank.example@a.example", ""];
+    assert.deepEqual([...safe, ...others].filter(externalUrl), safe);
 });

@@ -6,7 +6,7 @@ import { caller } from "./token.js";
 
 const ROLES = ["ACCESS_ROLE_READER", "ACCESS_ROLE_WRITER", "ACCESS_ROLE_OPERATOR", "ACCESS_ROLE_ADMIN"];
 
-/** Whether the node's `http.readonly` setting is on. */
+/** Whether the node's `http.dashboard.readonly` setting is on. */
 export const isReadOnly = document.querySelector('meta[name="read-only"]')?.getAttribute("content") !== "false";
 
 /** The name that is recorded with decisions if authentication is off. */
@@ -70,6 +70,9 @@ export const cancelRun = (ns, { session_id, id }, reason) => execute(ns, "runs.c
 
 /** @type {(ns: string, run: any) => Promise<any>} */
 export const retryRun = (ns, { session_id, id }) => execute(ns, "runs.retry", { session_id, id });
+
+/** @type {(ns: string, score: object) => Promise<any>} */
+export const scoreRun = (ns, score) => execute(ns, "runs.score", { ...score, author: by() });
 
 /** @type {(ns: string, scope: string, reason: string) => Promise<any>} */
 export const setHold = (ns, scope, reason) => execute(ns, "holds.set", { scope, by: by(), reason: reason || undefined });

@@ -13,6 +13,9 @@ import { html, render, useLayoutEffect, useState } from "./vendor/preact.js";
 const PAGES = {
     "": async () => Home,
     conversation: async () => Conversation,
+    overview: async () => (await import("./pages/overview.js")).Overview,
+    find: async () => (await import("./pages/find.js")).Find,
+    reruns: async () => (await import("./pages/reruns.js")).Reruns,
     influence: async () => (await import("./pages/influence.js")).Influence,
     tool: async () => (await import("./pages/tool.js")).Tool,
     agents: async () => (await import("./pages/agents.js")).Agents,

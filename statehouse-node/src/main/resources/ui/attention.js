@@ -30,6 +30,9 @@ async function collect(ns, method, params, itemsOf, signal) {
     return { items, hasMore: after !== null };
 }
 
+/** Returns the label whose values a default budget limits, such as "user" for `label:user=*`. */
+export const defaultLabelOf = (/** @type {string} */ budget) => /^label:([^=]+)=\*$/.exec(budget)?.[1];
+
 /**
  * Returns the most used limit of a budget, with the share of it that is spent or reserved.
  *
@@ -55,7 +58,7 @@ export async function loadAttention(namespaces, signal) {
     const [approvals, calls, budgets, stalled] = await Promise.all([
         everywhere("approval.list", { limit: WANTED }, page => page.approvals),
         everywhere("tools.list", { status: "ambiguous", limit: WANTED }, page => page.calls),
-        everywhere("budget.list", { limit: 1_000 }, page => page.budgets.filter((/** @type {any} */ budget) => tightestLimit(budget)?.share >= NEAR_LIMIT)),
+        everywhere("budget.list", { limit: 1_000 }, page => page.budgets.filter((/** @type {any} */ budget) => !defaultLabelOf(budget.budget) && tightestLimit(budget)?.share >= NEAR_LIMIT)),
         eachOf(namespaces, async ns => ({ ns, ...(await query(ns, "runs.attention", { limit: WANTED }, signal)) })),
     ]);
     approvals.items.sort((one, other) => Date.parse(one.item.requested_at) - Date.parse(other.item.requested_at));

@@ -1,18 +1,26 @@
 /** Formats the cost of model calls, which may be estimated or unknown. */
-import { dollars, plural } from "./time.js";
+import { digits, plural } from "./time.js";
+
+/** Twelve decimals keep every real price, and drop the noise of floating-point sums. */
+const DOLLARS = new Intl.NumberFormat("en-US", { style: "currency", currency: "USD", maximumFractionDigits: 12 });
+
+/** Formats an amount as `statehousectl` does, with its cents and any further digits: $1,250.00 or $0.0031. */
+export const money = (/** @type {unknown} */ usd) => (Number.isFinite(Number(String(usd))) ? DOLLARS.format(/** @type {`${number}`} */ (String(usd))) : "unknown cost");
+
+/** Formats an amount in one of a budget's units. */
+export const amountOf = (/** @type {string} */ unit, /** @type {any} */ amount) => (unit === "money" ? money : digits)(amount ?? 0);
 
 /**
  * Returns the text for the token totals of a session; empty if nothing was charged.
  *
  * @param {any} totals
- * @param {(usd: any) => string} format
  */
-export function totalCost(totals, format = usd => dollars(Number(usd))) {
+export function totalCost(totals) {
     const unpriced = Number(totals?.unpriced_calls ?? 0);
     if (!(Number(totals?.cost_usd) > 0)) {
         return unpriced > 0 ? "unknown cost" : "";
     }
-    return `${format(totals.cost_usd)}${totals.estimated_calls ? " estimated" : ""}${unpriced > 0 ? ` + ${plural(unpriced, "call")} of unknown cost` : ""}`;
+    return `${money(totals.cost_usd)}${totals.estimated_calls ? " estimated" : ""}${unpriced > 0 ? ` + ${plural(unpriced, "call")} of unknown cost` : ""}`;
 }
 
 /**

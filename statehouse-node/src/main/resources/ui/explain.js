@@ -1,5 +1,6 @@
 /** Loads a transaction's provenance: what it read, how that changed later, and who read its writes. */
 import { orNull, read } from "./api.js";
+import { EVENTS_AGENT } from "./conversations/events.js";
 
 /**
  * A version that the transaction read.
@@ -35,17 +36,39 @@ const READERS = 20;
 export async function explained(subject, most, signal) {
     const response = await read("explain", { ...subject, downstream: true, downstreamPageSize: READERS, options: { format: "VALUE_FORMAT_START" } }, signal);
     const later = unique(response.downstream);
-    const [sources, readers] = await Promise.all([
+    const [sources, { readers, hasMore }] = await Promise.all([
         Promise.all(response.reads.slice(0, most).map((/** @type {any} */ found) => source(found, signal))),
-        Promise.all(later.slice(0, most).map(reader => withCommit(reader, signal))),
+        visibleReaders(later, most, signal),
     ]);
     return {
         event: response.event,
         sources,
         sourceCount: response.reads.length,
         readers,
-        hasMoreReaders: later.length > most || response.nextDownstreamPageToken !== "",
+        hasMoreReaders: hasMore || response.nextDownstreamPageToken !== "",
     };
+}
+
+/** Whether a commit wrote only system keys, such as those of `@spending`, and no event of a conversation. */
+export const isBookkeeping = (/** @type {any} */ commit) =>
+    commit?.versions.length > 0 && commit.versions.every((/** @type {any} */ { ref }) => ref.agentId.startsWith("@") && !(ref.agentId.startsWith(EVENTS_AGENT) && ref.key.startsWith("events/")));
+
+/**
+ * Loads the first readers. Bookkeeping is shown only as a reader of system keys.
+ *
+ * @param {any[]} later DownstreamRead messages
+ * @param {number} most
+ * @param {AbortSignal} signal
+ */
+async function visibleReaders(later, most, signal) {
+    const left = [...later];
+    /** @type {Reader[]} */
+    const readers = [];
+    while (readers.length < most && left.length > 0) {
+        const loaded = await Promise.all(left.splice(0, most - readers.length).map(reader => withCommit(reader, signal)));
+        readers.push(...loaded.filter(({ ref, commit }) => ref.agentId.startsWith("@") || !isBookkeeping(commit)));
+    }
+    return { readers, hasMore: left.length > 0 };
 }
 
 /**

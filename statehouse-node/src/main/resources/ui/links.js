@@ -1,4 +1,4 @@
-/** Decides which member addresses this browser can reach. */
+/** Decides which addresses outside this node become links. */
 
 const LOOPBACK = /^(localhost|127(\.\d+){3}|\[::1\])(:\d+)?$/i;
 
@@ -12,3 +12,12 @@ const LOOPBACK = /^(localhost|127(\.\d+){3}|\[::1\])(:\d+)?$/i;
  */
 export const isReachable = (address, all, here) =>
     !!address && LOOPBACK.test(address) === LOOPBACK.test(here) && all.filter(one => one === address).length === 1;
+
+/** Parses an absolute web or mail address. Returns null for any other, and for one whose credentials could disguise its host. */
+export function externalUrl(/** @type {string} */ text) {
+    const url = URL.canParse(text) ? new URL(text) : null;
+    return url && /^(https?|mailto):$/.test(url.protocol) && !url.username && !url.password ? url : null;
+}
+
+/** Returns the address of a trace, or undefined without a template. */
+export const traceUrl = (/** @type {string} */ template, /** @type {string} */ id) => externalUrl(template.replaceAll("{trace_id}", encodeURIComponent(id)))?.href;

@@ -6,8 +6,16 @@ export const zone = signal(/** @type {import("./time.js").Zone} */ (localStorage
 
 export const theme = signal(localStorage.getItem("theme") ?? "");
 
+const darkScheme = matchMedia("(prefers-color-scheme: dark)");
+
+export const prefersDark = signal(darkScheme.matches);
+
+darkScheme.addEventListener("change", () => {
+    prefersDark.value = darkScheme.matches;
+});
+
 export function switchTheme() {
-    const isDark = theme.value ? theme.value === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;
+    const isDark = theme.value ? theme.value === "dark" : prefersDark.value;
     theme.value = isDark ? "light" : "dark";
     localStorage.setItem("theme", theme.value);
 }

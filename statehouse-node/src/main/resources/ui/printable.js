@@ -142,3 +142,6 @@ export function printable(text) {
     }
     return shown;
 }
+
+/** Keeps line breaks, tabs and ordinary typography, and escapes the characters that hide or reorder text. */
+export const readable = (/** @type {string} */ text) => text.normalize().replace(/\r\n/g, "\n").replace(/\p{Zs}/gu, " ").replace(/[^\n\t]+/g, printable);

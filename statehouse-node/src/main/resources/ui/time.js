@@ -136,10 +136,6 @@ export const plural = (number, thing, hasMore = false) =>
  */
 export const digits = number => String(number).replace(/^-?\d+/, whole => whole.replace(/\B(?=(\d{3})+$)/g, ","));
 
-/** Formats a cost with at least two significant digits, such as $1.25 or $0.0031. */
-export const dollars = (/** @type {number} */ cost) =>
-    `$${cost.toLocaleString("en", cost > 0 && cost < 0.1 ? { maximumSignificantDigits: 2 } : { minimumFractionDigits: 2, maximumFractionDigits: 2 })}`;
-
 const BYTES = /** @type {const} */ ([
     [2 ** 30, "GiB"],
     [2 ** 20, "MiB"],

@@ -9,8 +9,10 @@ import { duration } from "../time.js";
 import { aheadMs, caller } from "../token.js";
 import { html, useState } from "../vendor/preact.js";
 import { ActionError, NameField, useAction } from "./action.js";
+import { Arguments } from "./arguments.js";
 import { Ago } from "./controls.js";
 import { CopyButton } from "./copy.js";
+import { RecentMessages } from "./recent.js";
 import { ErrorState, Loading } from "./states.js";
 import { Box, isShownWhole } from "./value.js";
 
@@ -71,7 +73,10 @@ export function Approval({ ns, id, known, isListed = false, isInline = false, ma
     }
     const { requester, decision, withdrawal, timeline, session } = approval;
     const status = withdrawal ? "withdrawn" : approval.status;
-    const labels = Object.entries(approval.labels ?? {});
+    const { user, ...others } = approval.labels ?? {};
+    const labels = Object.entries(others);
+    // The page reads main, whose session of the same id may have other messages.
+    const showsMessages = session && !isInline && (timeline ?? "main") === "main";
     const [chip, label] = CHIPS[/** @type {keyof typeof CHIPS} */ (status)];
     const left = Date.parse(approval.expires_at) - now.value - aheadMs.value;
     // Nobody may approve arguments that are not on the screen.
@@ -81,14 +86,16 @@ export function Approval({ ns, id, known, isListed = false, isInline = false, ma
         html`<button class=${`button ${choice === "approved" ? "first" : "danger"}`} disabled=${isBusy} onClick=${() => action.run(() => decide(ns, approval, choice, reason.trim()))}>${text}</button>`;
     const buttons = status === "pending" ? [isAllShown && button("approved", "Approve"), button("refused", "Reject")] : status === "approved" && mayWithdraw && button("refused", "Withdraw approval");
     return html`<article class=${`card request ${status}`} aria-label=${`Approval for ${printable(approval.action)}`}>
-        <header><b class="mono">${printable(approval.action)}</b><span class=${`chip ${chip}`}>${label}</span>${timeline && timeline !== "main" && html`<span class="chip accent">on timeline ${printable(timeline)}</span>`}<span class="grow" />${status === "pending" && html`<span class="soft">${left > 0 ? `expires in ${duration(left)}` : "expiring"}</span>`}</header>
+        <header><b class="mono">${printable(approval.action)}</b>${user && html`<span>for user <b>${printable(user)}</b></span>`}<span class=${`chip ${chip}`}>${label}</span>${timeline && timeline !== "main" && html`<span class="chip accent">on timeline ${printable(timeline)}</span>`}<span class="grow" />${status === "pending" && html`<span class="soft">${left > 0 ? `expires in ${duration(left)}` : "expiring"}</span>`}</header>
         <p class="soft">${requester ? printable(requester) : "An agent"} asked <${Ago} ms=${Date.parse(approval.requested_at)} />${session && !isInline && html` in <a class="link" href=${href("conversation", { ns, id: session })}>${printable(session)}</a>`}${approval.reason && `: ${printable(approval.reason)}`}</p>
         ${labels.length > 0 && html`<div class="facts">${labels.map(([name, value]) => html`<span class="chip"><span class="cut">${printable(`${name}=${value}`)}</span></span>`)}</div>`}
-        <${Box} text=${approval.arguments} name=${approval.action} isUnlimited=${true} isWhole=${isExpanded} />
+        ${showsMessages && html`<${RecentMessages} ns=${ns} approval=${approval} />`}
+        ${isShownWhole(approval.arguments) ? html`<${Arguments} text=${approval.arguments} />` : html`<${Box} text=${approval.arguments} name=${approval.action} isUnlimited=${true} isWhole=${isExpanded} />`}
         ${!isAllShown && html`<div class="form"><button class="button" onClick=${() => setExpanded(true)}>Show all arguments</button></div>`}
         ${withdrawal ? html`<${Withdrawal} withdrawal=${withdrawal} />` : decision && html`<${Decision} decision=${decision} />`}
         <${ActionError} error=${action.error} lostRace=${action.error?.kind === "FENCED" && decision ? `Your decision was not recorded, because this request was ${withdrawal ? "withdrawn" : "already decided"}.` : ""} />
-        ${buttons && mayAct("OPERATOR", ns) && html`<div class="form"><input class="field" value=${reason} placeholder="Reason (optional)" aria-label="Reason" maxlength="1000" onInput=${(/** @type {any} */ event) => setReason(event.currentTarget.value)} /><${NameField} /><span class="buttons">${buttons}</span></div>`}
+        ${buttons && mayAct("OPERATOR", ns) && html`<p class="soft">${approval.run ? "If you reject, your reason is sent to the model, which may repeat it to the user." : "Your reason goes to the agent, and may be sent to the model."}</p>
+            <div class="form"><input class="field" value=${reason} placeholder="Reason (optional)" aria-label="Reason" maxlength="1000" onInput=${(/** @type {any} */ event) => setReason(event.currentTarget.value)} /><${NameField} /><span class="buttons">${buttons}</span></div>`}
         ${status === "pending" && isAllShown && isReadOnly && hasRole("OPERATOR", ns) && html`<${Commands} ns=${ns} approval=${approval} />`}
     </article>`;
 }

@@ -1,9 +1,10 @@
 /** The "Needs attention" column of the home page. */
 import { loadAttention, tightestLimit } from "../attention.js";
+import { amountOf } from "../cost.js";
 import { useRequest } from "../hooks.js";
 import { printable } from "../json.js";
 import { href } from "../router.js";
-import { digits, plural } from "../time.js";
+import { plural } from "../time.js";
 import { html, useRef, useState } from "../vendor/preact.js";
 import { useStableList } from "./action.js";
 import { Approval } from "./approval.js";
@@ -45,7 +46,7 @@ function Budget({ ns, budget }) {
     const isExhausted = Number(budget.spent[unit] ?? 0) >= Number(budget.limits[unit]);
     return html`<a class="card request" href=${href("budgets", { ns })}>
         <header><b class="mono">${printable(budget.budget)}</b><span class=${`chip ${isExhausted ? "minus" : "past"}`}>${isExhausted ? "exhausted" : `${Math.floor(share * 100)}% used`}</span></header>
-        <p class="soft">${digits(budget.spent[unit] ?? 0)} of ${digits(budget.limits[unit])} ${unit === "money" ? "spent" : unit} ${budget.period === "total" ? "in total" : `per ${budget.period}`}, in ${printable(ns)}</p></a>`;
+        <p class="soft">${amountOf(unit, budget.spent[unit])} of ${amountOf(unit, budget.limits[unit])} ${unit === "money" ? "spent" : unit} ${budget.period === "total" ? "in total" : `per ${budget.period}`}, in ${printable(ns)}</p></a>`;
 }
 
 /** @param {{ namespaces: string[] }} props */

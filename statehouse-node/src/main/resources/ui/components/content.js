@@ -1,6 +1,8 @@
-/** Renders the parts of a message. Nothing in them becomes markup or a link, and only embedded images are displayed. */
+/** Renders the parts of a message. Only a model's answers are formatted, and only embedded images are displayed. */
 import { printable, stringifyPlain } from "../json.js";
+import { readable } from "../printable.js";
 import { html, useMemo, useState } from "../vendor/preact.js";
+import { markdown } from "./markdown.js";
 import { Box } from "./value.js";
 
 /** @typedef {import("../conversations/messages.js").Part} Part */
@@ -10,15 +12,15 @@ const SHOWN_CHARS = 2_000;
 /** Raster formats only: an SVG is a document. */
 const EMBEDDED_IMAGE = /^data:image\/(png|jpe?g|gif|webp|avif|bmp);base64,/i;
 
-/** Keeps line breaks, tabs and ordinary typography, and escapes the characters that hide or reorder text. */
-export const readable = (/** @type {string} */ text) => text.normalize().replace(/\r\n/g, "\n").replace(/\p{Zs}/gu, " ").replace(/[^\n\t]+/g, printable);
-
-/** @param {{ text: string, kind?: string }} props */
-export function Prose({ text, kind = "" }) {
+/** @param {{ text: string, kind?: string, isMarkdown?: boolean, limit?: number }} props limit = the characters shown at first */
+export function Prose({ text, kind = "", isMarkdown = false, limit = SHOWN_CHARS }) {
     const [isExpanded, setExpanded] = useState(false);
-    const isCut = !isExpanded && text.length > SHOWN_CHARS;
-    const shown = useMemo(() => readable(isCut ? text.slice(0, SHOWN_CHARS).replace(/[\ud800-\udbff]$/, "") : text), [text, isCut]);
-    return html`<p class=${`prose ${kind}`} dir="auto">${shown}${isCut && html`… <button class="link" onClick=${() => setExpanded(true)}>Show all ${text.length.toLocaleString("en")} characters</button>`}</p>`;
+    const isCut = !isExpanded && text.length > limit;
+    const shown = useMemo(() => {
+        const start = isCut ? `${text.slice(0, limit).replace(/[\ud800-\udbff]$/, "")} … ` : text;
+        return (isMarkdown && markdown(start)) || readable(start);
+    }, [text, isCut, isMarkdown]);
+    return html`<div class=${`prose ${isMarkdown ? "markdown" : ""} ${kind}`} dir="auto">${shown}${isCut && html`<button class="link" onClick=${() => setExpanded(true)}>Show all ${text.length.toLocaleString("en")} characters</button>`}</div>`;
 }
 
 /** @param {{ value: unknown, name: string }} props */
@@ -27,11 +29,11 @@ export function Data({ value, name }) {
     return html`<${Box} text=${text} name=${name} />`;
 }
 
-/** @param {{ part: Part, showsCalls: boolean }} props */
-function PartView({ part, showsCalls }) {
+/** @param {{ part: Part, showsCalls: boolean, isMarkdown: boolean }} props */
+function PartView({ part, showsCalls, isMarkdown }) {
     switch (part.type) {
         case "text":
-            return html`<${Prose} text=${part.text} />`;
+            return html`<${Prose} text=${part.text} isMarkdown=${isMarkdown} />`;
         case "error":
             return html`<${Prose} text=${part.text} kind="bad" />`;
         case "reasoning":
@@ -49,5 +51,5 @@ function PartView({ part, showsCalls }) {
     }
 }
 
-/** @param {{ parts: Part[], showsCalls?: boolean }} props showsCalls = whether to include the arguments of tool calls */
-export const Parts = ({ parts, showsCalls = false }) => parts.map(part => html`<${PartView} part=${part} showsCalls=${showsCalls} />`);
+/** @param {{ parts: Part[], showsCalls?: boolean, isMarkdown?: boolean }} props showsCalls = whether to include the arguments of tool calls */
+export const Parts = ({ parts, showsCalls = false, isMarkdown = false }) => parts.map(part => html`<${PartView} ...${{ part, showsCalls, isMarkdown }} />`);

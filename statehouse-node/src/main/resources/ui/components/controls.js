@@ -46,3 +46,7 @@ export function Name({ name, neighbors = [] }) {
     const [start, end] = splitName(printable(name), neighbors.map(other => printable(other ?? "")));
     return start ? html`<span class="mono split" title=${start + end}><span class="cut">${start}</span><span class="cut">${end}</span></span>` : html`<span class="mono cut">${end}</span>`;
 }
+
+/** @param {{ label: string, value?: string, options: string[][], onChange: (id: string) => void }} props options = ids and titles */
+export const Select = ({ label, value = "", options, onChange }) => html`<label class="labeled"><span>${label}</span>
+    <select class="field" value=${value} onChange=${(/** @type {any} */ event) => onChange(event.currentTarget.value)}>${options.map(([id, title]) => html`<option value=${id} selected=${id === value}>${title}</option>`)}</select></label>`;

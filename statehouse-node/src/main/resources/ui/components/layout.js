@@ -11,23 +11,10 @@ import { caller, signOut, token } from "../token.js";
 import { html, useEffect, useState } from "../vendor/preact.js";
 import { Dialog, Icon } from "./controls.js";
 import { CopyButton, CopyFallback, copy } from "./copy.js";
+import { Navigation } from "./navigation.js";
 import { Search } from "./search.js";
 
 /** @typedef {import("../command.js").Command} Command */
-
-/** Each link's page and title, and the pages on which it is the current one. */
-const PAGES = [
-    ["", "Home", ["", "conversation", "influence", "tool"]],
-    ["runs", "Runs", ["runs"]],
-    ["approvals", "Approvals", ["approvals"]],
-    ["budgets", "Budgets", ["budgets"]],
-    ["agents", "Agents", ["agents", "agent", "transaction"]],
-    ["sessions", "Sessions", ["sessions", "session"]],
-    ["live", "Live", ["live"]],
-    ["timelines", "Timelines", ["timelines"]],
-    ["leases", "Leases", ["leases"]],
-    ["cluster", "Cluster", ["cluster"]],
-];
 
 const MEMBERS_MS = 5_000;
 
@@ -132,7 +119,7 @@ export function Layout({ title, head, tools, words, link, children }) {
     return html`<div class="page">
         <header class="top">
             <a class="brand" href=${home}><svg viewBox="0 0 20 20" aria-hidden="true"><path d="M2.5 7 10 2.5 17.5 7M3.5 10.4h13M3.5 13.9h8.5M3.5 17.4h13" /></svg>Statehouse</a>
-            <nav aria-label="Pages">${PAGES.map(([page, name, own]) => html`<a href=${page ? href(String(page), { ns }) : home} aria-current=${own.includes(route.value.page) ? "page" : undefined}>${name}</a>`)}</nav>
+            <${Navigation} />
             <${Search} />
             <${Health} />
             <button class="icon" onClick=${switchZone} title="Switch between UTC and local time">${zone.value === "UTC" ? "UTC" : "local"}</button>

@@ -1,4 +1,5 @@
 /** The provenance graph of a transaction: the versions that it read, and the transactions that read its writes. */
+import { conversationOf } from "../conversations/reads.js";
 import { explained, lateness } from "../explain.js";
 import { useRequest, useSize } from "../hooks.js";
 import { briefStart, printable } from "../json.js";
@@ -8,6 +9,7 @@ import { caller, namespacesOf } from "../token.js";
 import { html } from "../vendor/preact.js";
 import { Name } from "./controls.js";
 import { Loaded } from "./states.js";
+import { Writer } from "./writer.js";
 
 const NODE_PX = 44;
 const GAP_PX = 6;
@@ -63,10 +65,15 @@ function SourceNode({ source, event }) {
 
 /** @param {{ reader: import("../explain.js").Reader, event: any }} props */
 function ReaderNode({ reader, event }) {
-    const written = reader.commit?.versions[0]?.ref;
+    const { data: conversation, isStale } = useRequest(reader.txnId, signal => conversationOf(reader.commit, signal));
+    const versions = reader.commit?.versions ?? [];
+    const written = (versions.find((/** @type {any} */ { ref }) => !ref.agentId.startsWith("@")) ?? versions[0])?.ref;
     const actor = reader.commit?.origin?.actor;
     const when = reader.commit ? `${duration(Number(reader.commit.wallTimeMs) - Number(event.wallTimeMs))} later` : `at ${reader.commitTs.toLocaleString("en")}`;
     const description = `${when}, read ${printable(reader.ref.key)}${actor && actor !== written?.agentId ? `, by ${printable(actor)}` : ""}`;
+    if (conversation && !isStale) {
+        return html`<a class="node" href=${conversation.link}><${Name} name=${conversation.id} /><span class="faint">conversation</span><small class="cut">${description}</small></a>`;
+    }
     return html`<a class="node" href=${href("transaction", { ns: reader.ref.namespace, id: reader.txnId })}>
         <${Name} name=${written ? `${written.agentId} ${written.key}` : reader.txnId} /><span class="mono faint">${written && `v${written.version}`}</span>
         <small class="cut">${description}</small>
@@ -148,6 +155,7 @@ export function Provenance({ subject, name = "", most = 3, isWhole = false }) {
             ${known?.hasMoreReaders && html`<span class="faint">first ${known.readers.length} readers</span>`}
             ${subject && "version" in subject && html`<a class="soft" href=${href("influence", { ns: subject.version.namespace, agent: subject.version.agentId, key: name, version: subject.version.version })}>Conversations that read this</a>`}
             ${known && !isWhole && html`<a class="soft" href=${href("transaction", { ns: known.event.namespace, id: known.event.txnId })}>Open transaction</a>`}</header>
+        ${subject && "version" in subject && html`<${Writer} version=${subject.version} />`}
         ${subject && html`<${Loaded} response=${response}>${(/** @type {Explained} */ data) => html`<${Graph} explained=${data} name=${own?.key ?? ""} version=${own ? `v${own.version}` : ""} />`}<//>`}
     </section>`;
 }

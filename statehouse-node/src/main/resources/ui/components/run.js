@@ -12,7 +12,7 @@ const LIVE_MS = 3_000;
 const ENDED = /completed|cancelled|superseded/;
 
 /** @type {Record<string, string>} */
-const CHIPS = { running: "accent", ready: "accent", paused: "past", abandoned: "minus", parked: "minus", failed: "minus", completed: "plus" };
+export const STATUS_CHIPS = { running: "accent", ready: "accent", paused: "past", abandoned: "minus", parked: "minus", failed: "minus", completed: "plus" };
 
 export const runKey = (/** @type {string} */ ns, /** @type {any} */ run) => JSON.stringify([ns, run.session_id, run.id]);
 
@@ -55,7 +55,7 @@ export function Run({ ns, known, isListed }) {
     const note = explain(run);
     const cancel = () => action.run(async () => setCancelled(await cancelRun(ns, run, reason?.trim() ?? "")));
     return html`<article class="card request" aria-label=${`Run ${printable(id)}`}>
-        <header><b class="mono">${printable(run.agent)}</b><span class=${`chip ${CHIPS[run.status] ?? ""}`}>${run.status}</span></header>
+        <header><b class="mono">${printable(run.agent)}</b><span class=${`chip ${STATUS_CHIPS[run.status] ?? ""}`}>${run.status}</span></header>
         <p class="soft"><span class="mono">${printable(id)}</span> in <a class="link" href=${href("conversation", { ns, id: session_id })}>${printable(session_id)}</a>, <${Ago} ms=${Date.parse(run.since ?? run.updated_at)} /></p>
         ${note && html`<p>${note}</p>`}${cancelled?.commit_ts && html`<${InFlight} ns=${ns} calls=${cancelled.in_flight} />`}
         <${ActionError} error=${action.error} />

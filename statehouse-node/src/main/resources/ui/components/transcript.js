@@ -23,6 +23,9 @@ const FOLLOW_PX = 40;
 /** Returns the display name of a role. */
 export const titleOf = (/** @type {string} */ role) => TITLES.get(role) ?? printable(role);
 
+/** Returns the display name of a step. Inside a tool, the "user" is the calling agent. */
+export const stepTitle = (/** @type {Step} */ { role, isNested }) => (isNested && role === "user" ? "Input to subagent" : titleOf(role));
+
 const awaitsApproval = (/** @type {Step} */ step) => Boolean(step.approvalId) && !step.decision && !step.status;
 
 const awaitsOutcome = (/** @type {Step} */ step) => Boolean(step.unknownKey) && !step.status;
@@ -47,12 +50,12 @@ function StepView({ ns, step, isSelected }) {
     const { id, role, name, agent, status, ms } = step;
     const isTool = role === "tool";
     const [chip, label] = STATUSES.get(status ?? (step.decision?.status === "withdrawn" ? "withdrawn" : "")) ?? (isTool && !status && !awaitsApproval(step) && !awaitsOutcome(step) ? ["", "no result yet"] : []);
-    const subject = name ?? (role === "assistant" ? agent : "");
+    const subject = name ?? (role === "assistant" || step.isNested ? agent : "");
     return html`<li class=${`turn ${TITLES.has(role) ? `role-${role}` : ""} ${step.isNested ? "nested" : ""}`} id=${`step-${id}`} aria-current=${isSelected ? "true" : undefined}>
-        <header><b class="role">${titleOf(role)}</b>${subject && html`<span class=${name ? "mono subject" : "soft"}>${printable(subject)}</span>`}${label && html`<span class=${`chip ${chip}`}>${label}</span>`}
+        <header><b class="role">${stepTitle(step)}</b>${subject && html`<span class=${name ? "mono subject" : "soft"}>${printable(subject)}</span>`}${label && html`<span class=${`chip ${chip}`}>${label}</span>`}
             <span class="grow" /><span class="faint number metrics">${metrics(step)}</span><span class="faint number">${stamp(ms, zone.value, Date.now()).replace(/\.\d+$/, "")}</span>
             <button class="button small why-button" aria-expanded=${isSelected} onClick=${() => setQuery({ step: isSelected ? undefined : id })}>Why?</button></header>
-        ${isTool ? html`<${ToolBody} ns=${ns} step=${step} />` : step.parts.length > 0 ? html`<${Parts} parts=${step.parts} />` : html`<p class="faint">No content</p>`}
+        ${isTool ? html`<${ToolBody} ns=${ns} step=${step} />` : step.parts.length > 0 ? html`<${Parts} parts=${step.parts} isMarkdown=${role === "assistant"} />` : html`<p class="faint">No content</p>`}
     </li>`;
 }
 
@@ -62,9 +65,11 @@ function StepView({ ns, step, isSelected }) {
  * @param {Step[]} props.steps
  * @param {Step | undefined} props.selected
  * @param {(() => void) | undefined} props.onEarlier loads earlier steps; undefined if all are shown
+ * @param {Step} [props.linked] the step to open at, without explaining it
+ * @param {Map<Step | undefined, unknown>} [props.endings] what follows the last step of each turn
  * @param {string} [props.note] shown after the last step
  */
-export function Transcript({ ns, steps, selected, onEarlier, note }) {
+export function Transcript({ ns, steps, selected, onEarlier, linked, endings, note }) {
     const ref = useRef(/** @type {any} */ (null));
     const isAtEnd = useRef(false);
     const move = (/** @type {number} */ by) => {
@@ -74,8 +79,8 @@ export function Transcript({ ns, steps, selected, onEarlier, note }) {
     useKeys({ j: { description: "next step", run: () => move(1) }, k: { description: "previous step", run: () => move(-1) } });
     useLayoutEffect(() => {
         const waiting = steps.find(step => awaitsApproval(step) || awaitsOutcome(step));
-        const target = selected ?? waiting ?? (onEarlier && steps.at(-1));
-        document.getElementById(`step-${target?.id}`)?.scrollIntoView({ block: target === waiting ? "start" : "nearest" });
+        const target = selected ?? linked ?? waiting ?? (onEarlier && steps.at(-1));
+        document.getElementById(`step-${target?.id}`)?.scrollIntoView({ block: target === waiting || target === linked ? "start" : "nearest" });
     }, []);
     useLayoutEffect(() => {
         document.getElementById(`step-${selected?.id}`)?.scrollIntoView({ block: "nearest" });
@@ -88,7 +93,7 @@ export function Transcript({ ns, steps, selected, onEarlier, note }) {
     const onScroll = () => {
         isAtEnd.current = ref.current.scrollHeight - ref.current.scrollTop - ref.current.clientHeight < FOLLOW_PX;
     };
-    const list = useMemo(() => steps.map(step => html`<${StepView} key=${step.id} ns=${ns} step=${step} isSelected=${step === selected} />`), [steps, selected]);
+    const list = useMemo(() => steps.flatMap(step => [html`<${StepView} key=${step.id} ns=${ns} step=${step} isSelected=${step === selected} />`, endings?.get(step)]).filter(Boolean), [steps, selected, endings]);
     return html`<section class="transcript" ref=${ref} onScroll=${onScroll} aria-label="Conversation">
         ${onEarlier && html`<button class="button" onClick=${onEarlier}>Show earlier steps</button>`}
         <ol>${list}</ol>

@@ -1,5 +1,6 @@
 /** The "Why?" panel of a step: the values that the conversation had read by then, and the request that the model saw. */
 import { eachOf } from "../api.js";
+import { isRecorded } from "../conversations/events.js";
 import { asList, firstText, messagesOf } from "../conversations/messages.js";
 import { briefValue, committedReads, recordedReads, withOutcome } from "../conversations/reads.js";
 import { reconstruct, requestBefore } from "../conversations/request.js";
@@ -12,7 +13,8 @@ import { Data, Parts, Prose } from "./content.js";
 import { CopyButton } from "./copy.js";
 import { ForkButton } from "./fork.js";
 import { Loaded } from "./states.js";
-import { titleOf } from "./transcript.js";
+import { stepTitle, titleOf } from "./transcript.js";
+import { Writer } from "./writer.js";
 
 /** @typedef {import("../conversations/steps.js").Step} Step */
 
@@ -32,7 +34,7 @@ const STEPS_EXAMINED = 30;
 async function loadContext(step, steps, cache, hasEarlier, signal) {
     const events = (await cache?.range(1, step.lastId, signal)) ?? [];
     const event = step.role === "user" ? undefined : requestBefore(events, step.id);
-    if (events.some(one => one.payload?.v === 1)) {
+    if (events.some(isRecorded)) {
         return { reads: await recordedReads(events, signal), request: event && reconstruct(events, event), raw: undefined, examined: 0 };
     }
     const earlier = steps.filter(one => one.id <= step.id);
@@ -50,7 +52,7 @@ function ValueRead({ read: { ref, by, ms, state, next, current, isDenied } }) {
             ${next && html`<span class="chip past">${next.exists ? "changed" : "deleted"} ${duration(Math.abs(delay))} ${delay < 0 ? "before this step ended" : "later"}</span>`}</header>
         ${state?.exists ? html`<p class="mono prose">${briefValue(ref.agentId, state)}</p>` : html`<p class="faint">${missing}</p>`}
         ${next && current?.exists && html`<p class="mono prose"><span class="label">Now</span> ${briefValue(ref.agentId, current)}</p>`}
-        ${state && html`<a class="link" href=${href("influence", { ...key, version: ref.version })}>Conversations that read this</a>`}
+        ${state && html`<${Writer} version=${ref} /><a class="link" href=${href("influence", { ...key, version: ref.version })}>Conversations that read this</a>`}
     </li>`;
 }
 
@@ -106,7 +108,7 @@ export function Why({ ns, id, step, steps, hasEarlier, cache }) {
     const stored = step.refs[0];
     const related = (response.data?.reads ?? []).map((/** @type {any} */ one) => one.ref.namespace);
     return html`<aside class="card panel explanation" aria-label="Explanation" ref=${panel} tabindex="-1">
-        <header><h2 class="cut">Why: ${titleOf(step.role)} ${printable(step.name ?? "")}</h2><span class="grow" /><a class="link" href=${href("agent", { ns, agent: stored.agentId, key: stored.key, view: "value" })}>Raw key</a>
+        <header><h2 class="cut">Why: ${stepTitle(step)} ${printable(step.name ?? "")}</h2><span class="grow" /><a class="link" href=${href("agent", { ns, agent: stored.agentId, key: stored.key, view: "value" })}>Raw key</a>
             <${ForkButton} ns=${ns} id=${id} stored=${stored} related=${related} /><button class="button" onClick=${close}>Close</button></header>
         <div class="scroll" tabindex="0"><${Loaded} response=${response}>${(/** @type {Awaited<ReturnType<typeof loadContext>>} */ { reads, request, raw, examined }) => html`
             <${Reads} reads=${reads} examined=${examined} />

@@ -2,11 +2,15 @@
 import { query } from "../api.js";
 import { parsePlain } from "../json.js";
 import { PARTS_BYTES_MAX, joinParts } from "./store.js";
+import { isScore } from "./turns.js";
 
 /** @typedef {import("./steps.js").SessionEvent & { text: string }} StoredEvent text = the payload's JSON */
 
 /** The prefix of the system agent that stores a session. */
 export const EVENTS_AGENT = "@events:";
+
+/** Whether a recorder wrote an event. Any session can have scores. */
+export const isRecorded = (/** @type {StoredEvent} */ event) => event.payload?.v === 1 && !isScore(event);
 
 /** Returns the number of a session's first event, which is above 1 if the session started again after a purge. */
 export const firstSequenceOf = (/** @type {any} */ session) => Number(session?.first_sequence ?? 1);

@@ -1,10 +1,11 @@
-/** Provenance for conversations: the values that a step read, and the conversations that read a value. */
+/** Provenance for conversations: the values that a step read, and the conversations that read or wrote a value. */
 import { eachOf, orNull, read } from "../api.js";
-import { commitOf } from "../explain.js";
+import { commitOf, isBookkeeping } from "../explain.js";
 import { brief, briefStart, isWhole, parseValue } from "../json.js";
 import { href } from "../router.js";
 import { EVENTS_AGENT } from "./events.js";
 import { asList, firstText, isObject } from "./messages.js";
+import { sha256 } from "./sha256.js";
 import { isMessageWrite, threadsAmong } from "./threads.js";
 
 /** @typedef {import("./steps.js").SessionEvent} SessionEvent */
@@ -24,6 +25,7 @@ import { isMessageWrite, threadsAmong } from "./threads.js";
  */
 
 const START = "VALUE_FORMAT_START";
+const NAMESPACES_MAX = 100;
 const READERS_PAGE = 100;
 const VALUE_CHARS = 400;
 
@@ -113,9 +115,9 @@ export async function withOutcome(one, signal) {
  * @param {any} commit a GetCommitResponse
  * @param {AbortSignal} signal
  */
-async function conversationOf(commit, signal) {
+export async function conversationOf(commit, signal) {
     const refs = asList(commit?.versions).map(written => written.ref);
-    const event = refs.find(ref => ref.agentId.startsWith(EVENTS_AGENT) && ref.key.startsWith("events/"));
+    const event = refs.findLast(ref => ref.agentId.startsWith(EVENTS_AGENT) && ref.key.startsWith("events/"));
     const ref = event ?? refs.find(one => isMessageWrite(one.agentId, one.key));
     if (!ref) {
         return null;
@@ -141,8 +143,35 @@ export async function influenced(ref, pages, signal) {
         readers.push(...asList(downstream).filter(reader => reader.ref.agentId === ref.agentId && reader.ref.key === ref.key));
         token = nextDownstreamPageToken;
     }
-    const found = await eachOf(readers, async ({ txnId }) => conversationOf(await commitOf({ txnId }, signal), signal));
+    const commits = await eachOf(readers, ({ txnId }) => commitOf({ txnId }, signal));
+    const found = await eachOf(commits.filter(commit => !isBookkeeping(commit)), commit => conversationOf(commit, signal));
     // A recorded run and its saver both report the read; the run can link to the step.
     const byId = Map.groupBy(found.filter(one => one !== null), one => one.id);
     return { conversations: [...byId.values()].map(all => all.find(one => one.isSession) ?? all[0]), others: found.filter(one => !one).length, hasMore: token !== "" };
+}
+
+/**
+ * Returns the conversation and the tool that wrote a version, or null if no recorded tool call reported its commit.
+ *
+ * @param {any} version a VersionRef
+ * @param {AbortSignal} signal
+ */
+export async function writerOf(version, signal) {
+    const [commit, { namespaces }] = await Promise.all([commitOf({ version }, signal), read("namespaces", {}, signal)]);
+    if (!commit) {
+        return null;
+    }
+    // The index is in the run's namespace, which is usually not the memory's.
+    const key = `index/writer/${sha256(commit.txnId)}`;
+    for (let from = 0; from < namespaces.length; from += NAMESPACES_MAX) {
+        const names = asList(namespaces).slice(from, from + NAMESPACES_MAX).map(namespace => ({ namespace, agentId: "@run-review", key }));
+        const { gets } = await read("states", { gets: names, options: { timeline: 0 } }, signal);
+        const index = asList(gets).findIndex(entry => entry.exists);
+        if (index >= 0) {
+            const { session: id, tool } = JSON.parse(gets[index].json);
+            const step = await conversationOf(await commitOf({ version: { ...names[index], version: gets[index].version, timeline: 0 } }, signal), signal);
+            return { id, tool, link: step?.id === id ? step?.link : href("conversation", { ns: names[index].namespace, id, timeline: undefined }) };
+        }
+    }
+    return null;
 }

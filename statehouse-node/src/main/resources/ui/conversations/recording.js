@@ -1,5 +1,6 @@
 /** Builds the file from which the clients' `Recording` reruns a run as a test. */
 import { ApiError, eachOf, orNull, read } from "../api.js";
+import { isRecorded } from "./events.js";
 import { asList } from "./messages.js";
 import { refOf } from "./reads.js";
 import { joinParts } from "./store.js";
@@ -33,7 +34,7 @@ export async function recordingOf(id, events, signal) {
     if (events.some(event => event.payload?.["statehouse.error"])) {
         throw new ApiError("LIMIT_EXCEEDED", "This run has an event that is too large for the browser. Save it with Recording.fetch instead.");
     }
-    const recorded = events.filter(event => event.payload?.v === 1);
+    const recorded = events.filter(isRecorded);
     const lines = recorded.map(({ sequence, type, ms, text }) => `${JSON.stringify({ sequence, type, time: new Date(ms).toISOString() }).slice(0, -1)},"payload":${text}}`);
     const state = [];
     // A step with many reads stores them in further events, whose keys extend its own.

@@ -1,5 +1,6 @@
 /** Builds the steps of a conversation from stored messages or from session events, pairing each tool call with its result. */
 import { firstText, isObject, messagesOf, partsOf, resultParts } from "./messages.js";
+import { isScore } from "./turns.js";
 
 /** @typedef {import("./messages.js").Part} Part */
 
@@ -45,6 +46,10 @@ import { firstText, isObject, messagesOf, partsOf, resultParts } from "./message
  * @property {number} [cost]
  * @property {string} [costBasis]
  * @property {number} [durationMs]
+ * @property {number} [endMs] the time of a tool call's last event
+ * @property {number} [decidedMs] the time when its approval's decision was recorded
+ * @property {string} [run]
+ * @property {string} [traceId]
  */
 
 /** The ids of one item's steps are its position plus multiples of the inverse of this. */
@@ -116,13 +121,16 @@ export function contentOf(payload) {
  * @param {Step} step
  * @param {SessionEvent} event
  */
-function updateCall(step, { type, payload, metadata, sequence, ref }) {
+function updateCall(step, { type, payload, metadata, sequence, ref, ms }) {
+    step.endMs = ms;
+    step.traceId = firstText(payload?.trace_id, step.traceId);
     step.lastId = sequence;
     step.refs = [...new Set([...step.refs, ref])];
     if (type === "approval_requested") {
         // A call can request another approval after a withdrawal, or after an unknown outcome was settled.
         Object.assign(step, { approvalId: firstText(payload?.id), decision: undefined, unknownKey: undefined });
     } else if (type === "approval_decided") {
+        step.decidedMs = ms;
         step.decision = { status: firstText(payload?.status), by: firstText(payload?.by), reason: firstText(payload?.reason) };
     } else if (type === "tool_outcome_unknown") {
         step.unknownKey = firstText(payload?.id);
@@ -181,10 +189,10 @@ export function stepsOfEvents(events) {
     const steps = [];
     /** @type {Map<string, Step>} */
     const calls = new Map();
-    for (const event of events.filter(({ type }) => !HIDDEN.has(type))) {
+    for (const event of events.filter(one => !HIDDEN.has(one.type) && !isScore(one))) {
         const { sequence, type, payload, metadata, ms, ref } = event;
         /** @type {Step} */
-        const step = { id: sequence, lastId: sequence, role: "tool", parts: [], ms, refs: [ref], agent: firstText(payload?.agent), isNested: Boolean(payload?.parent) };
+        const step = { id: sequence, lastId: sequence, role: "tool", parts: [], ms, refs: [ref], agent: firstText(payload?.agent), isNested: Boolean(payload?.parent), run: firstText(payload?.run), traceId: firstText(payload?.trace_id) };
         const key = callOf(event);
         if (!OF_CALLS.has(type) && !(type === "error" && payload?.call_id && calls.has(key))) {
             steps.push({ ...step, ...describe(event) });

@@ -105,17 +105,17 @@ export function Agents({ query }) {
     /** @type {string[]} */
     const shown = response.data?.items ?? [];
     const index = useRows("agent", shown.length);
-    const head = html`<h1>Agents</h1><${Namespaces} value=${ns} />
+    const head = html`<h1>Keys</h1><${Namespaces} value=${ns} />
         <label class="pick"><${Prefix} names="agents" onType=${() => setPages(1)} /></label>`;
     const choice = html`<label class="check"><input type="checkbox" checked=${showsSystem} onChange=${() => setQuery({ kept: showsSystem ? undefined : "yes" }, false)} /> Show system agents</label>`;
-    return html`<${Layout} title="Agents" head=${head} words=${["agents", [], { prefix, all: showsSystem }]}>
+    return html`<${Layout} title="Keys" head=${head} words=${["agents", [], { prefix, all: showsSystem }]}>
         <div class="agents">
             <${Loaded} response=${response}>${() =>
                 shown.length === 0
                     ? prefix
                         ? html`<${Empty}>No agent starts with “${printable(prefix)}”.<//>`
                         : html`<${First} ns=${ns} choice=${choice} />`
-                    : html`<section class="card panel"><header><h2>${plural(shown.length, "agent", response.data.hasMore)}</h2><span class="grow" />${choice}</header>
+                    : html`<section class="card panel"><header><h2>Keys of ${plural(shown.length, "agent", response.data.hasMore)}</h2><span class="grow" />${choice}</header>
                         <div class="row-agent names" aria-hidden="true"><span>Agent</span><span>Commits over time</span><span /><span>Last written</span></div>
                         <${List} label="Agents" count=${shown.length} height=${ROW_PX} row=${(/** @type {number} */ at) => html`<${Row} key=${shown[at]} ns=${ns} id=${shown[at]} index=${at} time=${time} />`} chosen=${index} onEnd=${() => response.data?.hasMore && !response.isLoading && setPages(pages + 1)} /></section>`}<//>
             <${Latest} ns=${ns} />

@@ -1,11 +1,13 @@
 /** Budgets and spending. */
 import { query as agentQuery, read } from "../api.js";
+import { defaultLabelOf } from "../attention.js";
 import { Namespaces } from "../components/controls.js";
 import { CodeBlock, CopyButton } from "../components/copy.js";
 import { Layout } from "../components/layout.js";
 import { Pages } from "../components/list.js";
 import { Empty, Loaded } from "../components/states.js";
 import { linkTo, sessionsAmong } from "../conversations/catalog.js";
+import { amountOf } from "../cost.js";
 import { useQuery, useRequest } from "../hooks.js";
 import { printable } from "../json.js";
 import { href, namespaceOf, route, setQuery } from "../router.js";
@@ -51,6 +53,10 @@ async function pageOf(ns, kind, name, signal) {
 function Subject({ ns, subject }) {
     const [, kind, name] = /^(agent|session):(.+)$/s.exec(subject) ?? [];
     const { data: to, isStale } = useRequest(kind ? `${ns}/${subject}` : "", signal => pageOf(ns, kind, name, signal));
+    const label = defaultLabelOf(subject);
+    if (label) {
+        return html`each ${printable(label)} <span class="chip accent">default</span>`;
+    }
     return kind ? html`${kind} ${to ? html`<a class="link mono" href=${to}>${printable(name)}</a>` : html`<span class="mono" aria-busy=${isStale}>${printable(name)}</span>`}` : html`<span class="mono">${printable(subject)}</span>`;
 }
 
@@ -59,11 +65,14 @@ function Amount({ budget, unit }) {
     const { limits, spent, reserved, left } = budget;
     const limit = limits[unit];
     if (limit === undefined || limit === null) {
-        return html`<td class="number soft">${isSome(spent[unit]) ? digits(spent[unit]) : ""}</td>`;
+        return html`<td class="number soft">${isSome(spent[unit]) ? amountOf(unit, spent[unit]) : ""}</td>`;
+    }
+    if (defaultLabelOf(budget.budget)) {
+        return html`<td class="number">${amountOf(unit, limit)} each</td>`;
     }
     const used = Number(spent[unit] ?? 0) + Number(reserved[unit] ?? 0);
-    return html`<td class="number"><b>${digits(spent[unit] ?? 0)}</b> of ${digits(limit)} <meter min="0" max=${Number(limit) || 1} high=${Number(limit) * 0.8} optimum="0" value=${used} aria-hidden="true" />
-        ${isSome(reserved[unit]) && html`<div class="soft">${digits(reserved[unit])} reserved</div>`}${Number(left[unit]) <= 0 && html` <span class="chip minus">exhausted</span>`}</td>`;
+    return html`<td class="number"><b>${amountOf(unit, spent[unit])}</b> of ${amountOf(unit, limit)} <meter min="0" max=${Number(limit) || 1} high=${Number(limit) * 0.8} optimum="0" value=${used} aria-hidden="true" />
+        ${isSome(reserved[unit]) && html`<div class="soft">${amountOf(unit, reserved[unit])} reserved</div>`}${Number(left[unit]) <= 0 && html` <span class="chip minus">exhausted</span>`}</td>`;
 }
 
 /**
@@ -76,8 +85,27 @@ const setting = ({ budget, period, limits }) =>
 
 /** @param {{ ns: string, budgets: any[] }} props */
 const Table = ({ ns, budgets }) => html`<section class="card panel"><div class="scroll" tabindex="0"><table><thead><tr><th>Budget</th><th>Per</th>${UNITS.map(unit => html`<th>${unit}</th>`)}<th /></tr></thead>
-    <tbody>${budgets.map(budget => html`<tr key=${budget.budget + budget.period}><td><${Subject} ns=${ns} subject=${budget.budget} /></td><td>${budget.period} <span class="faint">${budget.period === "total" ? "" : budget.span}</span></td>
+    <tbody>${budgets.map(budget => html`<tr key=${budget.budget + budget.period}><td><${Subject} ns=${ns} subject=${budget.budget} />${budget.inherited_from && html` <span class="chip">from the default</span>`}</td><td>${budget.period} <span class="faint">${budget.period === "total" ? "" : budget.span}</span></td>
         ${UNITS.map(unit => html`<${Amount} budget=${budget} unit=${unit} />`)}<td><${CopyButton} text=${setting(budget)}>Copy set command<//></td></tr>`)}</tbody></table></div></section>`;
+
+/**
+ * Looks up one account under a default budget, since those are not listed.
+ *
+ * @param {{ ns: string, label: string }} props
+ */
+function Account({ ns, label }) {
+    const prefix = `label:${label}=`;
+    const { budget = "" } = route.value.query;
+    const value = budget.startsWith(prefix) ? budget.slice(prefix.length) : "";
+    const response = useQuery(ns, "budget.get", value ? { budget } : null, LIVE_MS);
+    const submit = (/** @type {any} */ event) => {
+        event.preventDefault();
+        setQuery({ budget: prefix + event.currentTarget.elements.account.value.trim() });
+    };
+    return html`<form class="card request" onSubmit=${submit}><p>The default applies to each ${printable(label)} without a budget of their own. <a class="link" href=${href("overview", { ns, by: `label:${label}`, timeline: undefined })}>See who spends the most</a></p>
+            <div class="form criteria"><label class="labeled"><span>Look up one ${printable(label)}</span><input class="field" name="account" required defaultValue=${value} /></label><button class="button">Show budget</button></div></form>
+        ${value && html`<${Loaded} response=${response}>${(/** @type {any[]} */ budgets) => html`<${Table} ns=${ns} budgets=${budgets} />`}<//>`}`;
+}
 
 /** @param {{ ns: string }} props */
 const First = ({ ns }) => html`<${Empty}><p>Namespace ${printable(ns)} has no budgets, so spending is unlimited. An operator can set one:</p>
@@ -96,7 +124,7 @@ function Usage({ ns, by }) {
         <${Loaded} response=${response}>${(/** @type {any[]} */ sums) =>
             sums.length === 0
                 ? html`<${Empty}>Nothing was charged in this period. Agents record spending with <code class="mono">budget.reserve</code> and <code class="mono">budget.settle</code>.<//>`
-                : html`<div class="scroll" tabindex="0"><table><thead><tr><th>${GROUPS[by]}</th>${UNITS.map(unit => html`<th>${unit}</th>`)}</tr></thead><tbody>${ordered(sums).slice(0, ROWS_MAX).map(sum => html`<tr><td class="mono">${printable(sum[by]) || html`<span class="faint">unspecified</span>`}</td>${UNITS.map(unit => html`<td class="number">${digits(sum[unit])}</td>`)}</tr>`)}</tbody></table>${sums.length > ROWS_MAX && html`<p class="note">The first ${ROWS_MAX} of ${digits(sums.length)}; the command lists all of them.</p>`}</div>`}<//></section>`;
+                : html`<div class="scroll" tabindex="0"><table><thead><tr><th>${GROUPS[by]}</th>${UNITS.map(unit => html`<th>${unit}</th>`)}</tr></thead><tbody>${ordered(sums).slice(0, ROWS_MAX).map(sum => html`<tr><td class="mono">${printable(sum[by]) || html`<span class="faint">unspecified</span>`}</td>${UNITS.map(unit => html`<td class="number">${amountOf(unit, sum[unit])}</td>`)}</tr>`)}</tbody></table>${sums.length > ROWS_MAX && html`<p class="note">The first ${ROWS_MAX} of ${digits(sums.length)}; the command lists all of them.</p>`}</div>`}<//></section>`;
 }
 
 /** @param {{ query: Record<string, string> }} props */
@@ -104,7 +132,8 @@ export function Budgets({ query }) {
     const ns = namespaceOf(query);
     const response = useQuery(ns, "budget.list", { limit: PAGE, ...(query.after && { after: query.after }) }, LIVE_MS);
     const by = /** @type {keyof typeof GROUPS} */ (Object.hasOwn(GROUPS, query.by ?? "") ? query.by : "agent");
+    const defaults = new Set(response.data?.budgets.flatMap((/** @type {any} */ { budget }) => defaultLabelOf(budget) ?? []));
     return html`<${Layout} title="Budgets" head=${html`<h1>Budgets</h1><${Namespaces} value=${ns} />`} words=${["budget list"]}><div class="column">
         <${Loaded} response=${response}>${(/** @type {any} */ { budgets, next }) => html`${budgets.length === 0 && !query.after ? html`<${First} ns=${ns} />` : html`<${Table} ns=${ns} budgets=${budgets} />`}<${Pages} next=${next} />`}<//>
-        <${Usage} ns=${ns} by=${by} /></div><//>`;
+        ${[...defaults].map(label => html`<${Account} key=${label} ns=${ns} label=${label} />`)}<${Usage} ns=${ns} by=${by} /></div><//>`;
 }

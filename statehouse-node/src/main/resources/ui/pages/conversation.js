@@ -3,9 +3,11 @@ import { DownloadTest } from "../components/download.js";
 import { Layout } from "../components/layout.js";
 import { Empty, ErrorState, LOAD_FAILURE, Loaded, Loading } from "../components/states.js";
 import { Transcript } from "../components/transcript.js";
-import { EventCache, firstSequenceOf } from "../conversations/events.js";
+import { TurnEnd } from "../components/turn.js";
+import { EventCache, firstSequenceOf, isRecorded } from "../conversations/events.js";
 import { stepsOfEvents, stepsOfItems } from "../conversations/steps.js";
 import { readThread, threadsAmong } from "../conversations/threads.js";
+import { turnsOf } from "../conversations/turns.js";
 import { useQuery, useRequest } from "../hooks.js";
 import { printable } from "../json.js";
 import { href, namespaceOf } from "../router.js";
@@ -62,10 +64,10 @@ function Explanation(props) {
     return html`<div class="card panel explanation">${problem ? html`<${ErrorState} response=${LOAD_FAILURE} />` : html`<${Loading} />`}</div>`;
 }
 
-/** @param {{ ns: string, id: string, steps: Step[], position: string | undefined, cache?: EventCache, onEarlier?: () => void, note?: string }} props */
-function Body({ ns, id, steps, position, cache, onEarlier, note }) {
+/** @param {{ ns: string, id: string, steps: Step[], position: string | undefined, cache?: EventCache, onEarlier?: () => void, note?: string, linked?: Step, endings?: Map<Step | undefined, unknown> }} props */
+function Body({ ns, id, steps, position, cache, onEarlier, note, linked, endings }) {
     const selected = stepAt(steps, Number(position));
-    return html`<div class=${`conversation ${selected ? "explained" : ""}`}><${Transcript} ...${{ ns, steps, selected, onEarlier, note }} />
+    return html`<div class=${`conversation ${selected ? "explained" : ""}`}><${Transcript} ...${{ ns, steps, selected, onEarlier, note, linked, endings }} />
         ${selected && html`<${Explanation} ...${{ ns, id, steps, cache }} step=${selected} hasEarlier=${Boolean(onEarlier)} />`}</div>`;
 }
 
@@ -89,7 +91,7 @@ function Totals({ session: { summary, labels = {} } }) {
 function SessionPage({ ns, id, query }) {
     const session = useQuery(ns, "events.get_session", { id, summary: true }, LIVE_MS);
     const count = Number(session.data?.event_count ?? 0);
-    const { firstOf, showEarlier } = useWindow(query.step);
+    const { firstOf, showEarlier } = useWindow(query.step ?? query.show);
     const first = session.data ? Math.max(firstSequenceOf(session.data), firstOf(count)) : 1;
     const onEarlier = first > firstSequenceOf(session.data) ? showEarlier : undefined;
     // A session that was erased and created again has other events under the same numbers.
@@ -97,11 +99,17 @@ function SessionPage({ ns, id, query }) {
     const events = useRequest(session.data ? JSON.stringify([session.data.created_at, first, count]) : "", signal => cache.range(first, count, signal));
     const steps = useMemo(() => stepsOfEvents(events.data ?? []), [events.data]);
     const isMissing = /NOT_FOUND/.test(session.problem?.kind ?? "");
-    const isRecorded = events.data?.some((/** @type {any} */ event) => event.payload?.v === 1);
+    const endings = useMemo(() => {
+        const turns = turnsOf(steps, events.data ?? []);
+        // A score without a run goes to the session's latest run, or else to the session.
+        const unnamed = turns.some(turn => turn.run) ? undefined : turns.at(-1);
+        return new Map(turns.map(turn => [turn.steps.at(-1), html`<${TurnEnd} key=${`end ${turn.run || turn.steps[0].id}`} ...${{ ns, id, turn }} onScored=${session.retry}
+            isScorable=${Boolean(turn.run) || turn === unnamed} isPartial=${Boolean(onEarlier) && turn === turns[0]} />`]));
+    }, [steps]);
     const head = html`<${Title} ns=${ns} name=${session.data?.name || id} />${session.data && !isMissing && html`<${Totals} session=${session.data} />`}`;
-    const tools = session.data && !isMissing && html`<a class="button" href=${href("session", { ns, id })}>Raw events</a>${isRecorded && html`<a class="button" href=${href("runs", { ns, session: id })}>Runs</a><${DownloadTest} cache=${cache} count=${count} />`}`;
+    const tools = session.data && !isMissing && html`<a class="button" href=${href("session", { ns, id })}>Raw events</a>${events.data?.some(isRecorded) && html`<a class="button" href=${href("runs", { ns, session: id })}>Runs</a><${DownloadTest} cache=${cache} count=${count} />`}`;
     return html`<${Layout} title=${id} head=${head} tools=${tools} link=${href("conversation", { ...query, ns })} words=${["session events", [id]]}>
-        ${isMissing ? html`<${NotFound} ns=${ns} id=${id} />` : html`<${Loaded} response=${session.problem ? session : events} isLive=${true}>${() => html`<${Body} ...${{ ns, id, steps, cache, onEarlier }} position=${query.step} />`}<//>`}<//>`;
+        ${isMissing ? html`<${NotFound} ns=${ns} id=${id} />` : html`<${Loaded} response=${session.problem ? session : events} isLive=${true}>${() => html`<${Body} ...${{ ns, id, steps, cache, onEarlier, endings }} linked=${stepAt(steps, Number(query.show))} position=${query.step} />`}<//>`}<//>`;
 }
 
 /** @param {{ steps: Step[], hasEarlier: boolean }} props */

@@ -79,7 +79,7 @@ function Row({ conversation, index }) {
 /** @param {{ namespaces: string[] }} props */
 const FirstRun = ({ namespaces }) => html`<${Empty}><h2>No conversations yet</h2>
     <p>Add the middleware to a LangChain agent, and its next conversation appears here:</p><${CodeBlock} text=${FIRST_RUN} />
-    <p>Threads that a Statehouse saver or session adapter stores appear too. Programs that use keys directly are under <a class="link" href=${href("agents", { ns: namespaces.includes("default") ? undefined : namespaces[0] })}>Agents</a>.</p><//>`;
+    <p>Threads that a Statehouse saver or session adapter stores appear too. Programs that use keys directly are under <a class="link" href=${href("agents", { ns: namespaces.includes("default") ? undefined : namespaces[0] })}>Keys</a>.</p><//>`;
 
 /** @param {{ query: Record<string, string>, all: string[], namespaces: string[] }} props namespaces = the selected ones */
 function Conversations({ query, all, namespaces }) {
@@ -102,7 +102,7 @@ function Conversations({ query, all, namespaces }) {
             isFirstRun
                 ? html`<${FirstRun} namespaces=${all} />`
                 : html`<div class="scroll"><ul>${items.map((one, index) => html`<${Row} key=${`${one.ns}/${one.thread?.agent ?? ""}/${one.id}`} conversation=${one} index=${index} />`)}</ul>
-                    ${items.length === 0 && html`<${Empty}>No conversation matches. Ids and labels are searched, but not the text of messages.<//>`}
+                    ${items.length === 0 && html`<${Empty}>No conversation matches. This list searches ids and labels. <a class="link" href=${href("find", { ns: query.in ?? query.ns, text })}>Search the text of messages</a><//>`}
                     ${hasMore && html`<div class="steps">${limit < LISTED_MAX ? html`<button class="button" onClick=${() => setMore({ filterKey, limit: Math.min(LISTED_MAX, 2 * limit) })}>Show more</button>` : html`<span class="soft">Use the filters to find older conversations.</span>`}</div>`}</div>`}<//></section>`;
 }
 

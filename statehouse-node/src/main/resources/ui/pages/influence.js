@@ -1,8 +1,9 @@
-/** The conversations that read a stored value, such as a memory, for each of its versions. */
+/** The conversations that wrote and read a stored value, such as a memory, for each of its versions. */
 import { Ago } from "../components/controls.js";
 import { Layout } from "../components/layout.js";
 import { UnfinishedReaders } from "../components/readers.js";
 import { Empty, Loaded } from "../components/states.js";
+import { Writer } from "../components/writer.js";
 import { briefValue, influenced } from "../conversations/reads.js";
 import { useCall, useRequest } from "../hooks.js";
 import { printable } from "../json.js";
@@ -17,7 +18,7 @@ function Readers({ version }) {
     const [pages, setPages] = useState(1);
     const [isOpen, setOpen] = useState(false);
     const response = useRequest(`readers ${pages}`, signal => influenced(version, pages, signal));
-    return html`<section class="card panel"><${Loaded} response=${response}>${(/** @type {Awaited<ReturnType<typeof influenced>>} */ { conversations, others, hasMore }) => html`
+    return html`<section class="card panel"><${Writer} version=${version} otherwise="No recorded tool call is known to have written this version." /><${Loaded} response=${response}>${(/** @type {Awaited<ReturnType<typeof influenced>>} */ { conversations, others, hasMore }) => html`
         <header><h2>${plural(conversations.length, "conversation", hasMore)} read version ${version.version}</h2>${others > 0 && html`<span class="soft">and ${plural(others, "other commit")}</span>`}
             <span class="grow" /><button class="button" onClick=${() => setOpen(true)}>Unfinished runs…</button></header>
         ${isOpen && html`<${UnfinishedReaders} version=${version} onClose=${() => setOpen(false)} />`}

@@ -14,7 +14,7 @@ import { brief, parsePlain, parseValue, printable } from "../json.js";
 import { firstOnPage } from "../paging.js";
 import { isNarrow, zone } from "../preferences.js";
 import { href, namespaceOf, route, setQuery } from "../router.js";
-import { totalCost } from "../cost.js";
+import { money, totalCost } from "../cost.js";
 import { dateTime, duration, plural, since } from "../time.js";
 import { html, useMemo } from "../vendor/preact.js";
 
@@ -220,7 +220,7 @@ function spentUntil(events, event) {
     const sum = (/** @type {string} */ name) => until.reduce((all, one) => all + Number(one.metadata[name] ?? 0), 0);
     const tokens = sum("tokens_in") + sum("tokens_out");
     const cost = sum("cost_usd");
-    return [tokens && plural(tokens, "token"), cost && `$${cost.toLocaleString("en", { minimumFractionDigits: 2, maximumFractionDigits: 9 })}`].filter(Boolean).join(", ");
+    return [tokens && plural(tokens, "token"), cost && money(cost)].filter(Boolean).join(", ");
 }
 
 /** @param {{ ns: string, event: any, agent: string | undefined, spent: string }} props */
@@ -303,7 +303,7 @@ export function Session({ query }) {
     return html`<${Layout} title=${`Session ${own.data || id}`} head=${head} tools=${about.data && html`<a class="button" href=${href("conversation", { ns, id: own.data })}>View as conversation</a>`} link=${href("session", { ...query, ns, id })} words=${own.data ? ["session events", [own.data]] : ["session replay", [id]]}>
         <div class=${`session ${goals.length > 0 ? "with-goals" : ""}`}>
             ${goals.length > 0 && html`<${Goals} goals=${goals} chosen=${query.run ?? ""} />`}
-            <div class="middle">${tokens && calls.length > 0 && html`<section class="card took"><div class="row"><span><b class="number">${total.toLocaleString("en")}</b> <span class="soft">tokens</span></span><span><b class="number">${totalCost(tokens, usd => `$${String(usd)}`) || "no recorded"}</b> ${!tokens.unpriced_calls && html`<span class="soft">cost</span>`}</span><span class="grow" /><span class="faint"><i class="sample in" />in</span><span class="faint"><i class="sample out" />out</span><span class="faint"><i class="sample cost" />cost</span></div>
+            <div class="middle">${tokens && calls.length > 0 && html`<section class="card took"><div class="row"><span><b class="number">${total.toLocaleString("en")}</b> <span class="soft">tokens</span></span><span><b class="number">${totalCost(tokens) || "no recorded"}</b> ${!tokens.unpriced_calls && html`<span class="soft">cost</span>`}</span><span class="grow" /><span class="faint"><i class="sample in" />in</span><span class="faint"><i class="sample out" />out</span><span class="faint"><i class="sample cost" />cost</span></div>
                     <${Chart} calls=${calls} start=${data.events[0].ms} end=${data.events.at(-1).ms} chosen=${event?.ms} /></section>`}
                 ${data ? html`<${Events} ...${{ data, query, count, oldest, begun: about.data?.begun }} />` : failed ? html`<${ErrorState} response=${failed} />` : own.isCurrent && !own.data ? html`<${Empty}>No event session has this id as its <code class="mono">session_id</code> label.<//>` : html`<${Loading} />`}</div>
             ${event ? html`<${EventDetail} ns=${ns} event=${event} agent=${about.data?.labels?.agent} spent=${data.first === 1 ? spentUntil(data.events, event) : ""} />` : execution ? html`<${RunDetail} ns=${ns} execution=${execution} />` : html`<section class="card panel detail"><${Empty}>Select an event: <kbd>j</kbd> <kbd>k</kbd><//></section>`}

@@ -56,7 +56,7 @@ function Row({ ns, row, index }) {
     const { own, events, status } = row;
     // The totals change whenever the event count does.
     const totals = useRequest(Number(events) ? JSON.stringify([ns, own, events]) : "", signal => query(ns, "events.totals", { id: own }, signal)).data;
-    const cost = totalCost(totals?.tokens, usd => `$${String(usd)}`);
+    const cost = totalCost(totals?.tokens);
     return html`<a class="row-agent" role="listitem" data-index=${index} href=${href("session", { ns, id: row.id })}>
     <span class="cut">${printable(row.name)} ${row.agent && html`<span class="faint">${printable(row.agent)}</span>`}</span>
     <span>${status && html`<span class=${`chip ${CHIPS[/** @type {keyof typeof CHIPS} */ (status)]}`}>${status}</span>`} ${totals?.errors && html`<span class="chip minus">${plural(Number(totals.errors), "error")}</span>`}</span>

@@ -12,6 +12,8 @@ import io.statehouse.node.config.Setting;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,10 +37,16 @@ abstract class BrowserCase {
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
         assumeTrue(Browser.obstacle().isEmpty(), Browser.obstacle());
+        Map<Setting, String> settings = new HashMap<>(settings());
         // The page's commands include the port, so it must be chosen in advance.
-        node = TestNode.start(Map.of(Setting.ADDR, "127.0.0.1:" + Ports.freeRun(1)));
+        settings.put(Setting.ADDR, "127.0.0.1:" + Ports.freeRun(1));
+        node = TestNode.start(settings);
         browser = new Browser(directory);
         browser.show(1280, 800, "light");
+    }
+
+    Map<Setting, String> settings() {
+        return Map.of();
     }
 
     @AfterAll
@@ -71,6 +79,29 @@ abstract class BrowserCase {
 
     String textOf(String selector) {
         return browser.eval("document.querySelector('" + selector + "').innerText");
+    }
+
+    /** Returns the text of each matching element, which must be one line. */
+    List<String> textsOf(String selector) {
+        return browser.eval("[...document.querySelectorAll('" + selector + "')].map(one => one.innerText).join('\\n')")
+                .lines()
+                .toList();
+    }
+
+    /** Types into a field and submits its form. */
+    void submit(String selector, String text) {
+        browser.awaitTrue("document.querySelector('" + selector + "') !== null");
+        browser.eval("document.querySelector('" + selector + "').focus()");
+        browser.type(text);
+        browser.press("Enter");
+    }
+
+    /** Checks a healthy page, on which no stored text may have become an image or a script, or violated the policy. */
+    void checkView(String name) throws IOException {
+        browser.awaitSettled();
+        checkPage(name, HEALTHY);
+        assertThat(count("body :is(img, script)")).isZero();
+        assertThat(browser.consoleMessages()).isEmpty();
     }
 
     int count(String selector) {

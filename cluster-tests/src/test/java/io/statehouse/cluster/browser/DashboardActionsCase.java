@@ -86,7 +86,7 @@ class DashboardActionsCase extends BrowserCase {
                     .approvals("support")
                     .request("other", "refund", Json.of(Map.of("amount", 9_000)), "", Duration.ofHours(8));
             open("approvals?ns=swapped&id=order");
-            browser.await("\"amount\": 410");
+            browser.await("amount\t410");
             browser.eval(STALL);
             client.put(
                     "@approvals",

@@ -98,7 +98,7 @@ class DashboardRunsCase extends BrowserCase {
         browser.awaitSettled();
 
         assertThat(textOf(".attention"))
-                .contains("1 pending approval", "\"amount\": 410", "1 unknown outcome", "agent:support", "86% used");
+                .contains("1 pending approval", "amount\t410", "1 unknown outcome", "agent:support", "86% used");
         assertThat(textOf(".conversations")).contains("customer=customer-", "The vase from order A-840 leaks.", "$0.0");
         assertThat(Integer.parseInt(browser.eval(CALLS + ".length")))
                 .as("calls")
@@ -140,7 +140,7 @@ class DashboardRunsCase extends BrowserCase {
         browser.await("refunded $41 for A-507");
         browser.awaitSettled();
         checkPage("conversation", HEALTHY);
-        browser.click(".role-tool:nth-last-child(2) button", "Why?");
+        browser.click(".role-tool:nth-last-child(2 of .turn) button", "Why?");
         browser.await("1 changed afterwards");
         browser.awaitSettled();
 
@@ -222,7 +222,7 @@ class DashboardRunsCase extends BrowserCase {
     @Test
     void forkHasTheStateOfItsStepInEveryNamespace() throws Exception {
         open("conversation?id=ticket-1007");
-        browser.click(".role-tool:nth-last-child(2) button", "Why?");
+        browser.click(".role-tool:nth-last-child(2 of .turn) button", "Why?");
         browser.await("1 changed afterwards");
         browser.click("button", "Fork here");
         browser.await("Create timeline");

@@ -99,7 +99,9 @@ class DashboardThreadsCase extends BrowserCase {
     /** Waits until the transcript shows exactly the messages from this number to the last. */
     private void assertShownFrom(int first) {
         browser.awaitTrue("document.querySelectorAll('.turn').length >= " + (2_001 - first));
-        assertThat(browser.eval("[...document.querySelectorAll('.turn .prose')].map(one => parseInt(one.textContent))"))
+        assertThat(
+                        browser.eval(
+                                "[...document.querySelectorAll('.turn .prose')].map(one => one.firstChild.start ?? parseInt(one.textContent))"))
                 .isEqualTo(IntStream.rangeClosed(first, 2_000)
                         .mapToObj(Integer::toString)
                         .collect(Collectors.joining(",")));

@@ -41,7 +41,7 @@ class DashboardWithdrawalsCase extends BrowserCase {
             requestRefund(agents, "r1", 411);
             open("conversation?ns=withdrawn&id=chat");
             browser.await("needs approval");
-            assertThat(textOf(".request")).contains("\"amount\": 411", "user=ada");
+            assertThat(textOf(".request")).contains("amount\t411", "for user ada");
 
             agents.execute("approval.decide", Map.of("id", "refund@1~2", "decision", "approved", "by", "dana"));
             agents.execute(

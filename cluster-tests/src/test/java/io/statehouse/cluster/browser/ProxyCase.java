@@ -88,7 +88,8 @@ class ProxyCase {
                 var browser = new Browser(Files.createDirectory(directory.resolve("browser")))) {
             client.withTimeout(Browser.TIMEOUT).put("proxied-agent", "k", Json.of(1));
             browser.open("http://127.0.0.1:" + plainPort + "/statehouse/ui");
-            browser.click("nav a", "Agents");
+            browser.click("nav summary", "Data");
+            browser.click("nav a", "Keys");
             browser.await("proxied-agent");
             browser.eval("[1, 2, 3, 4, 5].map(n => document.cookie = `sso${n}=${'c'.repeat(4000)}; path=/`).length");
 

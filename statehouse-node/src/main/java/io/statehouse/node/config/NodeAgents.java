@@ -12,6 +12,7 @@ public record NodeAgents(
         List<String> origins,
         boolean hasMcp,
         boolean isDashboardReadOnly,
+        String traceUrl,
         NodeReducers reducers) {
     /** The value of http.mcp that enables MCP only if HTTP listens on loopback. */
     private static final String LOCAL = "local";
@@ -28,7 +29,18 @@ public record NodeAgents(
                 list(settings.text(Setting.HTTP_ORIGINS), BrowserNames::origin),
                 hasMcp(settings),
                 settings.isOn(Setting.HTTP_DASHBOARD_READONLY),
+                traceUrl(settings),
                 NodeReducers.from(settings));
+    }
+
+    private static String traceUrl(Settings settings) {
+        String template = settings.text(Setting.HTTP_DASHBOARD_TRACE_URL);
+        if (!template.isEmpty() && !template.matches("(?i:https?)://[^/?#@\\s]+[/?#].*\\{trace_id}.*")) {
+            throw new ConfigException(settings.name(Setting.HTTP_DASHBOARD_TRACE_URL)
+                    + " must be an http or https URL with {trace_id} and without credentials, not " + template
+                    + "; use, for example, https://jaeger.example.org/trace/{trace_id}");
+        }
+        return template;
     }
 
     private static boolean hasMcp(Settings settings) {

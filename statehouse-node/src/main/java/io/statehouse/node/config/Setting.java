@@ -60,6 +60,12 @@ public enum Setting {
             Kind.SWITCH,
             "false",
             "Hide the dashboard's actions, and refuse changes that it requests."),
+    HTTP_DASHBOARD_TRACE_URL(
+            "http.dashboard.trace.url",
+            Kind.TEXT,
+            "",
+            "The URL of a trace in your tracing product, with {trace_id} in place of its id."
+                    + " The dashboard links runs to it, and anyone who can load the page can read it. Empty = no links."),
     HTTP_MCP(
             "http.mcp",
             Kind.TEXT,

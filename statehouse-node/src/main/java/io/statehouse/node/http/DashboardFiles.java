@@ -39,28 +39,38 @@ final class DashboardFiles {
             "command.js",
             "components/action.js",
             "components/approval.js",
+            "components/arguments.js",
             "components/attention.js",
             "components/chart.js",
+            "components/comparison.js",
             "components/content.js",
             "components/controls.js",
             "components/copy.js",
+            "components/daily.js",
             "components/download.js",
             "components/fork.js",
             "components/key.js",
             "components/keys.js",
             "components/layout.js",
             "components/list.js",
+            "components/markdown.js",
+            "components/navigation.js",
+            "components/period.js",
             "components/provenance.js",
             "components/readers.js",
+            "components/recent.js",
             "components/run.js",
+            "components/scores.js",
             "components/search.js",
             "components/stalled.js",
             "components/states.js",
             "components/timebar.js",
             "components/toolcall.js",
             "components/transcript.js",
+            "components/turn.js",
             "components/value.js",
             "components/why.js",
+            "components/writer.js",
             "conversations/catalog.js",
             "conversations/events.js",
             "conversations/langgraph.js",
@@ -74,6 +84,8 @@ final class DashboardFiles {
             "conversations/steps.js",
             "conversations/store.js",
             "conversations/threads.js",
+            "conversations/turns.js",
+            "cost.js",
             "diff.js",
             "explain.js",
             "history.js",
@@ -90,10 +102,13 @@ final class DashboardFiles {
             "pages/budgets.js",
             "pages/cluster.js",
             "pages/conversation.js",
+            "pages/find.js",
             "pages/home.js",
             "pages/influence.js",
             "pages/leases.js",
             "pages/live.js",
+            "pages/overview.js",
+            "pages/reruns.js",
             "pages/runs.js",
             "pages/session.js",
             "pages/sessions.js",
@@ -104,17 +119,21 @@ final class DashboardFiles {
             "paging.js",
             "preferences.js",
             "printable.js",
+            "review/filters.js",
+            "review/reruns.js",
+            "review/series.js",
             "router.js",
             "shell.js",
             "signal.js",
             "style.css",
-            "cost.js",
             "time.js",
             "token.js",
             "vendor/hooks.module.js",
             "vendor/htm.module.js",
+            "vendor/marked.esm.js",
             "vendor/preact.js",
-            "vendor/preact.module.js");
+            "vendor/preact.module.js",
+            "vendor/uPlot.esm.js");
 
     /** The content security policy: no cross-origin resources, inline code, markup from strings or framing. */
     static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
@@ -126,6 +145,7 @@ final class DashboardFiles {
     private static final String HASH = "@HASH@";
     private static final String READ_ONLY = "@READ_ONLY@";
     private static final String TOKEN_FILE = "@TOKEN_FILE@";
+    private static final String TRACE_URL = "@TRACE_URL@";
     private static final int HASH_BYTES = 8;
     private static final int REDIRECT_DEPTH_MAX = 100;
     private static final String IMMUTABLE = "public, max-age=31536000, immutable";
@@ -156,6 +176,7 @@ final class DashboardFiles {
         String page = new String(read("index.html"), StandardCharsets.UTF_8)
                 .replace(HASH, hash)
                 .replace(READ_ONLY, Boolean.toString(config.agents().isDashboardReadOnly()))
+                .replace(TRACE_URL, percentEncoded(config.agents().traceUrl()))
                 .replace(TOKEN_FILE, tokenFile(config));
         index = File.of("index.html", "no-cache", page.getBytes(StandardCharsets.UTF_8));
     }
@@ -168,8 +189,11 @@ final class DashboardFiles {
         if (!config.security().hasOwner()) {
             return "";
         }
-        String path = LocalDirectory.tokenFile(config.dataDirectory()).toString();
-        return URLEncoder.encode(path, StandardCharsets.UTF_8).replace("+", "%20");
+        return percentEncoded(LocalDirectory.tokenFile(config.dataDirectory()).toString());
+    }
+
+    private static String percentEncoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
     /** Returns a file as it is served. Preact's hooks import a package name, which would need an inline import map. */

@@ -2,6 +2,7 @@ package io.statehouse.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.statehouse.raft.Member;
 import io.statehouse.statemachine.Limits;
@@ -50,6 +51,15 @@ class NodeConfigTest {
         assertThat(config.agents().origins())
                 .containsExactly("https://app.example", "https://b", "http://c:8080", "null", "*");
         assertThat(config.warnings()).isEmpty();
+    }
+
+    @Test
+    void traceUrlMustBeAWebAddressWithThePlaceholder() {
+        for (String url :
+                new String[] {"javascript:{trace_id}", "https://t.example/{id}", "https://a:b@t.example/{trace_id}"}) {
+            assertThatThrownBy(() -> config(Map.of(Setting.HTTP_DASHBOARD_TRACE_URL, url)))
+                    .hasMessageContainingAll("http.dashboard.trace.url", url);
+        }
     }
 
     @Test

@@ -42,13 +42,21 @@ import org.junit.jupiter.api.Test;
 /** The dashboard's files: their headers, size and imports, and who may change something through it. */
 class DashboardFilesTest {
     /** Over the wire, in bytes. */
-    private static final int ALL_BYTES_MAX = 176 << 10;
+    private static final int ALL_BYTES_MAX = 264 << 10;
 
-    private static final int FIRST_VIEW_BYTES_MAX = 96 << 10;
+    private static final int FIRST_VIEW_BYTES_MAX = 124 << 10;
 
     /** There for people and their tools. */
-    private static final Set<String> NOT_SERVED =
-            Set.of("index.html", "package.json", "vendor/preact.d.ts", "vendor/preact.LICENSE", "vendor/htm.LICENSE");
+    private static final Set<String> NOT_SERVED = Set.of(
+            "index.html",
+            "package.json",
+            "vendor/preact.d.ts",
+            "vendor/preact.LICENSE",
+            "vendor/htm.LICENSE",
+            "vendor/marked.esm.d.ts",
+            "vendor/marked.LICENSE",
+            "vendor/uPlot.esm.d.ts",
+            "vendor/uplot.LICENSE");
 
     private static final String EXECUTE = "/statehouse.v1.AgentService/Execute";
     private static final Pattern IMPORT = Pattern.compile("(?:from |import )\"(\\.[^\"]+)\"");
