@@ -8,7 +8,7 @@ from langgraph.checkpoint.memory import InMemorySaver
 
 from langgraph_checkpoint_statehouse import StatehouseSaver
 
-pytest.register_assert_rewrite("run_differential")
+pytest.register_assert_rewrite("rerun_contract", "run_differential")
 pytest_plugins = ["common", "providers", "run_contract", "run_conversations", "run_recovery"]
 
 

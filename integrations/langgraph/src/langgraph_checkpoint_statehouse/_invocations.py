@@ -27,7 +27,7 @@ from langgraph.pregel import Pregel
 from langgraph.types import Command, StateSnapshot
 
 from statehouse.runs import RunSuperseded
-from statehouse.runs.binding import Json, RunScope, enclosing_session, text_part, to_json
+from statehouse.runs.binding import Json, RunScope, current_rerun, enclosing_session, text_part, to_json
 
 from ._barrier import INPUT_STORED, signaling
 from ._conversion import decode, neutral
@@ -255,11 +255,20 @@ def _place(graph: Graph, input: Any, config: RunnableConfig | None) -> _Invocati
         return nullcontext
     merged = ensure_config(graph.config, config)["configurable"]
     if merged.get("thread_id") is None or not RunScope(str(merged["thread_id"])).is_outermost:
-        return nullcontext
+        return _with_backstop if current_rerun() else nullcontext
     caller: _Invocation | None = merged[_INVOCATION]() if _INVOCATION in merged else None
     if caller and not caller.scope.is_released and caller.scope.session_id == str(merged["thread_id"]):
         return caller.active
     return _Invocation(graph, input, config, merged)
+
+
+@contextmanager
+def _with_backstop() -> Iterator[None]:
+    token = _BACKSTOP.set(_BACKSTOP.get() or Backstop())
+    try:
+        yield
+    finally:
+        _BACKSTOP.reset(token)
 
 
 def _inside(enter: Entry, chunks: Generator[Any, None, None]) -> Iterator[Any]:

@@ -16,7 +16,7 @@ from langgraph.pregel import Pregel
 from langgraph.types import interrupt
 
 from statehouse.runs import GuardError, Pause, Recorder, current_call
-from statehouse.runs.binding import ToolResult, guarding_recorder, note_tool_error
+from statehouse.runs.binding import ToolResult, guarding_recorder, note_tool_error, refuse_in_rerun
 
 from ._barrier import await_input, wait_for_input
 from ._context import agent_branch, session
@@ -149,6 +149,7 @@ class Backstop(BaseCallbackHandler):
                 f"{recorder.agent} guards {name}, but this call would bypass the guard; "
                 "let an agent call the tool, or run it in house.tool_node(tools)"
             )
+        refuse_in_rerun(name)
 
     def on_tool_error(self, error: BaseException, **details: Any) -> None:
         note_tool_error(error)

@@ -23,6 +23,7 @@ from statehouse.runs.binding import (
     guarding_recorder,
     note_tool_error,
     or_placeholder,
+    refuse_in_rerun,
 )
 
 from ._active import Stopped, active_session
@@ -138,8 +139,11 @@ def sibling_calls() -> Iterator[None]:
 
 
 def _guarded(tool: Tool) -> Tool:
-    recorder = None if hasattr(tool, _RECORDED) else guarding_recorder(tool.name)
+    if hasattr(tool, _RECORDED):
+        return tool
+    recorder = guarding_recorder(tool.name)
     if recorder is None:
+        refuse_in_rerun(tool.name)
         return tool
     if not isinstance(tool, FunctionTool):
         raise GuardError(f"{tool.name} is a {type(tool).__name__}; only function tools can be guarded")

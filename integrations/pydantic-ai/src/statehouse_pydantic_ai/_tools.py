@@ -27,10 +27,12 @@ from statehouse.runs.binding import (
     Metering,
     NotStarted,
     ToolResult,
+    current_rerun,
     current_scope,
     enclosing_session,
     guarding_recorder,
     note_tool_error,
+    refuse_in_rerun,
 )
 
 from ._conversion import arguments_of, output_of, result_of
@@ -107,7 +109,7 @@ def guard_nested_agents() -> None:
 
     @wraps(iterate)
     def extended(agent: Agent[Any, Any], *args: Any, **options: Any) -> Any:
-        if enclosing_session() or current_scope():
+        if enclosing_session() or current_scope() or current_rerun():
             options["capabilities"] = [*(options.get("capabilities") or ()), _Nested()]
         return iterate(agent, *args, **options)
 
@@ -155,6 +157,8 @@ class _NestedToolset(WrapperToolset[Any]):
     ) -> Any:
         recorder, scope = guarding_recorder(name), current_scope()
         session_id = enclosing_session() or (scope.session_id if scope else None)
+        if session_id is None:
+            refuse_in_rerun(name)
         if recorder is None or session_id is None or RECORDED_RUN.get() == ctx.run_id:
             return await self.wrapped.call_tool(name, tool_args, ctx, tool)
         return await call_tool(recorder, session_id, self.wrapped, name, tool_args, ctx, tool)

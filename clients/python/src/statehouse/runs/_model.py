@@ -97,6 +97,7 @@ class ModelCall:
         request, journal = self._request, self._journal
         setup = self._setup()
         if self._rerun:
+            self._rerun._join(self._settings)
             return self._rerun._model(self._lane, self._whole(setup), self._settings.mask)
         is_new_turn = ends_with_user(request.messages)
         run = self._run = self._membership.join(is_new_turn)

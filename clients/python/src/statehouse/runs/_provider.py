@@ -11,11 +11,13 @@ from typing import Any, TypeVar
 from ._aside import AsideCall
 from ._bills import Bill, NotSent, bill_in
 from ._client_retries import follow_client_retries
+from ._live_model import LiveModelCall
 from ._meter import Metering, current_metering
-from ._model import described
+from ._model import ModelCall, described
 from ._placeholders import or_placeholder
 from ._scope import enclosing_recorder
 from ._threads import offload
+from .live import LiveRerun
 from .messages import ModelReply, ModelRequest
 from .rerun import current_rerun
 
@@ -51,13 +53,17 @@ class ProviderCall:
     ) -> None:
         follow_client_retries()
         self._model, self._describe, self._bill = model, describe, bill
-        self._aside: AsideCall | None = None
+        self._aside: ModelCall | None = None
         self._metering, outer = Metering(), current_metering()
         if outer.meter and outer.meter.applies:
             self._metering, outer.charge = replace(outer), None
         elif place := enclosing_recorder():
             asked = or_placeholder(request)
-            self._aside = AsideCall(*place, ModelRequest(model, [], asked) if isinstance(asked, str) else asked)
+            asked = ModelRequest(model, [], asked) if isinstance(asked, str) else asked
+            if isinstance(rerun := current_rerun(), LiveRerun):
+                self._aside = LiveModelCall(rerun, *place, asked, is_aside=True)
+            else:
+                self._aside = AsideCall(*place, asked)
             self._metering.meter = self._aside.meter
 
     def run(self, invoke: Callable[[], T], restore: Callable[[Any], T]) -> T:

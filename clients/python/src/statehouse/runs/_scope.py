@@ -388,7 +388,10 @@ def guarding_recorder(tool: str) -> "Recorder | None":
     if any(one.is_guarded and one.info.tool == tool for one in outward(running_tool())):
         return None
     members = (one for scope in _scopes() for one in scope._recorders.copy().values() if tool in one.guards)
-    return caller_guarding(tool) or next(members, None)
+    rerun = current_rerun()
+    # A rerun also withholds the tools that only its recording guards.
+    enclosing = enclosing_recorder() if rerun and tool in rerun._guarded else None
+    return caller_guarding(tool) or next(members, enclosing[0] if enclosing else None)
 
 
 @contextmanager

@@ -22,6 +22,7 @@ from ._steps import Flow, Invoke, NotStarted, Outcome, adrive, drive
 from ._threads import offload
 from ._trace import trace_fields
 from .guard import NOT_DONE, UNKNOWN, CallInfo, ErrorResult, Finding, Guard, GuardError, Pause, RunPaused
+from .live import LiveRerun
 from .messages import Json, ToolResult, call_part, error_text, tool_message
 from .rerun import Rerun, current_rerun
 
@@ -64,6 +65,7 @@ class ToolCall:
         self._shown = self._settings.masked(call.arguments)
         self._digest = digest([call.id, call.name, self._shown])
         if self._rerun:
+            self._rerun._join(self._settings)
             self._keep_released_digest(self._rerun._log)
         self._key = ""
         self._plan: str | None = None
@@ -98,7 +100,7 @@ class ToolCall:
 
     def _check(self) -> object:
         if self._rerun:
-            return self._rerun._tool(self._digest, self._summary(), is_guarded=True)[1]
+            return self._rerun._tool(self._digest, self._summary(), is_guarded=True, is_check=True)[1]
         self._run = self._membership.join()
         try:
             if self._open() or not self._effect:
@@ -134,6 +136,8 @@ class ToolCall:
         outcome = yield Invoke(self._enter())
         if outcome.error is None:
             rerun._compare(self._key, self._call.name, describe(outcome.value).content, self._settings.mask)
+        elif isinstance(rerun, LiveRerun):
+            rerun._compare(self._key, self._call.name, None, self._settings.mask)
         return outcome
 
     def _open(self) -> ToolResult | None:

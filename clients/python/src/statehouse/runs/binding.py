@@ -37,7 +37,7 @@ from .messages import (
     tool_message,
 )
 from .recorder import RecorderOptions
-from .rerun import current_rerun
+from .rerun import current_rerun, refuse_in_rerun
 
 __all__ = [
     "Bill",
@@ -79,6 +79,7 @@ __all__ = [
     "openai_bill",
     "or_placeholder",
     "placeholder",
+    "refuse_in_rerun",
     "resuming",
     "text_part",
     "to_json",

@@ -16,6 +16,7 @@ from ..sync.client import Client
 from ._clients import blocking_client
 from ._dangling import MissingResult, dangling_calls, explanation, settled_result, step_of_call
 from ._journal import Journals, is_run_event
+from ._live_model import LiveModelCall
 from ._log import step_of
 from ._masker import Masker
 from ._model import ModelCall
@@ -26,6 +27,7 @@ from ._tool import PlannedCall, ToolCall
 from .control import RunControl
 from .guard import Guard, GuardError
 from .info import RunInfo, RunStatus, checked_labels, info_of
+from .live import LiveRerun
 from .masking import mask_secrets
 from .messages import Json, ModelRequest
 from .prices import Usage, list_price
@@ -226,6 +228,11 @@ class Recorder(Serving, RunControl):
         if not calls:
             return []
         rerun, journal = current_rerun(), self._settings.journals.get(session_id)
+        if isinstance(rerun, LiveRerun):
+            return [
+                MissingResult(one.position, one.part["id"], one.part["name"], rerun._missing_result(one.part["id"]))
+                for one in calls
+            ]
         with journal.lock:
             log = rerun._log if rerun else journal.log
             if not rerun and not all(settled_result(log, one, step_of_call(log, one, masked), masked) for one in calls):
@@ -247,6 +254,8 @@ class Recorder(Serving, RunControl):
 
     def model_call(self, session_id: str, request: ModelRequest, *, branch: str | None = None) -> ModelCall:
         """For bindings: starts a model call. `branch` tells apart the conversations that one run has with one agent."""
+        if isinstance(rerun := current_rerun(), LiveRerun):
+            return LiveModelCall(rerun, self, session_id, request)
         return ModelCall(self, session_id, request, branch)
 
     def tool_call(

@@ -2,25 +2,51 @@
 
 import json
 import os
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Collection, Iterable
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+from decimal import Decimal
 from pathlib import Path
-from typing import Any, Literal
+from typing import TYPE_CHECKING, Any, Literal
 
 from .._placing import MAIN
 from ..aio.client import AsyncClient
 from ..exceptions import Compacted, NotFound
+from ..review import RunFilter
 from ..sync.client import Client
 from ..values import EPOCH, Entry
+from ._allowance import Allowance, Money
 from ._clients import blocking_client
+from ._ignore import Ignore, Ignored
 from ._journal import is_run_event
 from ._masker import Masker
+from .info import RunOptions, info_of
+from .live import LiveRerun
 from .masking import mask_secrets
 from .messages import Json
-from .rerun import Rerun
+from .rerun import Rerun, RerunSetup
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
 
 _FORMAT = "statehouse-recording"
+_FOUND_MAX = 10_000
+
+
+class RerunMode:
+    """The validated options of `Recording.rerun`."""
+
+    def __init__(self, model: str, live: Iterable[str], state: str, ignore: Ignored) -> None:
+        if model not in ("recorded", "live"):
+            raise ValueError(f"model is {model!r}; it must be 'recorded' or 'live', which calls the agent's own model")
+        if isinstance(live, str):
+            raise TypeError(f"live is {live!r}; it must be a collection of tool names")
+        if state not in ("recorded", "current"):
+            raise ValueError(f"state is {state!r}; it must be 'recorded' or 'current'")
+        self.is_live: bool = model == "live"
+        self.live: frozenset[str] = frozenset(live)
+        self.is_current: bool = state == "current"
+        self.ignore: Ignore = Ignore(ignore)
 
 
 @dataclass(frozen=True)
@@ -31,6 +57,33 @@ class Recording:
     events: list[Json]
     state: dict[str, list[Json]]
     is_from_file: bool = False
+    runs: dict[str, RunOptions] = field(default_factory=dict)
+    """The labels and the context of each run, by its id."""
+    cost_usd: Decimal | None = None
+
+    @classmethod
+    def find(
+        cls, db: Client | AsyncClient, *, mask: Callable[[Any], Any] = mask_secrets, **filters: "Unpack[RunFilter]"
+    ) -> "list[Recording]":
+        """Fetches each conversation that has a run matching the filters of `db.runs.find`. This call blocks.
+
+        `limit` counts conversations. Without it, more than 10,000 matches raise `ValueError`.
+        """
+        limit, sessions, found = filters.pop("limit", None), dict[str, None](), []
+        if limit is not None and not (isinstance(limit, int) and limit > 0):
+            raise ValueError(f"limit is {limit!r}; it must be a positive integer")
+        with blocking_client(db) as client:
+            for run in client.runs.find(**filters):
+                sessions[run.session_id] = None
+                if len(sessions) == limit:
+                    break
+                if limit is None and len(sessions) > _FOUND_MAX:
+                    raise ValueError(f"more than {_FOUND_MAX:,} conversations match; narrow the filters, or pass limit")
+            for session_id in sessions:
+                # The session may have been removed since the search.
+                with suppress(NotFound):
+                    found.append(cls.fetch(client, session_id, mask=mask))
+        return found
 
     @classmethod
     def fetch(
@@ -41,11 +94,13 @@ class Recording:
         `mask` is applied to the values that the steps read. Values that retention has removed are left out.
         """
         events: list[Json] = []
+        cost = Decimal(0)
         state: dict[str, list[Json]] = {}
         with blocking_client(db) as client:
             for event in client.sessions.events(session_id):
-                if not is_run_event(event.payload):
+                if not is_run_event(event.payload) or event.type == "score":
                     continue
+                cost += event.cost_usd or 0
                 time = event.time.isoformat()
                 events.append({"sequence": event.sequence, "type": event.type, "time": time, "payload": event.payload})
                 for read in event.payload.get("reads", ()):
@@ -57,7 +112,8 @@ class Recording:
                             "value": Masker(mask)(entry.value),
                         }
                         state.setdefault(event.payload["key"].partition("/reads/")[0], []).append(place | value)
-        return cls(session_id, events, state)
+            runs = _runs_of(client, session_id) if any("run" in one["payload"] for one in events) else {}
+        return cls(session_id, events, state, runs=runs, cost_usd=cost or None)
 
     @classmethod
     def load(cls, path: str | os.PathLike[str]) -> "Recording":
@@ -65,27 +121,58 @@ class Recording:
         content = json.loads(Path(path).read_text(encoding="utf-8"))
         if not isinstance(content, dict) or (content.get("format"), content.get("v")) != (_FORMAT, 1):
             raise ValueError(f"{path} is not a Statehouse recording of version 1")
-        return cls(content["session_id"], content["events"], content["state"], is_from_file=True)
+        runs, cost = content.get("runs", {}), Decimal(str(content.get("cost_usd") or 0)) or None
+        return cls(content["session_id"], content["events"], content["state"], True, runs, cost)
 
     def save(self, path: str | os.PathLike[str]) -> None:
         """Writes the recording as JSON. The file contains the conversation and the values read."""
         content = {"format": _FORMAT, "v": 1, "session_id": self.session_id, "events": self.events, "state": self.state}
-        text = json.dumps(content, indent=1, ensure_ascii=False)
+        more = {"runs": self.runs, "cost_usd": float(self.cost_usd) if self.cost_usd else None}
+        text = json.dumps(content | more, indent=1, ensure_ascii=False)
         Path(path).write_text(text + "\n", encoding="utf-8", errors="backslashreplace")
 
-    def rerun(self, *, live: Iterable[str] = (), state: Literal["recorded", "current"] = "recorded") -> Rerun:
-        """Returns a context in which agents get their model responses and tool results from this recording.
+    def rerun(
+        self,
+        *,
+        model: Literal["recorded", "live"] = "recorded",
+        live: Iterable[str] = (),
+        state: Literal["recorded", "current"] = "recorded",
+        ignore: Ignored = (),
+        max_cost: Money | None = None,
+    ) -> Rerun:
+        """Returns a context in which agents get their tool results from this recording. Guarded tools never run.
 
-        The tools named in `live` really run, unless they are guarded. Each step reads and writes a temporary timeline,
-        which holds the state at the time of the recording, or the current state if `state` is "current". A rerun that
-        reads no state needs no server.
+        Args:
+            model: With "recorded", the model's responses are replayed, and the first difference raises `Diverged`. With
+                "live", the real model is called, and the context's `result` lists the differences.
+            live: The unguarded tools that really run.
+            state: Whether the temporary timelines that replace main hold the state at the time of the recording, or
+                the current state. A rerun that reads no state needs no server.
+            ignore: The parts that are not compared: "instructions", "model", "tools", "settings", "dates", an
+                argument such as "refund.reason", or the matches of a compiled regular expression.
+            max_cost: The amount in USD after which a live rerun raises `SpendingLimitReached`.
         """
-        if isinstance(live, str):
-            raise TypeError(f"live is {live!r}; it must be a collection of tool names")
-        if state not in ("recorded", "current"):
-            raise ValueError(f"state is {state!r}; it must be 'recorded' or 'current'")
+        return self._rerun(RerunMode(model, live, state, ignore), Allowance(max_cost))
+
+    def _rerun(self, mode: RerunMode, allowance: Allowance, guarded: Collection[str] = ()) -> Rerun:
         seeds = self.state if self.is_from_file else None
-        return Rerun(self.session_id, self.events, frozenset(live), seeds, state == "current")
+        setup = RerunSetup(mode.ignore, self.runs, self.cost_usd, guarded)
+        given = (self.session_id, self.events, mode.live, seeds, mode.is_current, setup)
+        return LiveRerun(*given, allowance) if mode.is_live else Rerun(*given)
+
+
+def _runs_of(db: Client, session_id: str) -> dict[str, RunOptions]:
+    runs: dict[str, RunOptions] = {}
+    request = {"session_id": session_id}
+    while True:
+        page = db.query("runs.list", request)
+        for run in map(info_of, page["runs"]):
+            runs[run.id] = {"labels": run.labels}
+            if run.context is not None:
+                runs[run.id]["context"] = run.context
+        if page.get("next") is None:
+            return runs
+        request["after"] = page["next"]
 
 
 def entry_of(db: Client, read: Json) -> Entry | None:

@@ -2,25 +2,42 @@
 
 import json
 import threading
-from collections.abc import Mapping, Sequence
+from asyncio import CancelledError
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from contextvars import Token
+from dataclasses import dataclass, field, replace
 from datetime import datetime
+from decimal import Decimal
 from difflib import unified_diff
-from typing import Any, NoReturn
+from functools import cached_property
+from typing import Any, NoReturn, TypeVar
 
 from .. import _ambient
+from .._ids import new_id
 from ..options import Options
+from ._allowance import SpendingLimitReached
+from ._baseline import WAITS, Baseline, Turn, guarded_tools, text_of
 from ._digest import canonical, to_json
 from ._forks import Forks
+from ._ignore import Ignore
 from ._log import Event, Lane, Log, step_of
 from ._masker import Masker
 from ._path import is_among
 from ._placeholders import is_placeholder
-from ._settings import running_tool
-from .guard import Pause
-from .messages import Json, ToolResult
+from ._settings import Settings, running_tool
+from .guard import GuardError, Pause, RunPaused
+from .info import RunOptions
+from .masking import mask_secrets
+from .messages import Json, ToolResult, error_text
+from .report import RerunResult, RerunStatus, Transcript
 
 _LINE_MAX = 400
+
+_Self = TypeVar("_Self", bound="Rerun")
+
+Recorded = ToolResult | Pause | Exception | None
+"""The recorded outcome of a tool call, or None if the tool runs."""
 
 
 class Diverged(AssertionError):
@@ -50,6 +67,16 @@ class RecordedError(Exception):
     """Raised during a rerun in place of the exception that a model or a tool raised in the recording."""
 
 
+@dataclass(frozen=True)
+class RerunSetup:
+    """The inputs of a rerun other than events and state. `guarded` names further tools that must not run."""
+
+    ignore: Ignore = field(default_factory=Ignore)
+    runs: Mapping[str, RunOptions] = field(default_factory=dict)
+    cost_usd: Decimal | None = None
+    guarded: Collection[str] = ()
+
+
 class Rerun:
     """The context of `Recording.rerun`. Leaving it raises `Diverged` if the agent differed or stopped early."""
 
@@ -60,7 +87,18 @@ class Rerun:
         live: frozenset[str],
         seeds: Mapping[str, Sequence[Json]] | None,
         is_current: bool,
+        setup: RerunSetup | None = None,
     ) -> None:
+        self.id: str = f"rerun-{new_id()}"
+        """A unique id for the agent's in-memory thread or session."""
+        self._setup = setup or RerunSetup()
+        # A tool that was guarded then has effects, even if today's agent has no guard for it.
+        self._guarded = {*guarded_tools(events), *self._setup.guarded}
+        self._mask: Masker | None = None
+        self._result: RerunResult | None = None
+        self._fault: Exception | None = None
+        """An error of the rerun itself, which a tool or a framework may have caught."""
+        self._is_closed = False
         self._session_id, self._live, self._seeds, self._is_current = session_id, live, seeds, is_current
         self._log = Log()
         self._plans: dict[str, str] = {}
@@ -88,6 +126,9 @@ class Rerun:
     @property
     def messages(self) -> list[Json]:
         """The user's messages to the outermost agent, with all their parts."""
+        return [event.payload["message"] for event in self._users()]
+
+    def _users(self) -> list[Event]:
         users = [event for event in self._of_type("user_message") if event.lane == self._first_lane]
         asked = {step_of(event.key) for event in users}
         replacing = (one for one in self._of_type("llm_response") if step_of(one.key) in asked)
@@ -97,44 +138,101 @@ class Rerun:
             for key in self._left_behind(one)[:1]
             if key != f"{step_of(one.key)}/response"
         }
-        return [event.payload["message"] for event in users if step_of(event.key) not in repeated]
+        return [event for event in users if step_of(event.key) not in repeated]
 
     @property
     def inputs(self) -> list[str]:
         """The text of each of `messages`."""
-        return ["".join(part["content"] for part in one["parts"] if part["type"] == "text") for one in self.messages]
+        return [text_of(one) for one in self.messages]
 
-    def __enter__(self) -> "Rerun":
-        self._token = _ambient.RERUN.set(self)
+    @property
+    def turns(self) -> list[Turn]:
+        """The user's input to each run. Send each to the agent in one invocation."""
+        turns = []
+        for events in self._baseline.turns:
+            messages = [to_json(one.payload["message"]) for one in events]
+            options = to_json(self._setup.runs.get(events[0].run or "", {}))
+            turns.append(Turn("\n".join(map(text_of, messages)), messages, options))
+        return turns
+
+    @property
+    def result(self) -> RerunResult:
+        """The comparison with the recording, once the context has been left."""
+        if self._result is None:
+            raise RuntimeError("the rerun has not ended; read result after the with block")
+        return self._result
+
+    def __enter__(self: _Self) -> _Self:
+        self._token, self._is_closed = _ambient.RERUN.set(self), False
         return self
 
-    def __exit__(self, kind: object, error: BaseException | None, trace: object) -> None:
-        if self._token:
-            _ambient.RERUN.reset(self._token)
-        self._forks.close()
-        # A framework may have wrapped the difference, or turned it into a message to the model.
-        if self._error and self._error is not error:
-            raise self._error
+    def __exit__(self, kind: object, error: BaseException | None, trace: object) -> bool | None:
+        self._close()
+        if isinstance(error, KeyboardInterrupt | CancelledError):
+            return None
         missed = [one for one in self._pending if one.lane[1] in self._entered and self._response(one)]
-        if error is None and missed:
+        if missed and not (error or self._error or self._fault):
             last = self._log.request(missed[0].key)["messages"][-1:]
-            self._diverge(missed[0].sequence, "the run ended before this model request", last, [])
+            self._error = Diverged(missed[0].sequence, "the run ended before this model request", last, [])
+        # A framework may have wrapped the difference, or turned it into a message to the model.
+        failure = self._error or self._fault or error
+        self._result = self._result_after(None if isinstance(failure, RunPaused) and not missed else failure)
+        if failure is not None and failure is not error:
+            raise failure
+        return None
 
     def timeline(self, options: Options) -> int:
         """Returns the number of the timeline that replaces a client's own in the current step."""
-        tool = running_tool()
         with self._lock:
-            if tool:
-                start, key = f"{tool.key}/called", f"{tool.key}/result"
-                key = key if key in self._log.events else f"{tool.key}/error/0"
-            else:
-                outer = [one for one in self._pending if one.lane[1] is None] or self._of_type("llm_request")[-1:]
-                start = key = outer[0].key
-            if self._is_current:
-                return self._forks.timeline(options, key, None, None)
-            event = self._log.events.get(key)
-            at = (event and event.payload.get("as_of")) or _time(self._times[start])
-            return self._forks.timeline(options, key, at, self._seeds_of(key, options.namespace))
+            self._require_open()
+            return self._fork(options)
+
+    @cached_property
+    def _baseline(self) -> Baseline:
+        return Baseline(self._log, self._users(), self._abandoned)
+
+    def _join(self, settings: Settings) -> None:
+        """Notes a recorder that takes part."""
+        with self._lock:
+            self._mask = self._mask or settings.mask
+            self._guarded.update(settings.guards)
+
+    def _close(self) -> None:
+        if self._token:
+            _ambient.RERUN.reset(self._token)
+        with self._lock:
+            self._is_closed = True
+            self._forks.close()
+
+    def _result_after(self, error: BaseException | None) -> RerunResult:
+        recorded = Transcript(self._baseline.actions(self._guarded), self._baseline.answers(), self._setup.cost_usd)
+        is_masked = any(one.payload.get("masked") for one in self._log.events.values())
+        result = RerunResult(self._session_id, "same", [one.text for one in self.turns], recorded, is_masked=is_masked)
+        if error is None:
+            return replace(result, now=replace(recorded, cost_usd=Decimal(0)))
+        detail = str((self._mask or Masker(mask_secrets))(error_text(error)))
+        return replace(result, status=_status_of(error), detail=detail, is_stopped=True, error=error)
+
+    @contextmanager
+    def _noting_faults(self) -> Iterator[None]:
+        try:
+            yield
+        except Exception as error:
+            self._fault = self._fault or error
+            raise
+
+    def _fork(self, options: Options) -> int:
+        if tool := running_tool():
+            start, key = f"{tool.key}/called", f"{tool.key}/result"
+            key = key if key in self._log.events else f"{tool.key}/error/0"
+        else:
+            outer = [one for one in self._pending if one.lane[1] is None] or self._of_type("llm_request")[-1:]
+            start = key = outer[0].key
+        if self._is_current:
+            return self._forks.timeline(options, key, None, None)
+        event = self._log.events.get(key)
+        at = (event and event.payload.get("as_of")) or self._time(start)
+        return self._forks.timeline(options, key, at, self._seeds_of(key, options.namespace))
 
     def _seeds_of(self, step: str, namespace: str) -> list[Json] | None:
         """Returns the values that a step read. A namespace that the recording lacks, such as a test's, gets them all."""
@@ -147,14 +245,12 @@ class Rerun:
         """Like `_model`, for a call outside the main loop. Those may come in any order."""
         with self._lock:
             self._require_no_difference()
-            expected, text = [one for one in self._asides if one.lane == lane], canonical(request)
+            expected, text = [one for one in self._asides if one.lane == lane], self._compared_text(request)
             if not expected:
                 self._diverge(None, f"{lane[0]} makes another model request", [], request["messages"][-1:])
-            matches = [one for one in expected if canonical(self._log.request(one.key)) == text]
+            matches = [one for one in expected if self._compared_text(self._log.request(one.key)) == text]
             if not matches:
-                self._diverge(
-                    expected[0].sequence, "the model request differs", self._log.request(expected[0].key), request
-                )
+                self._request_differs(expected[0], request)
             # A retry follows only the provider's own exception, so the attempt that succeeded is replayed.
             match = next(filter(self._response, matches), matches[0])
             self._asides.remove(match)
@@ -166,18 +262,30 @@ class Rerun:
         """Returns the native form of the recorded response to a request."""
         with self._lock:
             self._require_no_difference()
-            expected, text = [one for one in self._pending if one.lane == lane], canonical(request)
+            expected, text = [one for one in self._pending if one.lane == lane], self._compared_text(request)
             # Parallel branches may ask in any order, but no request may skip a turn.
-            matches = (one for one in self._same_turn(expected) if canonical(self._log.request(one.key)) == text)
+            matches = (
+                one for one in self._same_turn(expected) if self._compared_text(self._log.request(one.key)) == text
+            )
             # Release 0.2 did not mask inside strings.
-            released = (one for one in expected[:1] if not one.run and mask(self._log.request(one.key)) == request)
+            released = (
+                one
+                for one in expected[:1]
+                if not one.run and self._compared_text(mask(self._log.request(one.key))) == text
+            )
             match = next(matches, None) or next(released, None)
             if not expected:
                 self._diverge(None, f"{lane[0]} makes another model request", [], request["messages"][-1:])
             if match is None:
-                recorded = self._log.request(expected[0].key)
-                self._diverge(expected[0].sequence, "the model request differs", recorded, request)
+                self._request_differs(expected[0], request)
             return self._replay_response(match)
+
+    def _compared_text(self, request: Json) -> str:
+        return canonical(self._setup.ignore.request(request))
+
+    def _request_differs(self, expected: Event, request: Json) -> NoReturn:
+        recorded, now = map(self._setup.ignore.request, (self._log.request(expected.key), request))
+        self._diverge(expected.sequence, "the model request differs", recorded, now)
 
     def _same_turn(self, requests: Sequence[Event]) -> list[Event]:
         """Returns the requests that were made before any of them got a final response."""
@@ -197,7 +305,7 @@ class Rerun:
         self._plans.update(dict.fromkeys(response.call_digests, response.key))
         return _native(response)
 
-    def _tool(self, digest: str, call: Json, is_guarded: bool) -> tuple[str, ToolResult | Pause | Exception | None]:
+    def _tool(self, digest: str, call: Json, is_guarded: bool, is_check: bool = False) -> tuple[str, Recorded]:
         """Returns the key of a call and its recorded outcome, or None instead of the outcome if it runs live."""
         with self._lock:
             self._require_no_difference()
@@ -207,20 +315,19 @@ class Rerun:
                 then = next(same, None)
                 recorded = then and {name: then.payload[name] for name in call}
                 self._diverge(then.sequence if then else None, "the tool call differs", recorded, call)
-            result = events.get(f"{key}/result")
-            waits = [
-                one for one in self._of_type("approval_requested", "tool_outcome_unknown") if step_of(one.key) == key
-            ]
-            # A tool that was guarded then has effects, even if today's agent has no guard for it.
-            if call["name"] in self._live and not (is_guarded or waits or (result and "ledger" in result.payload)):
+            if call["name"] in self._live and not (is_guarded or call["name"] in self._guarded):
                 self._entered.add(key)
                 return key, None
-            if result:
-                return key, result.result
-            if not waits:
-                return key, self._recorded_error(key)
-            place = (waits[-1].payload["id"], self._session_id, call["name"], call["arguments"])
-            return key, Pause("approval" if waits[-1].type == "approval_requested" else "outcome_unknown", *place)
+            result = events.get(f"{key}/result")
+            return key, result.result if result else self._recorded_pause(key) or self._recorded_error(key)
+
+    def _recorded_pause(self, step: str) -> Pause | None:
+        waits = [one for one in self._of_type(*WAITS) if step_of(one.key) == step]
+        if not waits:
+            return None
+        call = self._log.events[f"{step}/called"].payload
+        place = (waits[-1].payload["id"], self._session_id, call["name"], call["arguments"])
+        return Pause("approval" if waits[-1].type == "approval_requested" else "outcome_unknown", *place)
 
     def _compare(self, key: str, name: str, content: Any, mask: Masker) -> None:
         """Checks the result of a live tool."""
@@ -228,6 +335,7 @@ class Rerun:
             event = self._log.events.get(f"{key}/result")
             recorded = event.result.content if event else str(self._recorded_error(key))
             recorded, content = mask(recorded) if event and not event.run else recorded, mask(content)
+            recorded, content = map(self._setup.ignore.texts, (recorded, content))
             if event is None or canonical(recorded) != canonical(content):
                 sequence = (event or self._log.events[f"{key}/called"]).sequence
                 self._diverge(sequence, f"the result of {name} differs", recorded, content)
@@ -271,8 +379,16 @@ class Rerun:
         return [event for event in self._log.events.values() if event.type in types]
 
     def _require_no_difference(self) -> None:
-        if self._error:
-            raise self._error
+        if error := self._error or self._fault:
+            raise error
+        self._require_open()
+
+    def _require_open(self) -> None:
+        if self._is_closed:
+            raise RuntimeError(f"the rerun of {self._session_id} has ended")
+
+    def _time(self, key: str) -> datetime:
+        return datetime.fromisoformat(self._times[key].replace("Z", "+00:00"))
 
     def _diverge(self, sequence: int | None, what: str, recorded: Any, now: Any) -> NoReturn:
         self._error = self._error or Diverged(sequence, what, recorded, now)
@@ -285,14 +401,26 @@ def current_rerun() -> Rerun | None:
     return rerun if isinstance(rerun, Rerun) else None
 
 
+def refuse_in_rerun(tool: str) -> None:
+    """Raises `GuardError` if an agent without any recorder is about to run a guarded tool during a rerun."""
+    rerun = current_rerun()
+    if rerun and tool in rerun._guarded:
+        with rerun._noting_faults():
+            raise GuardError(
+                f"{tool} is guarded, and this agent would run it during a rerun; give the agent its recorder"
+            )
+
+
+def _status_of(error: BaseException) -> RerunStatus:
+    if isinstance(error, AssertionError):
+        return "different" if isinstance(error, Diverged) else "failed"
+    return "skipped" if isinstance(error, SpendingLimitReached) else "error"
+
+
 def _native(response: Event) -> Any:
     if is_placeholder(native := response.payload["native"]):
         raise RecordedError(f"the response in event {response.sequence} cannot be replayed: {native}")
     return to_json(native)
-
-
-def _time(text: str) -> datetime:
-    return datetime.fromisoformat(text.replace("Z", "+00:00"))
 
 
 def _shortened(lines: list[str]) -> list[str]:
