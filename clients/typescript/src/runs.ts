@@ -48,8 +48,13 @@ export { listPrice, type Price, type Usage } from "./runs/prices.js";
 export type { Progress } from "./runs/progress.js";
 export { withProviderUsage } from "./runs/provider-usage.js";
 export { type AcquiredRun, Recorder, type RecorderOptions, type Source } from "./runs/recorder.js";
-export { Recording, type RerunInput, type RerunOptions } from "./runs/recording.js";
-export { Diverged, isRerun, RecordedError } from "./runs/rerun.js";
+export { type LiveRerunOptions, Recording, type RerunOptions } from "./runs/recording.js";
+export { Diverged, isRerun, RecordedError, type RerunInput } from "./runs/rerun.js";
+export { SpendingLimitReached } from "./runs/reruns/allowance.js";
+export type { Turn } from "./runs/reruns/baseline.js";
+export { type BatchOptions, type RerunTask, rerunAll, rerunEach } from "./runs/reruns/batch.js";
+export type { Ignored } from "./runs/reruns/ignore.js";
+export type { Action, Difference, RerunReport, RerunResult, RerunStatus, Transcript } from "./runs/reruns/report.js";
 export type { Ending } from "./runs/run.js";
 export {
   checkRunOptions,

@@ -2,7 +2,7 @@
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import { registerTelemetry, type Telemetry, type ToolSet } from "ai";
-import { type Ending, isInsideRun, refuseIfGuarded, type ScopeOptions } from "statehouse-client/runs";
+import { type Ending, isInsideRun, isRerun, refuseIfGuarded, type ScopeOptions } from "statehouse-client/runs";
 import { outsideModel, recordNested } from "./asides.js";
 import { followCallbacks, markCall, recordedCaller, type StartAside } from "./callers.js";
 import { Invocation } from "./invocation.js";
@@ -25,7 +25,7 @@ let isRegistered = false;
  */
 export const statehouseTelemetry: Telemetry = {
   onStart(event) {
-    if ("tools" in event && isInsideRun()) {
+    if ("tools" in event && (isInsideRun() || isRerun())) {
       remember(nestedTools, event.callId, event.tools);
     }
   },

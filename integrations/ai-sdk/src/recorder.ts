@@ -12,6 +12,7 @@ import {
   checkRunOptions,
   currentSession,
   GuardError,
+  isRerun,
   Recorder,
   type RunOptions,
   type ServeOptions,
@@ -71,7 +72,10 @@ export class StatehouseRecorder extends Recorder {
     }
     followCalls();
     followClassOf(model);
-    for (const [name, tool] of Object.entries(tools).filter(([one]) => this.guards.has(one))) {
+    // A rerun's recording may guard any of the tools.
+    for (const [name, tool] of Object.entries(tools).filter(
+      ([one, { execute }]) => this.guards.has(one) || (execute && isRerun()),
+    )) {
       protect(name, tool);
     }
     const approve = (name: string): Approve => {

@@ -123,6 +123,14 @@ function testRelease(binding, runs) {
 
     assert.deepEqual([shop.payments, shop.calls], [open().payments, []]);
     await assert.rejects(rerun(saved, "refund-finished", { instructions: "Be rude." }), /Be rude/);
+
+    const changed = ({ id, turns }) => build(shop, { instructions: "Be brief.", inMemory: true }).say(id, turns[0].text);
+    for (const recording of [saved, stored]) {
+      assert.equal(await recording.rerun(changed, { ignore: ["instructions"] }), "Done: sent 5");
+      const { status, now } = await recording.rerun(changed, { model: "live", live: ["refund", "credit"] });
+      assert.deepEqual([status, now.answers], ["same", ["Done: sent 5"]]);
+    }
+    assert.deepEqual([shop.payments, shop.calls], [open().payments, Array(6).fill("model")]);
   });
 }
 

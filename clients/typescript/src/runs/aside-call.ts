@@ -31,7 +31,7 @@ export class AsideCall extends ModelStep {
   async begin(): Promise<Json | undefined> {
     const { journal, rerun } = this;
     if (rerun !== undefined) {
-      return rerun.aside(this.lane, this.whole);
+      return this.live ? this.live.begin() : rerun.aside(this.lane, this.whole);
     }
     const recorded = this.began === 0 ? await this.reuse() : undefined;
     if (recorded !== undefined) {
@@ -53,7 +53,7 @@ export class AsideCall extends ModelStep {
    */
   async prepare(): Promise<Json | undefined> {
     if (this.rerun !== undefined) {
-      return this.rerun.aside(this.lane, this.whole, true);
+      return this.live ? this.live.begin() : this.rerun.aside(this.lane, this.whole, true);
     }
     const recorded = await this.reuse();
     if (recorded !== undefined) {
@@ -70,7 +70,9 @@ export class AsideCall extends ModelStep {
   }
 
   async finish(reply: ModelReply): Promise<undefined> {
-    if (this.settle()) {
+    if (this.live !== undefined) {
+      await this.live.finish(reply);
+    } else if (this.settle()) {
       const write = await this.response(reply, {});
       await this.journal.locked(() => this.journal.append(write)).finally(() => this.close());
     }

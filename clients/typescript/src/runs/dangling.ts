@@ -6,6 +6,7 @@ import type { Log } from "./log.js";
 import { maskMessage } from "./masker.js";
 import { type Message, type Part, type ToolResult, toolMessage } from "./messages.js";
 import { currentRerun } from "./rerun.js";
+import { LiveRerun } from "./reruns/live.js";
 import type { Settings } from "./settings.js";
 
 const WAITED =
@@ -43,6 +44,9 @@ export async function danglingCalls(
   const log = rerun?.log ?? journal.log;
   return open.flatMap(({ index, call }) => {
     const [id, name] = [String(call.id), String(call.name)];
+    if (rerun instanceof LiveRerun) {
+      return { index, id, name, result: outcomeOfMatch(log, rerun.matches.get(id)) };
+    }
     const named = digest([id, name, settings.masked(call.arguments)]);
     // Some providers reuse call ids, and a new mask changes a call's digest.
     const later = messages.slice(index + 1).filter((message) => callsOf(message).some((other) => isSame(other, call)));
@@ -71,6 +75,13 @@ function unanswered(messages: readonly Message[]): { index: number; call: Part }
 
 function callsOf({ parts }: Message): Part[] {
   return parts.filter(({ type }) => type === "tool_call");
+}
+
+/** Returns what became of the recorded call that a live rerun's call has matched. */
+function outcomeOfMatch(log: Log, called: RunEvent | undefined): ToolResult {
+  const id = called?.payload.call_id ?? "";
+  const plan = log.plannersOf(id).findLast(({ sequence = 0 }) => sequence < (called?.sequence ?? 0));
+  return plan ? { ...outcome(log, plan, id), native: undefined } : { content: NOT_STARTED, status: "error" };
 }
 
 /** Claims that the tool did not run only if the log shows that. */

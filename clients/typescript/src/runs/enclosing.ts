@@ -2,6 +2,7 @@
 
 import { enclosingTools } from "./frames.js";
 import { type Guard, GuardError } from "./guard.js";
+import { currentRerun } from "./rerun.js";
 import { enclosingRuns } from "./scope.js";
 import type { Settings } from "./settings.js";
 
@@ -63,5 +64,14 @@ function findGuard(name: string): EnclosingGuard | undefined {
       return { guard, settings, sessionId };
     }
   }
-  return undefined;
+  // A rerun also withholds the tools that only its recording guards.
+  const [rerun, [nearest]] = [currentRerun.getStore(), recorders];
+  if (!rerun?.guarded.has(name)) {
+    return undefined;
+  }
+  return nearest
+    ? { guard: {}, settings: nearest.settings, sessionId: nearest.sessionId }
+    : rerun.abort(
+        new GuardError(`${name} is guarded, and this agent would run it during a rerun; give the agent its recorder`),
+      );
 }

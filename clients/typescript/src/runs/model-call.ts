@@ -29,7 +29,7 @@ export class ModelCall extends ModelStep {
   /** Records the request. Returns the native form of a recorded response, or undefined if the model must be called. */
   async begin(): Promise<Json | undefined> {
     if (this.rerun !== undefined) {
-      return this.rerun.model(this.lane, this.whole);
+      return this.live ? this.live.begin() : this.rerun.model(this.lane, this.whole);
     }
     this.leave = this.owner.hold();
     let recorded: RunEvent | undefined;
@@ -55,6 +55,7 @@ export class ModelCall extends ModelStep {
   /** Records the response. Returns undefined, or the native form of another worker's response to use instead. */
   async finish(reply: ModelReply): Promise<Json | undefined> {
     if (!this.settle()) {
+      await this.live?.finish(reply);
       return undefined;
     }
     try {

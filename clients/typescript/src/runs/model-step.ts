@@ -14,6 +14,8 @@ import { hasPlaceholder, orPlaceholder } from "./placeholders.js";
 import type { Asked } from "./replay.js";
 import { requestEvents } from "./request-events.js";
 import { currentRerun } from "./rerun.js";
+import { LiveRerun } from "./reruns/live.js";
+import { LiveCall } from "./reruns/live-call.js";
 import type { Run } from "./run.js";
 import type { Settings } from "./settings.js";
 import { activeTraceId } from "./trace.js";
@@ -25,6 +27,7 @@ export abstract class ModelStep {
   protected readonly enclosing = enclosingTools();
   protected readonly asked: Asked;
   protected readonly traceId = activeTraceId();
+  protected readonly live: LiveCall | undefined;
   protected key = "";
   protected began = 0;
   private readonly setup: Setup;
@@ -41,6 +44,10 @@ export abstract class ModelStep {
   ) {
     this.journal = settings.journals.get(owner.sessionId);
     this.model = request.model;
+    this.rerun?.join(settings);
+    if (this.rerun instanceof LiveRerun) {
+      this.live = new LiveCall(this.rerun, settings, request, lane.parent === undefined ? owner : undefined);
+    }
     this.setup = maskFields(settings.masked, {
       model: request.model,
       system_instructions: request.instructions ?? null,
@@ -85,14 +92,18 @@ export abstract class ModelStep {
 
   /** Records that the call failed. Without a bill, it is charged as reserved unless the error shows that it was free. */
   async fail(error: unknown, bill?: Bill): Promise<void> {
-    if (this.settle()) {
+    if (this.live !== undefined) {
+      await this.live.fail(error, bill);
+    } else if (this.settle()) {
       await this.recordFailure(error, bill).finally(() => this.close({ error }));
     }
   }
 
   /** Charges a provider call like `fail`, and reserves for the retry or fallback that follows it. Throws `QuotaExceeded`. */
   async retry(error: unknown, bill?: Bill, model = this.model): Promise<void> {
-    if (!this.isSettled && this.rerun === undefined) {
+    if (this.live !== undefined) {
+      await this.live.retry(error, bill, model);
+    } else if (!this.isSettled && this.rerun === undefined) {
       await this.recordFailure(error, bill);
       this.model = model;
       const { ownership } = this.owner;

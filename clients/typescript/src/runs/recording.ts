@@ -2,18 +2,26 @@
 
 import { readFile, writeFile } from "node:fs/promises";
 import type { Statehouse } from "../client.js";
+import type { RunPage } from "../contract.js";
 import { Compacted, NotFound } from "../errors.js";
 import { decode, encode } from "../json.js";
 import { MAIN } from "../placing.js";
+import type { RunFilter } from "../review.js";
+import type { Money } from "../sessions.js";
 import type { Entry } from "../values.js";
 import { type ListedRead, runPayload } from "./events.js";
 import type { RecordedValue } from "./forks.js";
 import { masker } from "./masker.js";
 import { type Mask, maskSecrets } from "./masking.js";
-import type { Message } from "./messages.js";
-import { type RecordedEvent, Rerun } from "./rerun.js";
+import { type RecordedEvent, Rerun, type RerunInput, type RerunMode } from "./rerun.js";
+import { Allowance } from "./reruns/allowance.js";
+import { Ignore, type Ignored } from "./reruns/ignore.js";
+import { LiveRerun } from "./reruns/live.js";
+import { addUsd, type RerunResult } from "./reruns/report.js";
+import { type RunInfo, type RunOptions, runInfo } from "./run-info.js";
 
 const FORMAT = "statehouse-recording";
+const FOUND_MAX = 10_000;
 
 /** Options of `Recording.rerun`. */
 export interface RerunOptions {
@@ -24,14 +32,17 @@ export interface RerunOptions {
    * go to a temporary timeline.
    */
   state?: "recorded" | "current" | undefined;
+  /** By default, the model's responses are replayed. */
+  model?: "recorded" | undefined;
+  /** The parts that are not compared. */
+  ignore?: readonly Ignored[] | undefined;
+  /** The amount in USD after which a live rerun throws `SpendingLimitReached`. */
+  maxCost?: Money | undefined;
 }
 
-/** The user's side of a recording. */
-export interface RerunInput {
-  /** The user's messages to the outermost agent, with all their parts. */
-  readonly messages: readonly Message[];
-  /** The text of each of `messages`. */
-  readonly inputs: readonly string[];
+/** Options of a rerun that calls the agent's real model. */
+export interface LiveRerunOptions extends Omit<RerunOptions, "model"> {
+  model: "live";
 }
 
 /** The events of a session, and the values that each event's step read, indexed by the event's key. */
@@ -41,7 +52,39 @@ export class Recording {
     readonly events: readonly RecordedEvent[],
     readonly state: Readonly<Record<string, readonly RecordedValue[]>>,
     private readonly isFromFile: boolean,
+    /** The labels and the context of each run, by its id. */
+    readonly runs: Readonly<Record<string, RunOptions>> = {},
+    readonly costUsd?: number,
   ) {}
+
+  /**
+   * Fetches each conversation that has a run matching the filters of `db.runs.find`. `limit` counts conversations. Without
+   * it, more than 10,000 matches are an error.
+   */
+  static async find(db: Statehouse, o: RunFilter & { mask?: Mask | undefined } = {}): Promise<Recording[]> {
+    const { limit, mask, ...filter } = o;
+    if (limit !== undefined && !(Number.isInteger(limit) && limit > 0)) {
+      throw new TypeError(`limit is ${limit}; it must be a positive integer`);
+    }
+    const sessions = new Set<string>();
+    for await (const { sessionId } of db.runs.find(filter)) {
+      if (sessions.add(sessionId).size === limit) {
+        break;
+      }
+      if (limit === undefined && sessions.size > FOUND_MAX) {
+        throw new RangeError(`more than ${FOUND_MAX} conversations match; narrow the filters, or pass limit`);
+      }
+    }
+    const found: Recording[] = [];
+    for (const sessionId of sessions) {
+      await Recording.fetch(db, sessionId, { mask }).then(
+        (recording) => found.push(recording),
+        // The session may have been removed since the search.
+        (error: unknown) => error instanceof NotFound || Promise.reject(error),
+      );
+    }
+    return found;
+  }
 
   /**
    * Fetches the recording of a session. `mask` is applied to the values that the steps read. Values that retention has
@@ -49,7 +92,8 @@ export class Recording {
    */
   static async fetch(db: Statehouse, sessionId: string, o: { mask?: Mask | undefined } = {}): Promise<Recording> {
     const mask = masker(o.mask ?? maskSecrets);
-    const events = await runEvents(db, sessionId);
+    const costs: number[] = [];
+    const events = await runEvents(db, sessionId, costs);
     const state: Record<string, RecordedValue[]> = {};
     for (const { payload } of events) {
       const step = payload.key.replace(/\/reads\/\d+$/, "");
@@ -61,24 +105,31 @@ export class Recording {
         }
       }
     }
-    return new Recording(sessionId, events, state, false);
+    const runs = events.some(({ payload }) => payload.run) ? await runsOf(db, sessionId) : {};
+    return new Recording(sessionId, events, state, false, runs, costs.reduce(addUsd, 0) || undefined);
   }
 
   /** Reads a file that `save` or the dashboard wrote. */
   static async load(path: string | URL): Promise<Recording> {
     const text = (await readFile(path, "utf8")).replace(/^\uFEFF/, "");
     const file = decode(text) as
-      | (Pick<Recording, "events" | "state"> & { format: string; v: number; session_id: string })
+      | (Pick<Recording, "events" | "state" | "runs"> & {
+          cost_usd?: number | null;
+          format: string;
+          v: number;
+          session_id: string;
+        })
       | null;
     if (file?.format !== FORMAT || file.v !== 1) {
       throw new TypeError(`${path} is not a Statehouse recording of version 1`);
     }
-    return new Recording(file.session_id, file.events, file.state, true);
+    return new Recording(file.session_id, file.events, file.state, true, file.runs, file.cost_usd ?? undefined);
   }
 
   /** Writes the recording as JSON, one event per line. The file contains the conversation and the values read. */
   async save(path: string | URL): Promise<void> {
-    const head = encode({ format: FORMAT, v: 1, session_id: this.sessionId, state: this.state }, "the recording").text;
+    const { sessionId, state, runs, costUsd } = this;
+    const head = encode({ format: FORMAT, v: 1, session_id: sessionId, state, runs, cost_usd: costUsd }, "the recording").text;
     const events = this.events.map((event) => encode(event, "the event").text);
     await writeFile(path, `${head.slice(0, -1)},"events":[\n${events.join(",\n")}\n]}\n`);
   }
@@ -88,25 +139,55 @@ export class Recording {
    *
    * Throws `Diverged` at the first difference, or if the task stops early. A rerun that reads no state needs no server.
    */
-  async rerun<T>(task: (input: RerunInput) => PromiseLike<T> | T, o: RerunOptions = {}): Promise<T> {
-    const { live = [], state = "recorded" } = o;
-    if (!Array.isArray(live) || !["recorded", "current"].includes(state)) {
-      throw new TypeError("live must be a list of tool names, and state 'recorded' or 'current'");
+  rerun<T>(task: (input: RerunInput) => PromiseLike<T> | T, o?: RerunOptions): Promise<T>;
+  /** Runs `task` with the real model, and returns the differences. Guarded tools never run. Errors are thrown. */
+  rerun(task: (input: RerunInput) => unknown, o: LiveRerunOptions): Promise<RerunResult>;
+  async rerun(task: (input: RerunInput) => unknown, o: RerunOptions | LiveRerunOptions = {}): Promise<unknown> {
+    const { result, value, thrown } = await this.prepare(rerunMode(o)).run(task);
+    if (result.error !== undefined || (thrown && o.model !== "live")) {
+      throw result.error ?? thrown?.error;
     }
-    const scope = { live: new Set(live), isCurrent: state === "current", seeds: this.isFromFile ? this.state : undefined };
-    const rerun = new Rerun(this.sessionId, this.events, scope);
-    const { messages } = rerun;
-    const inputs = messages.map(({ parts }) => parts.map((part) => (part.type === "text" ? part.content : "")).join(""));
-    return rerun.run(() => task({ messages, inputs }));
+    return o.model === "live" ? result : value;
+  }
+
+  /** @internal */
+  prepare(mode: RerunMode): Rerun {
+    const scope = { ...mode, seeds: this.isFromFile ? this.state : undefined, runs: this.runs, costUsd: this.costUsd };
+    return new (mode.isLive ? LiveRerun : Rerun)(this.sessionId, this.events, scope);
   }
 }
 
-/** Returns the events that runs have recorded in a session. */
-export async function runEvents(db: Statehouse, sessionId: string): Promise<RecordedEvent[]> {
+/** Validates the options of a rerun. */
+export function rerunMode(o: Omit<RerunOptions, "model"> & { model?: string | undefined }): RerunMode {
+  const { model = "recorded", live = [], state = "recorded" } = o;
+  if (!Array.isArray(live) || !["recorded", "current"].includes(state)) {
+    throw new TypeError("live must be a list of tool names, and state 'recorded' or 'current'");
+  }
+  if (!["recorded", "live"].includes(model)) {
+    throw new TypeError(`model is '${model}'; it must be 'recorded' or 'live', which calls the agent's own model`);
+  }
+  const [ignore, allowance] = [new Ignore(o.ignore), new Allowance(o.maxCost)];
+  return { isLive: model === "live", live: new Set(live), isCurrent: state === "current", ignore, allowance };
+}
+
+async function runsOf(db: Statehouse, sessionId: string): Promise<Record<string, RunOptions>> {
+  const runs: RunInfo[] = [];
+  let after: string | undefined;
+  do {
+    const page: RunPage = await db.with({ role: "recorder" }).query("runs.list", { session_id: sessionId, after });
+    runs.push(...page.runs.map(runInfo));
+    after = page.next ?? undefined;
+  } while (after !== undefined);
+  return Object.fromEntries(runs.map(({ id, labels, context }) => [id, { labels, ...(context !== undefined && { context }) }]));
+}
+
+/** Returns the events that runs have recorded in a session, and adds their costs to `costs`. */
+export async function runEvents(db: Statehouse, sessionId: string, costs: number[] = []): Promise<RecordedEvent[]> {
   const events: RecordedEvent[] = [];
   for await (const event of db.with({ role: "recorder" }).sessions.events(sessionId)) {
     const payload = runPayload(event.payload);
-    if (payload !== undefined) {
+    if (payload !== undefined && event.type !== "score") {
+      costs.push(Number(event.costUsd ?? 0));
       events.push({ sequence: event.sequence, type: event.type, time: event.time.toISOString(), payload });
     }
   }

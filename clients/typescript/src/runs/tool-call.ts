@@ -13,6 +13,7 @@ import type { Masker } from "./masker.js";
 import type { ToolResult } from "./messages.js";
 import { orPlaceholder } from "./placeholders.js";
 import { currentRerun, type Rerun, recordedError } from "./rerun.js";
+import { LiveRerun } from "./reruns/live.js";
 import { enclosingRuns, isSameStore } from "./scope.js";
 import { currentLane, type Settings } from "./settings.js";
 import { ToolEvents } from "./tool-events.js";
@@ -36,6 +37,7 @@ export class ToolCall {
   ) {
     const lane = currentLane(settings, request.branch);
     this.events = new ToolEvents(settings, settings.journals.get(sessionId), runOfStep(settings, sessionId), lane, request);
+    this.rerun?.join(settings);
     this.masked = settings.masked;
     this.shown = settings.masked(request.arguments);
     this.digest = digest([request.id, request.name, this.shown]);
@@ -95,7 +97,7 @@ export class ToolCall {
       const opened = this.guard && (await this.open());
       return { pause: opened instanceof GuardedCall ? await opened.pendingApproval() : undefined };
     };
-    const verdict = this.rerun ? this.rerun.tool(this.digest, this.planned(), true).recorded : await this.step(check);
+    const verdict = this.rerun ? this.rerun.tool(this.digest, this.planned(), true, true).recorded : await this.step(check);
     return verdict && "pause" in verdict && verdict.pause?.kind === "approval" ? verdict.pause : undefined;
   }
 
@@ -127,7 +129,12 @@ export class ToolCall {
     if (recorded !== undefined) {
       return recorded;
     }
-    const output = await this.events.inside(execute);
+    const output = await this.events.inside(execute).catch((error: unknown) => {
+      if (rerun instanceof LiveRerun) {
+        rerun.compare(key, this.request.name, null);
+      }
+      throw error;
+    });
     rerun.compare(key, this.request.name, this.settings.masked(describe(output).content));
     return { output };
   }
@@ -250,6 +257,9 @@ export function nestedToolCall(
 }
 
 function inheritedGuard(settings: Settings, name: string): Guard | undefined {
+  if (currentRerun.getStore()?.guarded.has(name)) {
+    return {};
+  }
   const found = enclosingGuard(name, {});
   if (found !== undefined && !isSameStore(found.settings, settings)) {
     throw violation(`an enclosing agent guards ${name} in another namespace; give ${settings.journals.agent} a guard for it`);

@@ -1,0 +1,71 @@
+/** A model call of a live rerun. It reaches the provider, and neither the session nor the budgets. */
+
+import type { JsonText } from "../../json.js";
+import { chargeOf } from "../charges.js";
+import { digest, toJson } from "../digest.js";
+import { mayBeBilled } from "../failures.js";
+import { maskMessage } from "../masker.js";
+import { type Bill, endsInUserMessage, type ModelReply, type ModelRequest } from "../messages.js";
+import type { Settings } from "../settings.js";
+import type { LiveRerun } from "./live.js";
+
+/** Reports to the rerun what a `ModelStep` would record. */
+export class LiveCall {
+  /** A retry or a fallback sends the same messages. */
+  private readonly id: string;
+  private model: string;
+  private state: "new" | "begun" | "ended" = "new";
+
+  /** `invocation` is given for a request of the outermost agent. */
+  constructor(
+    private readonly rerun: LiveRerun,
+    private readonly settings: Settings,
+    private readonly request: ModelRequest,
+    private readonly invocation: object | undefined,
+  ) {
+    this.id = digest(toJson(request.messages));
+    this.model = request.model;
+  }
+
+  begin(): undefined {
+    if (this.state === "new") {
+      this.rerun.permit();
+      this.state = "begun";
+      if (this.invocation !== undefined) {
+        this.rerun.ask(this.id, endsInUserMessage(this.request) ? this.invocation : undefined);
+      }
+    }
+  }
+
+  async finish(reply: ModelReply): Promise<void> {
+    if (this.state === "begun") {
+      this.state = "ended";
+      this.rerun.respond(this.id, maskMessage(this.settings.masked, reply.message), this.invocation !== undefined);
+      await this.charge(reply, true);
+    }
+  }
+
+  async fail(error: unknown, bill: Bill = { state: mayBeBilled(error) ? "partial" : "unsent" }): Promise<void> {
+    if (this.state === "begun") {
+      this.state = "ended";
+      this.rerun.fail(this.id, error);
+      await this.charge(bill, false);
+    }
+  }
+
+  async retry(error: unknown, bill: Bill | undefined, model: string): Promise<void> {
+    if (this.state === "begun") {
+      await this.fail(error, bill);
+      this.rerun.permit();
+      [this.state, this.model] = ["begun", model];
+    }
+  }
+
+  private async charge(bill: Bill, isAnswered: boolean): Promise<void> {
+    const { metadata, spent } = await chargeOf({ ...this.settings, reserve: undefined }, this.model, bill);
+    const money = spent?.money as JsonText | undefined;
+    if (spent !== undefined) {
+      this.rerun.charge(String(metadata.model), money && Number(money.text), isAnswered);
+    }
+  }
+}
