@@ -1,5 +1,6 @@
 """Live reruns of LangChain agents."""
 
+import asyncio
 import re
 
 import pytest
@@ -10,11 +11,11 @@ from langgraph.checkpoint.memory import InMemorySaver
 from nodes import ROOT
 from released_agent import BINDING, Support
 from released_shop import Shop
-from rerun_contract import MODEL, NEW, LiveReruns
+from rerun_contract import MODEL, NEW, OLD, LiveReruns, sending
 
-from langgraph_checkpoint_statehouse import StatehouseSaver
+from langgraph_checkpoint_statehouse import StatehouseSaver, StatehouseStore
 from langgraph_checkpoint_statehouse.middleware import StatehouseMiddleware
-from statehouse.runs import Recording
+from statehouse.runs import Recording, arerun_all
 from statehouse.testing.reruns import rerun_each
 
 
@@ -53,6 +54,30 @@ class TestLiveReruns(LiveReruns):
     @pytest.mark.long
     def test_report_names_three_of_two_hundred(self, world):
         self.check_changed_decisions(world, 200)
+
+    def test_store_shows_each_case_its_own_past(self, world):
+        store, world.recorded = StatehouseStore(world.db, namespace=world.db.options.namespace), {"a": ["recall A"]}
+
+        async def recall(order: str):
+            """Counts visits."""
+            visits = 1 + sum(one.value["visits"] for one in await store.asearch(("users",)))
+            await store.aput(("users",), order, {"visits": visits})
+            return str(visits)
+
+        tools = world.tools()
+        world.tools = lambda: [*tools, recall]
+        ask = build(world, OLD, world.options())
+
+        async def compare():
+            for session in "xyz":
+                await ask(session, "a", {})
+            before, recordings = world.main(), Recording.find(world.db)
+            for state, visits in (("recorded", "321"), ("current", "444")):
+                report = await arerun_all(recordings, sending(ask), model="live", live=["recall"], state=state)
+                assert [one.now.answers for one in report.results] == [[f"Old: {one}"] for one in visits]
+            assert world.main() == before
+
+        asyncio.run(compare())
 
     def test_guide(self, world, capsys, tmp_path, monkeypatch):
         monkeypatch.chdir(tmp_path)
