@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.statehouse.client.AgentClient;
 import io.statehouse.client.Commit;
+import io.statehouse.client.ErasureTarget;
 import io.statehouse.client.Json;
 import io.statehouse.client.StateKey;
 import io.statehouse.node.config.Setting;
@@ -163,5 +164,11 @@ class DashboardTurnsCase extends BrowserCase {
         assertThat(browser.text()).doesNotContain("other commit");
         browser.click(".writer a", HOSTILE);
         browser.await("Why: Tool remember");
+
+        try (var client = connect()) {
+            client.erasures().erase("request", ErasureTarget.session(HOSTILE));
+        }
+        open("influence?ns=memories&agent=store&key=taste");
+        browser.await("No recorded tool call is known to have written this version");
     }
 }
