@@ -117,7 +117,8 @@ public final class ErasureClient {
      * @return the receipt
      */
     public Erasure erase(String reason, List<ErasureTarget> targets, boolean names) {
-        return eraseInParts(reason, targets, names).getLast();
+        List<Erasure> receipts = eraseInParts(reason, targets, names);
+        return receipts.get(receipts.size() - 1);
     }
 
     private List<Erasure> eraseInParts(String reason, List<ErasureTarget> targets, boolean names) {

@@ -128,7 +128,7 @@ final class LabelEraser implements LabelErasure.Listener {
                     .remark(
                             "A framework's checkpoints and messages stay; pass these ids to the adapter's forget method.");
         }
-        session.output().line(ReceiptText.disks(receipts.getLast()));
+        session.output().line(ReceiptText.disks(receipts.get(receipts.size() - 1)));
     }
 
     private void show(LabelErasure.Session one) {
