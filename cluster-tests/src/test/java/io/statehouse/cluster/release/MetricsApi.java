@@ -59,7 +59,7 @@ final class MetricsApi {
             try (var replay = client.replay(ReplayQuery.allNamespaces().to(last))) {
                 replay.stream().forEach(event -> {});
             }
-            Await.until("the quota is exported", TIMEOUT, () -> scrape(node).contains("namespace=\"default\""));
+            Await.until("the usage is counted", TIMEOUT, () -> scrape(node).contains("statehouse_namespace_bytes{"));
             return scrape(node);
         } finally {
             Shell.delete(data);
