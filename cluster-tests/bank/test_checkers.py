@@ -228,7 +228,7 @@ def reported_history() -> Logs:
         ("exported", {"cost_usd": "0"}, "not on the bill"),
         ("account", {"money": "0.023"}, "do not add up"),
         ("unsettled", {"calls": 0, "money": "0"}, "1 reservations are open"),
-        ("unsettled", {"calls": 2, "money": "0.024"}, "exceed the charges"),
+        ("unsettled", {"calls": 2, "money": "0.024"}, "by -0.012"),
     ],
 )
 def test_report_that_differs_is_a_violation(type: str, change: dict[str, Any], violation: str) -> None:
@@ -238,9 +238,8 @@ def test_report_that_differs_is_a_violation(type: str, change: dict[str, Any], v
     assert violation in judge(logs).violations["totals_match_the_bill"][0]
 
 
-def test_charged_call_without_an_event_is_counted_but_is_no_violation() -> None:
+def test_charged_call_without_an_event_is_a_violation() -> None:
     logs = reported_history()
-    assert judge(logs).counts["seeds with a charge in no total"] == 0
     last(logs, "store", "account").update(money="0.02011", reservations=0)
     last(logs, "store", "unsettled").update(calls=0, money="0")
-    assert (violated(logs), judge(logs).counts["seeds with a charge in no total"]) == (set(), 1)
+    assert violated(logs) == {"totals_match_the_bill"}

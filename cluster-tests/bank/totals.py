@@ -9,6 +9,7 @@ from .logs import Logs, Record
 from .terms import RESERVE, price_of
 
 SOURCES = ("the overview", "statehousectl", "DuckDB")
+_CALL_ENDS = ("llm_response", "llm_duplicate", "tool_result", "error")
 
 
 def totals_match_the_bill(logs: Logs) -> Iterator[str]:
@@ -25,12 +26,12 @@ def totals_match_the_bill(logs: Logs) -> Iterator[str]:
         still_open = sum(account["reservations"] for account in accounts)
         if unsettled["calls"] < still_open or reserved != RESERVE * unsettled["calls"]:
             yield f"{unsettled['calls']} calls for {reserved} USD are unsettled, and {still_open} reservations are open"
-        elif not sessions_without_budget(logs) and (rest := unreported_usd(logs)) < 0:
-            yield f"the totals and the unsettled calls exceed the charges by {-rest} USD"
+        elif not sessions_without_budget(logs) and (rest := _unreported_usd(logs)):
+            yield f"the charges differ from the totals and the unsettled calls by {rest} USD"
 
 
-def unreported_usd(logs: Logs) -> Decimal:
-    """Returns the charges that are neither in the totals nor unsettled: the losers of races between two workers."""
+def _unreported_usd(logs: Logs) -> Decimal:
+    """Returns the charges that are neither in the totals nor unsettled."""
 
     def total(type: str, member: str) -> Decimal:
         return sum((Decimal(record[member]) for record in logs.store.of(type)), Decimal())
@@ -50,9 +51,14 @@ def _unequal_sums(logs: Logs) -> Iterator[str]:
 
 def _miscounted_events(logs: Logs) -> Iterator[str]:
     rows = Counter((row["session_id"], row["sequence"]) for row in logs.store.of("exported"))
+    duplicated = set()
     for event in logs.store.of("event"):
-        count = rows[event["session"], event["sequence"]]
-        if count != (event["event"] in ("llm_response", "tool_result", "error")):
+        count, key = rows[event["session"], event["sequence"]], event["payload"].get("key", "")
+        if event["event"] == "llm_duplicate":
+            duplicated.add((event["session"], key.partition("/duplicate/")[0]))
+        # The copy of a duplicate is not exported. The sums show whether it really is one.
+        is_copy = count == 0 and (event["session"], key.partition("/response/")[0]) in duplicated
+        if count != (event["event"] in _CALL_ENDS) and not is_copy:
             yield f"{event['session']}: event {event['sequence']} ({event['event']}) is exported {count} times"
 
 
@@ -81,4 +87,4 @@ def _differences_from_the_bill(logs: Logs) -> Iterator[str]:
 def _is_priced(row: Record) -> bool:
     """A failed call may be free, or be estimated at its reservation."""
     unpriced = RESERVE if row["cost_basis"] == "estimated" else 0
-    return bool(row["kind"] == "model" and (row["status"] != "error" or Decimal(row["cost_usd"]) != unpriced))
+    return bool(row["kind"] == "model" and (row["status"] == "ok" or Decimal(row["cost_usd"]) != unpriced))

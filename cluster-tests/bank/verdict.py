@@ -8,7 +8,6 @@ from typing import Literal
 from .checkers import CHECKERS
 from .logs import Logs
 from .terms import GUARDED_TOOLS, KEYED_TOOLS
-from .totals import unreported_usd
 
 _END_STATE_CHECKERS = ("approvals_end_visibly", "runs_end")
 """These would mistake the unfinished conversations of an abandoned seed for violations."""
@@ -94,7 +93,7 @@ def _count(logs: Logs) -> Counter[str]:
             + sum(event.get("labels", {}).get("cost_basis") == "estimated" for event in events),
             "exported calls": len(logs.store.of("exported")),
             "unsettled calls": sum(unsettled["calls"] for unsettled in logs.store.of("unsettled")),
-            "seeds with a charge in no total": int(unreported_usd(logs) > 0),
+            "duplicate model calls": sum(event["event"] == "llm_duplicate" for event in events),
             "budget refusals": sum(end["status"] == "refused" and "budget" in end["text"] for end in driver.of("end")),
             "worker faults": len(driver.of("fault")),
             "leader kills": len(driver.of("leader_kill")),

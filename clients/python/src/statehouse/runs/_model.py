@@ -339,16 +339,17 @@ class ModelCall:
             is_resent = self._run.mode == "new" and ends_with_user(messages)
             if left := self._run.path.left(journal.log, self._track, self._names, messages, is_resent):
                 own.payload["replaces"] = left
-            is_taken = key in journal.log.events
-            journal.append(replace(write, events=()) if is_taken else write)
             stored = journal.log.events.get(key)
+            if stored is None or stored.payload == own.payload:
+                journal.append(write)
+                stored, write = journal.log.events.get(key), Write(())
             if stored is None or stored.payload == own.payload:
                 return own, True
             # An overtaken worker's response was recorded first. Both cost money, but only one plan may be carried out.
             is_usable = bool(stored.call_digests) and not stored.payload["masked"] and key not in journal.log.late
             fields |= {"duplicate": True} if is_usable else {"replaces": [*left, key]}
             second = self._event("llm_response", f"{key}/{new_id()}", fields, own.metadata)
-            journal.append(Write([second]))
+            journal.append(replace(write, events=[second]))
             return (stored, False) if is_usable else (second, True)
 
     def _response(self, reply: ModelReply) -> Write:

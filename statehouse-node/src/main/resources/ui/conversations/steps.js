@@ -173,6 +173,8 @@ function describe({ type, payload, metadata }) {
             };
         case "error":
             return { role: "error", parts: partsOf(payload?.error ?? payload), ...usageOf(metadata) };
+        case "llm_duplicate":
+            return { role: "event", name: "duplicate model call", parts: partsOf("Another worker made the same model call. The totals count both.") };
         case "gap":
             return { role: "error", parts: partsOf(`The recording has a gap here: ${Number.isInteger(payload?.dropped) ? payload.dropped : "some"} events were not stored.`) };
         default:

@@ -120,10 +120,10 @@ final class Counting {
             }
         }
         for (int offset = 0; offset < events.size(); offset++) {
-            DocumentBuilder event = events.get(offset).toDoc();
-            JsonBytes large = events.get(offset).large();
-            if (large != null) {
-                event.with("payload", LargePayloads.leadingMembers(change.call(), keys, large));
+            NewEvent content = events.get(offset);
+            DocumentBuilder event = content.withReadablePayload(change);
+            if (DuplicateCalls.isCounted(change, event.object("payload").text("key"), content)) {
+                continue;
             }
             WriterIndex.keysOf(review, event)
                     .forEach(key -> writers.put(key, WriterIndex.entry(change.sessionId(), event)));

@@ -35,11 +35,12 @@ final class LargePayloads {
     /** The field of a stored event that names the key of its payload. */
     static final String KEY = "payload_key";
 
-    private static final int LEADING_BYTES = 2_048;
+    private static final int LEADING_BYTES_MAX = 8 << 10;
+    private static final String STRING = "\"(?:[^\"\\\\]++|\\\\.)*+\"";
 
     /** Matches the start of an object, up to its first member that is nested or incomplete. */
     private static final Pattern LEADING_MEMBERS =
-            Pattern.compile("\\s*\\{(?:\\s*\"\\w+\"\\s*:\\s*(?:\"(?:[^\"\\\\]++|\\\\.)*+\"|\\w+)\\s*,)++");
+            Pattern.compile("\\s*\\{(?:\\s*" + STRING + "\\s*:\\s*(?:" + STRING + "|[\\w.+-]++)\\s*,)++");
 
     private LargePayloads() {}
 
@@ -87,7 +88,7 @@ final class LargePayloads {
     /** Returns the first members of an uploaded payload, where clients write the key, the agent and the run. */
     static DocumentBuilder leadingMembers(MethodCall call, EventKeys keys, JsonBytes payload) {
         try {
-            String start = new String(call.start(keys.events(), payload, LEADING_BYTES), StandardCharsets.UTF_8);
+            String start = new String(call.start(keys.events(), payload, LEADING_BYTES_MAX), StandardCharsets.UTF_8);
             Matcher members = LEADING_MEMBERS.matcher(start);
             String object = members.lookingAt() ? start.substring(0, members.end() - 1) + "}" : "{}";
             return DocumentBuilder.parse(JsonBytes.ofTrusted(object.getBytes(StandardCharsets.UTF_8)));

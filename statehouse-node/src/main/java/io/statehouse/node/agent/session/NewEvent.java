@@ -3,6 +3,7 @@ package io.statehouse.node.agent.session;
 import io.statehouse.node.agent.method.ContractCodec;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Params;
+import io.statehouse.node.agent.totals.CountedCall;
 import io.statehouse.proto.agent.EventContract.EventContent;
 import io.statehouse.proto.agent.EventContract.EventInfo;
 import io.statehouse.proto.agent.EventContract.TotalsBy;
@@ -32,7 +33,7 @@ record NewEvent(String type, JsonNode payload, @Nullable JsonBytes large, Docume
     static final String UNPRICED_CALLS = "unpriced_calls";
 
     /** Types whose tokens and cost are counted. */
-    private static final List<String> LLM = List.of("llm_request", "llm_response");
+    private static final List<String> LLM = List.of("llm_request", "llm_response", CountedCall.DUPLICATE);
 
     static NewEvent of(EventContent content, int featureLevel) {
         Map<String, RawJson> given = content.metadata();
@@ -49,6 +50,17 @@ record NewEvent(String type, JsonNode payload, @Nullable JsonBytes large, Docume
                 .with("payload", payload)
                 .with("metadata", metadata);
         return large == null ? stored : stored.with(LargePayloads.KEY, LargePayloads.keyName(large));
+    }
+
+    /** Like {@link #toDoc}, with the leading members of a large payload in its place. */
+    DocumentBuilder withReadablePayload(SessionChange change) {
+        return large == null
+                ? toDoc()
+                : toDoc().with("payload", LargePayloads.leadingMembers(change.call(), change.keys(), large));
+    }
+
+    NewEvent withoutMetadata() {
+        return new NewEvent(type, payload, large, DocumentBuilder.empty());
     }
 
     /**

@@ -239,6 +239,7 @@ public final class Recording {
         Set<RecordedRead> reads = new LinkedHashSet<>();
         orEmpty(recorded.request.reads()).forEach(read -> reads.add(read(read)));
         Map<Key, NewEvent> missing = new LinkedHashMap<>();
+        Set<Key> copies = new HashSet<>();
         proposed = new ArrayList<>();
         for (int index = 0; index < recorded.events.size(); index++) {
             Event event = recorded.events.get(index);
@@ -246,6 +247,11 @@ public final class Recording {
                 proposed.add(index);
                 missing.put(event.marker, event.content);
                 addCauses(view, keys, event.request, reads);
+                if (DuplicateCalls.isCounted(change, event.request.key(), event.content)) {
+                    copies.add(event.marker);
+                }
+            } else {
+                DuplicateCalls.addIfDistinct(change, event.request.key(), event.content);
             }
         }
         added = new ArrayList<>();
@@ -257,7 +263,7 @@ public final class Recording {
         missing.forEach((marker, event) -> {
             conditions.add(new CommitCondition.Absent(marker));
             operations.add(new KeyOperation.Put(marker, MARKER));
-            operations.addAll(event.companions(keys, null));
+            operations.addAll((copies.contains(marker) ? event.withoutMetadata() : event).companions(keys, null));
         });
         int firstAppend = operations.size();
         for (NewEvent event : missing.values()) {

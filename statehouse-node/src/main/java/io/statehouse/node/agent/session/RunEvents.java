@@ -11,6 +11,8 @@ import io.statehouse.statemachine.view.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the events that runs have recorded, by their keys. */
@@ -26,23 +28,25 @@ public final class RunEvents {
 
     /** Returns the payload of the event with this key, or null if the session has none. */
     public static @Nullable DocumentBuilder payload(StateView view, EventKeys keys, String eventKey) {
+        return committedWith(view, keys, eventKey)
+                .map(event -> event.object("payload"))
+                .filter(payload -> payload.text("key").equals(eventKey))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns the stored events of the commit that recorded a key, last first. */
+    static Stream<DocumentBuilder> committedWith(StateView view, EventKeys keys, String eventKey) {
         StoredEntry marker = view.find(keys.marker(eventKey));
         if (marker == null || marker.isTombstone()) {
-            return null;
+            return Stream.empty();
         }
-        // The event is one of those that the marker's commit appended.
         long last = LatestPayloads.lastCommittedBy(view, keys, marker.commitTs(), Keys.version(view, keys.events()));
-        for (long number = last; number > 0; number--) {
-            StoredEntry item = view.find(KeyOperation.Append.item(keys.events(), number));
-            DocumentBuilder event = Keys.document(item);
-            if (item == null || event == null || !item.commitTs().equals(marker.commitTs())) {
-                return null;
-            }
-            if (event.object("payload").text("key").equals(eventKey)) {
-                return event.object("payload");
-            }
-        }
-        return null;
+        return LongStream.iterate(last, number -> number > 0, number -> number - 1)
+                .mapToObj(number -> view.find(KeyOperation.Append.item(keys.events(), number)))
+                .takeWhile(item -> item != null && item.commitTs().equals(marker.commitTs()))
+                .map(Keys::document)
+                .filter(Objects::nonNull);
     }
 
     /** Returns the agent of the outermost tool call that encloses a step, or null if the step was not recorded. */

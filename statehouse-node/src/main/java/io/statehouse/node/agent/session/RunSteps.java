@@ -9,12 +9,9 @@ import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.StateView;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the events of one run from its session, in which those of other runs may be interleaved. */
@@ -23,11 +20,6 @@ public final class RunSteps {
 
     /** The final response is searched for among this many events before the run's end. */
     private static final int RESULT_EVENTS_MAX = 2_000;
-
-    private static final int LEADING_BYTES_MAX = 8 << 10;
-    private static final String STRING = "\"(?:[^\"\\\\]++|\\\\.)*+\"";
-    private static final Pattern LEADING_MEMBERS =
-            Pattern.compile("\\s*\\{(?:\\s*" + STRING + "\\s*:\\s*(?:" + STRING + "|[\\w.+-]++)\\s*,)++");
 
     private final MethodCall call;
     private final StateView view;
@@ -113,16 +105,6 @@ public final class RunSteps {
                 NewEvent.describe(stored, large, sessionId, number, NewEvent.time(stored, entry.wallMillis()));
         return large == null
                 ? new Step(event, stored.object("payload"), entry.value().length())
-                : new Step(event, leadingMembers(large), large.size());
-    }
-
-    /** Returns the members of a large payload that precede its first nested value. Clients write the run among them. */
-    private DocumentBuilder leadingMembers(JsonBytes large) {
-        Matcher members = LEADING_MEMBERS.matcher(
-                new String(call.start(keys.events(), large, LEADING_BYTES_MAX), StandardCharsets.UTF_8));
-        return members.lookingAt()
-                ? DocumentBuilder.parse(JsonBytes.ofTrusted(
-                        (members.group().substring(0, members.end() - 1) + "}").getBytes(StandardCharsets.UTF_8)))
-                : DocumentBuilder.empty();
+                : new Step(event, LargePayloads.leadingMembers(call, keys, large), large.size());
     }
 }

@@ -30,6 +30,9 @@ public record CountedCall(
         @Nullable String costBasis,
         long durationMs,
         @Nullable String traceId) {
+    /** The type of the event that has the usage of a call whose own event lost to another worker's. */
+    public static final String DUPLICATE = "llm_duplicate";
+
     private static final String ERROR = "error";
     private static final String UNKNOWN = "unknown";
 
@@ -41,7 +44,7 @@ public record CountedCall(
     /** Returns the kind of call that a stored event ends, or null if it ends none. */
     public static @Nullable CallKind kindOf(DocumentBuilder event) {
         return switch (event.text("type")) {
-            case "llm_response" -> CallKind.MODEL;
+            case "llm_response", DUPLICATE -> CallKind.MODEL;
             case "tool_result" -> CallKind.TOOL;
             case ERROR -> {
                 DocumentBuilder payload = event.object("payload");
@@ -62,7 +65,7 @@ public record CountedCall(
         }
         DocumentBuilder payload = event.object("payload");
         DocumentBuilder metadata = event.object("metadata");
-        String status = event.text("type").equals(ERROR) ? ERROR : status(payload);
+        String status = status(event.text("type"), payload);
         int errors = status.equals(ERROR) ? 1 : 0;
         Sums sums = new Sums();
         String basis = null;
@@ -95,8 +98,11 @@ public record CountedCall(
                 Group.counted(payload.text("trace_id")));
     }
 
-    private static String status(DocumentBuilder payload) {
-        return payload.flag("duplicate")
+    private static String status(String type, DocumentBuilder payload) {
+        if (type.equals(ERROR)) {
+            return ERROR;
+        }
+        return type.equals(DUPLICATE) || payload.flag("duplicate")
                 ? "duplicate"
                 : Objects.requireNonNullElse(Group.counted(payload.text("status")), "ok");
     }

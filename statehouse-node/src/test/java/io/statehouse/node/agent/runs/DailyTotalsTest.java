@@ -49,6 +49,26 @@ class DailyTotalsTest extends ReviewFixture {
     }
 
     @Test
+    void callsOfTwoWorkersWithTheSameKeyCountOnceEach() {
+        start("s", "r", user("ada"));
+        String winner = step("llm_response", "llm/a/0/response", "r", "", "'cost_usd':1");
+        String loser = step("llm_response", "llm/a/0/response", "r", "", "'cost_usd':0.2");
+        for (String sent : new String[] {winner, loser, winner, loser}) {
+            record("s", sent);
+        }
+        assertThat(costs("'label':'user'")).containsExactly("ada 1.2");
+
+        record("s", step("llm_response", "llm/a/0/response/copy", "r", "'duplicate':true", "'cost_usd':0.2"));
+        record("s", step("error", "llm/b/0/error/0", "r", "", "'cost_usd':0.03"));
+        record("s", step("error", "llm/b/0/error/0", "r", "", "'cost_usd':0.004"));
+
+        assertThat(costs("'label':'user'")).containsExactly("ada 1.234");
+        assertThat(sums().number("model_calls")).isEqualTo(4);
+        assertThat(call("events.totals", "{'id':'s'}").toText()).contains("\"cost_usd\":1.234");
+        assertExportMatchesTotals();
+    }
+
+    @Test
     void topGroupsAndRemainderCoverOnlyTheRequestedDays() {
         for (int day = 0; day < 9; day++) {
             pass(DAY);
