@@ -13,10 +13,11 @@ import { type ListedRead, runPayload } from "./events.js";
 import type { RecordedValue } from "./forks.js";
 import { masker } from "./masker.js";
 import { type Mask, maskSecrets } from "./masking.js";
-import { type RecordedEvent, Rerun, type RerunInput, type RerunMode } from "./rerun.js";
+import { Rerun, type RerunInput, type RerunMode } from "./rerun.js";
 import { Allowance } from "./reruns/allowance.js";
 import { Ignore, type Ignored } from "./reruns/ignore.js";
 import { LiveRerun } from "./reruns/live.js";
+import type { RecordedEvent } from "./reruns/recorded-session.js";
 import { addUsd, type RerunResult } from "./reruns/report.js";
 import { type RunInfo, type RunOptions, runInfo } from "./run-info.js";
 

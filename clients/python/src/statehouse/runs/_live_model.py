@@ -31,7 +31,7 @@ class LiveModelCall(ModelCall):
         self._live._join(self._settings)
         self._live._permit()
         if self._is_outer:
-            self._live._ask(self._digest, self._invocation)
+            self._live._begin_request(self._digest, self._invocation)
         self.meter.prepaid = Charge(self._request.model)
 
     def _reserve_another(self, model: str) -> None:

@@ -50,7 +50,7 @@ class LiveRerun(Rerun):
         self._planned: dict[str, Json] = {}
         """The calls that the model has planned and the framework has not made, by digest."""
         self._open: dict[str, tuple[str, Recorded]] = {}
-        """The calls that the framework may enter again: after an approval check, a pause or an error."""
+        """The calls that the framework may repeat: after an approval check, a pause or an error."""
         self._matches: dict[str, str] = {}
         """The recorded step of each new call id."""
         self._failures: dict[str, BaseException | None] = {}
@@ -70,7 +70,7 @@ class LiveRerun(Rerun):
 
     def timeline(self, options: Options) -> int:
         """Returns the number of a client's timeline. A failure ends the rerun, since the model would act without state."""
-        with self._noting_faults():
+        with self._aborting_on_error():
             return super().timeline(options)
 
     def _failure(self, error: Exception | None) -> BaseException | None:
@@ -104,11 +104,13 @@ class LiveRerun(Rerun):
         if self._is_current:
             return self._forks.timeline(options, "current", None, None)
         is_next = self._is_between_turns and not running_tool()
-        starts = [self._log.events[step_of(one[0].key)] for one in self._baseline.turns] or self._of_type("llm_request")
+        starts = [self._log.events[step_of(one[0].key)] for one in self._baseline.turns] or self._recorded.of_type(
+            "llm_request"
+        )
         event = starts[min(max(self._turn + is_next, 0), len(starts) - 1)]
-        at = event.payload.get("as_of") or self._time(event.key)
+        at = event.payload.get("as_of") or self._recorded.time(event.key)
         if self._last_effect and not is_next and self._last_effect.position > event.position:
-            event, at = self._last_effect, self._time(self._last_effect.key)
+            event, at = self._last_effect, self._recorded.time(self._last_effect.key)
         # A file has only the values that were read. The next read of a key is the best evidence, and then the last one.
         keys, split = list(self._log.events), event.position + (event is self._last_effect)
         steps = [key for key in (*keys[split:], *reversed(keys[:split])) if key in (self._seeds or ())]
@@ -128,15 +130,15 @@ class LiveRerun(Rerun):
         """Raises unless the provider may be called."""
         with self._lock:
             self._require_no_difference()
-            with self._noting_faults():
+            with self._aborting_on_error():
                 self._allowance.require()
-                recorded = len(self._of_type("llm_request"))
+                recorded = len(self._recorded.of_type("llm_request"))
                 if self._model_calls >= max(_MODEL_CALLS_MIN, _MODEL_CALLS_FACTOR * recorded):
                     raise RuntimeError(f"stopped after {self._model_calls} model calls; the recording has {recorded}")
             self._model_calls += 1
 
-    def _ask(self, request: str, invocation: object) -> None:
-        """Notes a request of the outermost agent. `invocation` is given if it ends with a user message."""
+    def _begin_request(self, request: str, invocation: object) -> None:
+        """Tracks a request of the outermost agent. `invocation` is given if it ends with a user message."""
         with self._lock:
             if self._turn < 0 or (invocation not in (None, self._invocation) and self._turn in self._responses):
                 self._turn, self._last_effect = self._turn + 1, None
@@ -172,13 +174,13 @@ class LiveRerun(Rerun):
             self._planned.pop(digest, None)
             if is_guarded:
                 self._guarded.add(call["name"])
-            key, outcome = self._open.pop(digest) if digest in self._open else self._answer(call)
+            key, outcome = self._open.pop(digest) if digest in self._open else self._resolve(call)
             if is_check or isinstance(outcome, Pause | Exception):
                 self._open[digest] = key, outcome
             self._is_between_turns = isinstance(outcome, Pause)
             return key, outcome
 
-    def _answer(self, call: Json) -> tuple[str, Recorded]:
+    def _resolve(self, call: Json) -> tuple[str, Recorded]:
         action, match = self._add(call)
         key, is_live = f"live/{len(self._matcher.now) - 1}", action.tool in self._live and not action.is_guarded
         if match is None:
@@ -188,14 +190,14 @@ class LiveRerun(Rerun):
         self._matches[call["call_id"]] = steps[0]
         if is_live:
             return key, None
-        # A subagent's recorded result stands for its calls too.
+        # A subagent's recorded result covers its nested calls.
         for at in inner:
             nested = self._matcher.recorded[at]
             self._matcher.add(replace(nested, turn=action.turn, is_guarded=nested.tool in self._guarded), at)
         result = self._log.events.get(f"{steps[0]}/result")
         if result is None:
-            pauses = (self._recorded_pause(step) for step in steps)
-            return key, next(filter(None, pauses), None) or self._recorded_error(steps[0])
+            pauses = (self._recorded.pause(step) for step in steps)
+            return key, next(filter(None, pauses), None) or self._recorded.error(steps[0])
         if action.is_guarded and result.position > (self._last_effect.position if self._last_effect else 0):
             self._last_effect = result
         native = _with_call_id(result.result.native, then.payload["call_id"], call["call_id"])

@@ -1,15 +1,12 @@
 """Runs an agent against a recording, and stops at the first difference."""
 
-import json
 import threading
 from asyncio import CancelledError
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from contextvars import Token
 from dataclasses import dataclass, field, replace
-from datetime import datetime
 from decimal import Decimal
-from difflib import unified_diff
 from functools import cached_property
 from typing import Any, NoReturn, TypeVar
 
@@ -17,14 +14,16 @@ from .. import _ambient
 from .._ids import new_id
 from ..options import Options
 from ._allowance import SpendingLimitReached
-from ._baseline import WAITS, Baseline, Turn, guarded_tools, text_of
+from ._baseline import Baseline, Turn, guarded_tools, text_of
 from ._digest import canonical, to_json
 from ._forks import Forks
 from ._ignore import Ignore
-from ._log import Event, Lane, Log, step_of
+from ._log import Event, Lane
 from ._masker import Masker
-from ._path import is_among
 from ._placeholders import is_placeholder
+from ._recorded_session import RecordedSession
+from ._rerun_errors import Diverged as Diverged
+from ._rerun_errors import RecordedError as RecordedError
 from ._settings import Settings, running_tool
 from .guard import GuardError, Pause, RunPaused
 from .info import RunOptions
@@ -32,39 +31,10 @@ from .masking import mask_secrets
 from .messages import Json, ToolResult, error_text
 from .report import RerunResult, RerunStatus, Transcript
 
-_LINE_MAX = 400
-
 _Self = TypeVar("_Self", bound="Rerun")
 
 Recorded = ToolResult | Pause | Exception | None
 """The recorded outcome of a tool call, or None if the tool runs."""
-
-
-class Diverged(AssertionError):
-    """The agent behaved differently than in the recording.
-
-    `sequence` is the number of the recorded event that differs, or None if the agent continued after the last event.
-    """
-
-    def __init__(self, sequence: int | None, what: str, recorded: Any, now: Any) -> None:
-        super().__init__(sequence, what, recorded, now)
-        self.sequence: int | None = sequence
-        self.what: str = what
-        self.recorded: Any = recorded
-        self.now: Any = now
-
-    def __str__(self) -> str:
-        before, after = (
-            json.dumps(one, indent=1, sort_keys=True, ensure_ascii=False).splitlines()
-            for one in (self.recorded, self.now)
-        )
-        lines = list(unified_diff(before, after, "recorded", "now", n=2, lineterm=""))
-        where = "after the last event" if self.sequence is None else f"event {self.sequence}"
-        return "\n".join([f"{where}: {self.what}", *_shortened(lines)])
-
-
-class RecordedError(Exception):
-    """Raised during a rerun in place of the exception that a model or a tool raised in the recording."""
 
 
 @dataclass(frozen=True)
@@ -92,7 +62,7 @@ class Rerun:
         self.id: str = f"rerun-{new_id()}"
         """A unique id for the agent's in-memory thread or session."""
         self._setup = setup or RerunSetup()
-        # A tool that was guarded then has effects, even if today's agent has no guard for it.
+        # A tool that was guarded in the recording has side effects, even if the current agent has no guard for it.
         self._guarded = {*guarded_tools(events), *self._setup.guarded}
         self._mask: Masker | None = None
         self._result: RerunResult | None = None
@@ -100,23 +70,13 @@ class Rerun:
         """An error of the rerun itself, which a tool or a framework may have caught."""
         self._is_closed = False
         self._session_id, self._live, self._seeds, self._is_current = session_id, live, seeds, is_current
-        self._log = Log()
+        self._recorded = RecordedSession(session_id, events)
+        self._log = self._recorded.log
         self._plans: dict[str, str] = {}
         """The last replayed response that planned each tool call."""
-        self._times = {one["payload"]["key"]: one["time"] for one in events}
-        for one in events:
-            self._log.add(Event(one["type"], one["payload"], sequence=one["sequence"]))
-        if gap := next(iter(self._of_type("gap")), None):
-            raise ValueError(f"session {session_id} cannot be rerun: events were lost before event {gap.sequence}")
-        # A resumed run that left its path recorded some steps twice. The rerun follows the path that it kept.
-        self._abandoned = {key for one in self._of_type("llm_response") for key in self._left_behind(one)}
-        self._abandoned |= self._log.late
-        self._pending = [one for one in self._of_type("llm_request") if not (one.is_aside or self._is_replaced(one))]
-        self._asides = [one for one in self._of_type("llm_request") if one.is_aside]
+        self._pending, self._asides = list(self._recorded.requests), list(self._recorded.asides)
         # Release 0.2 recorded neither runs nor asides, so those call their models.
-        self._has_asides = any(one.run for one in self._of_type("llm_request")[:1])
-        if not (self._pending or self._asides):
-            raise ValueError(f"session {session_id} has no recorded model call")
+        self._has_asides = any(one.run for one in self._recorded.of_type("llm_request")[:1])
         self._entered: set[str | None] = {None}
         self._error: Diverged | None = None
         self._forks = Forks()
@@ -126,19 +86,7 @@ class Rerun:
     @property
     def messages(self) -> list[Json]:
         """The user's messages to the outermost agent, with all their parts."""
-        return [event.payload["message"] for event in self._users()]
-
-    def _users(self) -> list[Event]:
-        users = [event for event in self._of_type("user_message") if event.lane == self._first_lane]
-        asked = {step_of(event.key) for event in users}
-        replacing = (one for one in self._of_type("llm_response") if step_of(one.key) in asked)
-        repeated = {
-            step_of(key)
-            for one in replacing
-            for key in self._left_behind(one)[:1]
-            if key != f"{step_of(one.key)}/response"
-        }
-        return [event for event in users if step_of(event.key) not in repeated]
+        return [event.payload["message"] for event in self._recorded.user_messages()]
 
     @property
     def inputs(self) -> list[str]:
@@ -170,7 +118,7 @@ class Rerun:
         self._close()
         if isinstance(error, KeyboardInterrupt | CancelledError):
             return None
-        missed = [one for one in self._pending if one.lane[1] in self._entered and self._response(one)]
+        missed = [one for one in self._pending if one.lane[1] in self._entered and self._recorded.response(one)]
         if missed and not (error or self._error or self._fault):
             last = self._log.request(missed[0].key)["messages"][-1:]
             self._error = Diverged(missed[0].sequence, "the run ended before this model request", last, [])
@@ -189,10 +137,10 @@ class Rerun:
 
     @cached_property
     def _baseline(self) -> Baseline:
-        return Baseline(self._log, self._users(), self._abandoned)
+        return Baseline(self._log, self._recorded.user_messages(), self._recorded.abandoned)
 
     def _join(self, settings: Settings) -> None:
-        """Notes a recorder that takes part."""
+        """Registers a recorder's mask and guards."""
         with self._lock:
             self._mask = self._mask or settings.mask
             self._guarded.update(settings.guards)
@@ -214,7 +162,7 @@ class Rerun:
         return replace(result, status=_status_of(error), detail=detail, is_stopped=True, error=error)
 
     @contextmanager
-    def _noting_faults(self) -> Iterator[None]:
+    def _aborting_on_error(self) -> Iterator[None]:
         try:
             yield
         except Exception as error:
@@ -226,12 +174,12 @@ class Rerun:
             start, key = f"{tool.key}/called", f"{tool.key}/result"
             key = key if key in self._log.events else f"{tool.key}/error/0"
         else:
-            outer = [one for one in self._pending if one.lane[1] is None] or self._of_type("llm_request")[-1:]
+            outer = [one for one in self._pending if one.lane[1] is None] or self._recorded.of_type("llm_request")[-1:]
             start = key = outer[0].key
         if self._is_current:
             return self._forks.timeline(options, key, None, None)
         event = self._log.events.get(key)
-        at = (event and event.payload.get("as_of")) or self._time(start)
+        at = (event and event.payload.get("as_of")) or self._recorded.time(start)
         return self._forks.timeline(options, key, at, self._seeds_of(key, options.namespace))
 
     def _seeds_of(self, step: str, namespace: str) -> list[Json] | None:
@@ -252,20 +200,22 @@ class Rerun:
             if not matches:
                 self._request_differs(expected[0], request)
             # A retry follows only the provider's own exception, so the attempt that succeeded is replayed.
-            match = next(filter(self._response, matches), matches[0])
+            match = next(filter(self._recorded.response, matches), matches[0])
             self._asides.remove(match)
-            if response := self._response(match):
+            if response := self._recorded.response(match):
                 return _native(response)
-            raise self._recorded_error(match.key)
+            raise self._recorded.error(match.key)
 
     def _model(self, lane: Lane, request: Json, mask: Masker) -> Any:
         """Returns the native form of the recorded response to a request."""
         with self._lock:
             self._require_no_difference()
             expected, text = [one for one in self._pending if one.lane == lane], self._compared_text(request)
-            # Parallel branches may ask in any order, but no request may skip a turn.
+            # Parallel branches may send their requests in any order, but none may skip a turn.
             matches = (
-                one for one in self._same_turn(expected) if self._compared_text(self._log.request(one.key)) == text
+                one
+                for one in self._recorded.same_turn(expected)
+                if self._compared_text(self._log.request(one.key)) == text
             )
             # Release 0.2 did not mask inside strings.
             released = (
@@ -287,21 +237,11 @@ class Rerun:
         recorded, now = map(self._setup.ignore.request, (self._log.request(expected.key), request))
         self._diverge(expected.sequence, "the model request differs", recorded, now)
 
-    def _same_turn(self, requests: Sequence[Event]) -> list[Event]:
-        """Returns the requests that were made before any of them got a final response."""
-        turn: list[Event] = []
-        for request in requests:
-            answered = (self._response(one) for one in turn)
-            if any(one and not one.call_digests and (one.sequence or 0) < (request.sequence or 0) for one in answered):
-                break
-            turn.append(request)
-        return turn
-
     def _replay_response(self, request: Event) -> Any:
-        response = self._response(request)
+        response = self._recorded.response(request)
         self._pending.remove(request)
         if response is None:
-            raise self._recorded_error(request.key)
+            raise self._recorded.error(request.key)
         self._plans.update(dict.fromkeys(response.call_digests, response.key))
         return _native(response)
 
@@ -311,7 +251,9 @@ class Rerun:
             self._require_no_difference()
             key, events = self._call_key(digest), self._log.events
             if f"{key}/called" not in events:
-                same = (one for one in self._of_type("tool_called") if one.payload["call_id"] == call["call_id"])
+                same = (
+                    one for one in self._recorded.of_type("tool_called") if one.payload["call_id"] == call["call_id"]
+                )
                 then = next(same, None)
                 recorded = then and {name: then.payload[name] for name in call}
                 self._diverge(then.sequence if then else None, "the tool call differs", recorded, call)
@@ -319,64 +261,22 @@ class Rerun:
                 self._entered.add(key)
                 return key, None
             result = events.get(f"{key}/result")
-            return key, result.result if result else self._recorded_pause(key) or self._recorded_error(key)
-
-    def _recorded_pause(self, step: str) -> Pause | None:
-        waits = [one for one in self._of_type(*WAITS) if step_of(one.key) == step]
-        if not waits:
-            return None
-        call = self._log.events[f"{step}/called"].payload
-        place = (waits[-1].payload["id"], self._session_id, call["name"], call["arguments"])
-        return Pause("approval" if waits[-1].type == "approval_requested" else "outcome_unknown", *place)
+            return key, result.result if result else self._recorded.pause(key) or self._recorded.error(key)
 
     def _compare(self, key: str, name: str, content: Any, mask: Masker) -> None:
         """Checks the result of a live tool."""
         with self._lock:
             event = self._log.events.get(f"{key}/result")
-            recorded = event.result.content if event else str(self._recorded_error(key))
+            recorded = event.result.content if event else str(self._recorded.error(key))
             recorded, content = mask(recorded) if event and not event.run else recorded, mask(content)
             recorded, content = map(self._setup.ignore.texts, (recorded, content))
             if event is None or canonical(recorded) != canonical(content):
                 sequence = (event or self._log.events[f"{key}/called"]).sequence
                 self._diverge(sequence, f"the result of {name} differs", recorded, content)
 
-    def _recorded_error(self, step: str) -> RecordedError:
-        """Returns an exception with the recorded class name and text, since frameworks show both to the model."""
-        event = self._log.events.get(f"{step}/error/0")
-        if event is None:
-            return RecordedError("the recording ends during this call")
-        name, _, text = event.payload["error"].partition(": ")
-        error: RecordedError = type(name, (RecordedError,), {})(text)
-        return error
-
-    def _response(self, request: Event) -> Event | None:
-        response = self._log.events.get(f"{request.key}/response")
-        if response and response.key in self._abandoned:
-            later = (self._log.events[key] for key in self._log.responses[request.run])
-            return next((one for one in later if one.key.startswith(f"{response.key}/")), None)
-        return response
-
-    def _left_behind(self, response: Event) -> list[str]:
-        """Returns the responses that this one replaces, unless its conversation went on from them."""
-        if response.key in self._log.late:
-            return []
-        replaced = [self._log.events[key] for key in response.payload.get("replaces", ()) if key in self._log.events]
-        names = self._log.digests(step_of(response.key)) if replaced else []
-        return [] if any(is_among(self._log, one, names, ()) for one in replaced) else [one.key for one in replaced]
-
-    def _is_replaced(self, request: Event) -> bool:
-        return f"{request.key}/response" in self._abandoned and not self._response(request)
-
     def _call_key(self, call: str) -> str:
         plan = self._plans.get(call)
         return self._log.call_key(call, plan) if plan else f"tool/{call}/0"
-
-    @property
-    def _first_lane(self) -> Lane:
-        return min(self._of_type("llm_request"), key=lambda one: one.is_aside).lane
-
-    def _of_type(self, *types: str) -> list[Event]:
-        return [event for event in self._log.events.values() if event.type in types]
 
     def _require_no_difference(self) -> None:
         if error := self._error or self._fault:
@@ -386,9 +286,6 @@ class Rerun:
     def _require_open(self) -> None:
         if self._is_closed:
             raise RuntimeError(f"the rerun of {self._session_id} has ended")
-
-    def _time(self, key: str) -> datetime:
-        return datetime.fromisoformat(self._times[key].replace("Z", "+00:00"))
 
     def _diverge(self, sequence: int | None, what: str, recorded: Any, now: Any) -> NoReturn:
         self._error = self._error or Diverged(sequence, what, recorded, now)
@@ -405,7 +302,7 @@ def refuse_in_rerun(tool: str) -> None:
     """Raises `GuardError` if an agent without any recorder is about to run a guarded tool during a rerun."""
     rerun = current_rerun()
     if rerun and tool in rerun._guarded:
-        with rerun._noting_faults():
+        with rerun._aborting_on_error():
             raise GuardError(
                 f"{tool} is guarded, and this agent would run it during a rerun; give the agent its recorder"
             )
@@ -421,17 +318,3 @@ def _native(response: Event) -> Any:
     if is_placeholder(native := response.payload["native"]):
         raise RecordedError(f"the response in event {response.sequence} cannot be replayed: {native}")
     return to_json(native)
-
-
-def _shortened(lines: list[str]) -> list[str]:
-    """Cuts long lines of a diff down to the neighborhood of their first difference."""
-    removed, added = ([line[1:] for line in lines[2:] if line.startswith(sign)] for sign in "-+")
-    pairs = zip(*removed[:1], *added[:1], strict=False)
-    same = next(
-        (at for at, pair in enumerate(pairs) if pair[0] != pair[-1]), min(map(len, removed[:1] + added[:1]), default=0)
-    )
-    start = max(same - _LINE_MAX // 2, 1)
-    return [
-        line if len(line) <= _LINE_MAX else f"{line[0]}{'…' * (start > 1)}{line[start : start + _LINE_MAX]}…"
-        for line in lines
-    ]

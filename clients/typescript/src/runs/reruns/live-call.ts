@@ -32,7 +32,7 @@ export class LiveCall {
       this.rerun.permit();
       this.state = "begun";
       if (this.invocation !== undefined) {
-        this.rerun.ask(this.id, endsInUserMessage(this.request) ? this.invocation : undefined);
+        this.rerun.beginRequest(this.id, endsInUserMessage(this.request) ? this.invocation : undefined);
       }
     }
   }

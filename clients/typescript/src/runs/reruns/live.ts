@@ -24,7 +24,7 @@ export class LiveRerun extends Rerun {
   private readonly matcher = new Matcher([...this.baseline.calls.keys()], this.scope.ignore);
   /** The outermost agent's last response in each turn. */
   private readonly lastResponses = new Map<number, Message>();
-  /** The calls that the framework may enter again: after an approval check, a pause or an error. */
+  /** The calls that the framework may repeat: after an approval check, a pause or an error. */
   private readonly open = new Map<string, RecordedOutcome>();
   /** The calls that really run, by key. */
   private readonly running = new Map<string, { result?: unknown }>();
@@ -44,15 +44,15 @@ export class LiveRerun extends Rerun {
   /** Throws unless the provider may be called. */
   permit(): void {
     this.requireNoDifference();
-    const [recorded, { refusal }] = [this.ofType("llm_request").length, this.scope.allowance];
+    const [recorded, { refusal }] = [this.recorded.ofType("llm_request").length, this.scope.allowance];
     if (refusal !== undefined || this.modelCalls >= Math.max(MODEL_CALLS_MIN, MODEL_CALLS_FACTOR * recorded)) {
       this.abort(refusal ?? new Error(`stopped after ${this.modelCalls} model calls; the recording has ${recorded}`));
     }
     this.modelCalls++;
   }
 
-  /** Notes a request of the outermost agent. `invocation` is given if it ends with a user message. */
-  ask(request: string, invocation = this.invocation): void {
+  /** Tracks a request of the outermost agent. `invocation` is given if it ends with a user message. */
+  beginRequest(request: string, invocation = this.invocation): void {
     if (this.turn < 0 || (invocation !== this.invocation && this.lastResponses.has(this.turn))) {
       this.turn++;
       this.lastEffect = undefined;
@@ -100,7 +100,7 @@ export class LiveRerun extends Rerun {
       this.guarded.add(call.name);
     }
     this.planned.delete(name);
-    const outcome = this.open.get(name) ?? this.answer(call);
+    const outcome = this.open.get(name) ?? this.resolve(call);
     this.open.delete(name);
     if (isCheck || (outcome.recorded && !("substitute" in outcome.recorded))) {
       this.open.set(name, outcome);
@@ -140,10 +140,10 @@ export class LiveRerun extends Rerun {
   private forkAsRecorded(options: Options): Promise<number> {
     const isNext = this.isBetweenTurns && runningTool.getStore() === undefined;
     const { turns } = this.baseline;
-    const [first] = turns[Math.max(this.turn + Number(isNext), 0)] ?? turns.at(-1) ?? this.ofType("llm_request");
+    const [first] = turns[Math.max(this.turn + Number(isNext), 0)] ?? turns.at(-1) ?? this.recorded.ofType("llm_request");
     const effect = !isNext && (this.lastEffect?.sequence ?? 0) > (first?.sequence ?? 0) ? this.lastEffect : undefined;
     const key = effect?.payload.key ?? stepOf(first?.payload.key ?? "");
-    const at = (effect ? undefined : this.log.events.get(key)?.payload.as_of) || this.timeOf(key);
+    const at = (effect ? undefined : this.log.events.get(key)?.payload.as_of) || this.recorded.timeOf(key);
     // A file has only the values that were read. The next read of a key is the best evidence, and then the last one.
     const keys = [...this.log.events.keys()];
     const split = keys.indexOf(key) + (effect ? 1 : 0);
@@ -168,7 +168,7 @@ export class LiveRerun extends Rerun {
     return thrown;
   }
 
-  private answer(call: PlannedCall): RecordedOutcome {
+  private resolve(call: PlannedCall): RecordedOutcome {
     const { baseline, matcher } = this;
     const key = `live/${matcher.now.length}`;
     const [action, match] = this.add(call.name, call.arguments);
@@ -181,15 +181,15 @@ export class LiveRerun extends Rerun {
     if (match === undefined) {
       return this.stop(action);
     }
-    // A subagent's recorded result stands for its calls too.
+    // A subagent's recorded result covers its nested calls.
     const inner = baseline.inside(match);
     for (const nested of inner) {
       matcher.add({ ...nested, turn: action.turn }, nested);
     }
     const result = this.log.events.get(`${baseline.stepOf(match)}/result`);
     if (result === undefined) {
-      const pause = [match, ...inner].map((one) => this.recordedPause(baseline.stepOf(one))).find(Boolean);
-      return { key, recorded: pause ?? this.recordedError(baseline.stepOf(match)) };
+      const pause = [match, ...inner].map((one) => this.recorded.pause(baseline.stepOf(one))).find(Boolean);
+      return { key, recorded: pause ?? this.recorded.error(baseline.stepOf(match)) };
     }
     if (action.isGuarded && (result.sequence ?? 0) > (this.lastEffect?.sequence ?? 0)) {
       this.lastEffect = result;

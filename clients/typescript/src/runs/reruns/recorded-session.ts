@@ -1,0 +1,119 @@
+/** Looks up the requests, responses and outcomes in a recording's events. */
+
+import type { Json } from "../../json.js";
+import { callDigests, laneName, type Payload, type RunEvent, stepOf } from "../events.js";
+import type { Pause } from "../guard.js";
+import { Log } from "../log.js";
+import type { Message } from "../messages.js";
+import { positionOf } from "../replay.js";
+import { WAITS } from "./baseline.js";
+import { type RecordedError, recordedError } from "./errors.js";
+
+/** An event in a recording. */
+export interface RecordedEvent {
+  readonly sequence: number;
+  readonly type: string;
+  readonly time: string;
+  readonly payload: Payload;
+}
+
+/** A read-only index of a session's events. The constructor throws if they cannot be rerun. */
+export class RecordedSession {
+  readonly log = new Log();
+  private readonly times: ReadonlyMap<string, string>;
+  readonly requests: readonly RunEvent[];
+  /** The responses that a later attempt replaced. A rerun follows the last attempt of each run. */
+  readonly discarded: ReadonlySet<string>;
+  /** By the key of each request, the response with which its run continued. */
+  private readonly responses: ReadonlyMap<string, RunEvent>;
+
+  constructor(
+    private readonly sessionId: string,
+    events: readonly RecordedEvent[],
+  ) {
+    this.times = new Map(events.map(({ payload, time }) => [payload.key, time]));
+    for (const event of events) {
+      this.log.add({ ...event });
+    }
+    const [gap] = this.ofType("gap");
+    if (gap !== undefined) {
+      throw new Error(`session ${sessionId} cannot be rerun: events were lost before event ${gap.sequence}`);
+    }
+    this.discarded = new Set(this.ofType("llm_response").flatMap((response) => this.discardedBy(response)));
+    const requests = this.ofType("llm_request");
+    this.responses = new Map(
+      this.ofType("llm_response")
+        .filter(({ payload }) => !payload.duplicate && !this.discarded.has(payload.key))
+        .map((one) => [stepOf(one.payload.key), one]),
+    );
+    const isFollowed = ({ key }: Payload): boolean => this.responses.has(key) || !this.discarded.has(`${key}/response`);
+    this.requests = requests.filter(({ payload }) => !payload.aside && isFollowed(payload));
+    if (requests.length === 0) {
+      throw new Error(`session ${sessionId} has no recorded model call`);
+    }
+  }
+
+  /** The user's messages to the outermost agent. */
+  get userMessages(): RunEvent[] {
+    const lane = this.requests[0] && laneName(this.requests[0].payload);
+    const sent = this.ofType("user_message").filter(({ payload }) => laneName(payload) === lane);
+    const firsts = new Map(sent.toReversed().map(({ payload }) => [payload.run, stepOf(payload.key)]));
+    // An attempt that replaces responses records their input again.
+    const isRepeated = ({ key, run }: Payload): boolean =>
+      this.log.events.get(`${stepOf(key)}/response`)?.payload.replaces?.every((one) => this.discarded.has(one)) === true &&
+      firsts.get(run) !== stepOf(key);
+    return sent.filter(({ payload }) => !isRepeated(payload));
+  }
+
+  response(request: RunEvent): RunEvent | undefined {
+    return this.responses.get(request.payload.key);
+  }
+
+  ofType(...types: string[]): RunEvent[] {
+    return [...this.log.events.values()].filter(({ type }) => types.includes(type));
+  }
+
+  timeOf(key: string): Date {
+    return new Date(this.times.get(key) ?? "");
+  }
+
+  pause(step: string): { pause: Pause } | undefined {
+    const wait = this.ofType(...WAITS).findLast((one) => stepOf(one.payload.key) === step);
+    const call = this.log.events.get(`${step}/called`)?.payload;
+    const kind = wait?.type === "approval_requested" ? "approval" : "outcome_unknown";
+    const place = { session: this.sessionId, tool: String(call?.name), arguments: call?.arguments as Json };
+    return wait && { pause: { kind, id: wait.payload.id ?? "", ...place } };
+  }
+
+  /** Returns the requests that were made before any of them got a final response. */
+  sameTurn(requests: readonly RunEvent[]): RunEvent[] {
+    const turn: RunEvent[] = [];
+    let end = Number.POSITIVE_INFINITY;
+    for (const request of requests) {
+      if (end < (request.sequence ?? 0)) {
+        break;
+      }
+      turn.push(request);
+      const response = this.response(request);
+      end = response && callDigests(response).length === 0 ? Math.min(end, response.sequence ?? 0) : end;
+    }
+    return turn;
+  }
+
+  error(step: string): RecordedError {
+    return recordedError(this.log, this.log.events.get(`${step}/error/0`));
+  }
+
+  /** Returns the responses that one replaces, unless its request contains them. A late response discards only itself. */
+  private discardedBy({ payload: { key, replaces = [] } }: RunEvent): string[] {
+    if (this.log.late.has(key)) {
+      return [key];
+    }
+    const request = replaces.length > 0 ? this.log.events.get(stepOf(key)) : undefined;
+    const sent = request && { messages: this.log.request(request).messages as Message[], names: this.log.digests(stepOf(key)) };
+    return replaces.filter((earlier) => {
+      const response = this.log.events.get(earlier);
+      return !(sent && response) || positionOf(this.log, response, sent) < 0;
+    });
+  }
+}
