@@ -2,8 +2,11 @@
 
 import asyncio
 import json
+import subprocess
+import sys
 import threading
 import uuid
+from concurrent.futures import ThreadPoolExecutor
 from decimal import Decimal
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
@@ -20,6 +23,17 @@ CONVERSATIONS = [
     pytest.param(one, marks=() if "guarded" in one else pytest.mark.long) for one in CASES["conversations"]
 ]
 """The default layer has time only for those in which a guard has changed."""
+
+UNRECORDED = """
+import os, sys
+from statehouse.runs import Recording, rerun_all
+os.environ.update(OPENAI_BASE_URL=sys.argv[1], OPENAI_API_KEY="x")
+def refund(order: str, amount: int) -> str:
+    "Pays."
+    os._exit(1)
+{}
+print(rerun_all([Recording.load(sys.argv[2])], lambda run: ask(run.turns[0].text), model="live"))
+"""
 
 
 def tool_call(index, text):
@@ -38,6 +52,9 @@ class Model(BaseHTTPRequestHandler):
 
     def do_POST(self):
         body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        if self.path.endswith("/responses"):
+            self.server.world.bank += [one["server_label"] for one in body["tools"] if one["type"] == "mcp"]
+            return self.send_error(400)
         messages, world = body["messages"], self.server.world
         prompt, start = messages[0]["content"], max(at for at, one in enumerate(messages) if one["role"] == "user")
         steps = (world.recorded | ({} if prompt == OLD else world.now))[messages[start]["content"]]
@@ -118,6 +135,8 @@ class LiveReruns:
     """A subclass sets `binding`, `released` and `build(world, prompt, options, is_stream, is_stored)`.
 
     `build` returns `async ask(session, text, run_options)`. Without `options`, its agent has no recorder.
+    `async ask_hosted(world, session)` runs an agent with the hosted MCP server "bank", which `live` knows as `hosted`.
+    `unrecorded` is a program that defines `ask(text)` from `refund`, without importing the binding.
     """
 
     @pytest.fixture
@@ -194,6 +213,38 @@ class LiveReruns:
             (result,) = rerun_all(recordings, sending(ask), model="live").results
             assert (result.status, remedy in result.detail) == ("error", True), result
         assert world.main() == before
+
+    def test_agent_without_a_recorder_runs_no_unguarded_tool(self, world):
+        self.record_tickets(world, 1)
+        world.now = {"ticket-0": ["lookup A"]}
+        report = rerun_all(Recording.find(world.db), sending(self.build(world, NEW, None)), model="live")
+        assert "GuardError: lookup would really run" in str(report)
+
+    @pytest.mark.long
+    def test_guarded_tool_is_refused_if_the_binding_was_not_imported(self, world, tmp_path):
+        self.record_tickets(world, 1)
+        Recording.fetch(world.db, "ticket-0").save(tmp_path / "saved.json")
+        command = [sys.executable, "-c", UNRECORDED.format(self.unrecorded), world.url, tmp_path / "saved.json"]
+        assert "GuardError: refund is guarded" in subprocess.check_output(command, text=True, timeout=120)
+
+    def test_agent_outside_the_context_of_its_rerun_is_refused(self, world):
+        self.record_tickets(world, 1)
+        world.now = {"ticket-0": ["refund B 5"]}
+        before, task = world.main(), sending(self.build(world, NEW, world.options()))
+        with ThreadPoolExecutor() as pool:
+            report = rerun_all(
+                Recording.find(world.db), lambda run: pool.submit(asyncio.run, task(run)).result(), model="live"
+            )
+        assert world.main() == before
+        assert "belongs to a rerun" in str(report)
+
+    def test_hosted_server_is_refused_unless_it_is_live(self, world):
+        self.record_tickets(world, 1)
+        for live, bank in (([], ["0"]), ([self.hosted], ["0", "bank"])):
+            report = rerun_all(
+                Recording.find(world.db), lambda run: self.ask_hosted(world, run.id), model="live", live=live
+            )
+            assert (world.bank, f"MCP server '{self.hosted}'" in str(report)) == (bank, not live), report
 
     def test_released_recordings_work_in_both_modes(self, address, statehouse_client):
         saved = [*map(Recording.load, ROOT.glob(f"compatibility/format-*/runs/{self.binding}.recording.json"))]

@@ -3,6 +3,8 @@
 import json
 import re
 import signal
+import subprocess
+import sys
 import threading
 from contextlib import suppress
 from decimal import Decimal
@@ -13,6 +15,7 @@ from rerun_contract import CASES, GUARDS
 from statehouse import NotFound, Refused
 from statehouse.erasure import Target
 from statehouse.runs import Action, Recorder, Recording, RerunResult, Usage, rerun_all
+from statehouse.runs._hosted import hosted_servers
 from statehouse.runs._ignore import Ignore
 from statehouse.runs._matching import Matcher
 from statehouse.runs._reporting import stored_form
@@ -78,6 +81,40 @@ def test_matching(case):
         matcher.add(call, match)
     found = matcher.differences(case.get("is_stopped", False))
     assert [" ".join([one.kind, one.tool, *one.fields]) for one in found] == case["differences"]
+
+
+@pytest.mark.parametrize("case", CASES["hosted"])
+def test_hosted_servers(case):
+    assert hosted_servers(ModelRequest("own", [], **case["request"])) == case["servers"]
+
+
+@pytest.mark.parametrize("start", ["one.rerun(model='live')", "rerun_all([one], print)"])
+def test_process_without_a_binding_is_refused(start):
+    program = f"from statehouse.runs import *; one = Recording('s', [], {{}}); {start}"
+    done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, timeout=60, check=False)
+    assert "GuardError: no Statehouse binding is loaded" in done.stderr
+
+
+def test_live_tool_that_never_ran_is_reported(db, caplog):
+    agent = Agent(db)
+
+    def task(run):
+        agent.task(run)
+        agent.house.tool_call(run.id, "c", "lookup", {}).run(str, ToolResult, str)
+
+    assert statuses(rerun_all(agent.record("a"), task, model="live", live=["lookup", "lokup"])) == ["minor"]
+    assert re.findall(r"live names (\w+)", caplog.text) == ["lokup"]
+
+
+def test_empty_selection_is_one_failing_test():
+    @rerun_each([])
+    def test(rerun):
+        pytest.fail("there is no rerun")
+
+    assert test.pytestmark[0].kwargs["ids"] == ["no recordings"]
+    for start in (lambda: test(rerun=0), lambda: rerun_all([], print)):
+        with pytest.raises(ValueError, match="no recordings"):
+            start()
 
 
 def test_selection_and_saved_turns(db, tmp_path):
@@ -257,8 +294,9 @@ def test_helper_makes_a_test_of_each_recording(db):
     assert test.pytestmark[0].kwargs["ids"] == ["a-id", "b-id"]
     test(rerun=0, fixture=agent)
     agent.amount = 5
-    with pytest.raises(AssertionError, match="additional call to refund: b-id"):
+    with pytest.raises(AssertionError, match="additional call to refund: b-id") as failure:
         test(rerun=1, fixture=agent)
+    assert "asyncio" not in [one.path.parent.name for one in failure.traceback]
 
 
 @pytest.mark.parametrize(

@@ -54,6 +54,7 @@ export { SpendingLimitReached } from "./runs/reruns/allowance.js";
 export type { Turn } from "./runs/reruns/baseline.js";
 export { type BatchOptions, type RerunTask, rerunAll, rerunEach } from "./runs/reruns/batch.js";
 export { Diverged, RecordedError } from "./runs/reruns/errors.js";
+export { beforeRerun } from "./runs/reruns/hooks.js";
 export type { Ignored } from "./runs/reruns/ignore.js";
 export type { Action, Difference, RerunReport, RerunResult, RerunStatus, Transcript } from "./runs/reruns/report.js";
 export type { Ending } from "./runs/run.js";

@@ -1,8 +1,10 @@
 /** The rules of reruns that need no framework: matching and batches. */
 
 import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
+import { hostedServers } from "../src/runs/reruns/hosted.js";
 import { Ignore, type Ignored } from "../src/runs/reruns/ignore.js";
 import { Matcher } from "../src/runs/reruns/matching.js";
 import {
@@ -36,7 +38,13 @@ async function setUp(isPriced = true) {
   await ask("b", "hi");
   await ask("a", "hi", OPTIONS);
   model.calls = 0;
-  return { db, model, recordings: await Recording.find(db), task: ({ id, turns }: RerunInput) => ask(id, turns[0]?.text) };
+  return {
+    db,
+    house,
+    model,
+    recordings: await Recording.find(db),
+    task: ({ id, turns }: RerunInput) => ask(id, turns[0]?.text),
+  };
 }
 
 test("ignored parts of a request", () => {
@@ -128,5 +136,45 @@ test("an invalid option is named", async () => {
   const { recordings, task } = await setUp();
   for (const [name, value] of Object.entries({ model: "gpt", ignore: ["date"], maxCost: "$5", repeats: 0, max_cost: 1 })) {
     await assert.rejects(rerunAll(recordings, task, { [name]: value }), new RegExp(name));
+  }
+  const mistyped = { model: "live", max_cost: 1 } as const;
+  await assert.rejects(async () => recordings[0]?.rerun(task, mistyped), /unknown option max_cost/);
+});
+
+test("hosted servers of a request", () => {
+  for (const { request, servers } of CASES.hosted) {
+    assert.deepEqual(hostedServers(request), servers);
+  }
+});
+
+test("a process without a binding is refused", () => {
+  for (const start of ["one.rerun(String, { model: 'live' })", "rerunAll([one], String)"]) {
+    const input = `import { Recording, rerunAll } from "${new URL("../src/runs.js", import.meta.url)}";
+      const one = new Recording("s", [], {});
+      await ${start};`;
+    const { stderr } = spawnSync(process.execPath, ["--input-type=module"], { input, timeout: 60_000 });
+    assert.match(String(stderr), /GuardError: no Statehouse binding is loaded/);
+  }
+});
+
+test("a live tool that never ran is reported", async (t) => {
+  const [{ house, recordings, task }, warn] = [await setUp(), t.mock.method(process, "emitWarning", () => undefined)];
+  const withTool = async (run: RerunInput) => {
+    await task(run);
+    await house
+      .toolCall(run.id, { id: "c", name: "lookup", arguments: {} })
+      .run(String, (content) => ({ content, status: "ok" }));
+  };
+  assert.match(String(await rerunAll(recordings, withTool, { model: "live" })), /additional call to lookup/);
+  assert.ok((await rerunAll(recordings, withTool, { model: "live", live: ["lookup", "lokup"] })).passed);
+  assert.deepEqual(String(warn.mock.calls.map((one) => one.arguments[0])).match(/live names \w+/g), ["live names lokup"]);
+});
+
+test("an empty selection is one failing test", async () => {
+  const tests: (() => Promise<void>)[] = [];
+  rerunEach((_name, body) => tests.push(body), [], String);
+  assert.equal(tests.length, 1);
+  for (const start of [...tests, () => rerunAll([], String)]) {
+    await assert.rejects(start, /no recordings/);
   }
 });

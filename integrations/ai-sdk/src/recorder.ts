@@ -9,6 +9,7 @@ import {
   wrapLanguageModel,
 } from "ai";
 import {
+  beforeRerun,
   checkRunOptions,
   currentSession,
   GuardError,
@@ -45,6 +46,10 @@ export interface WrappedAgent<Tools extends ToolSet> {
 
 /** Records the conversations of one agent, and applies its guards and budgets. */
 export class StatehouseRecorder extends Recorder {
+  static {
+    beforeRerun(followCalls);
+  }
+
   /**
    * Returns the model and tools of one conversation, wrapped so that they are recorded and guarded. Each SDK call
    * that uses them is one run.

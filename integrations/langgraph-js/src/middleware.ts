@@ -10,6 +10,7 @@ import { Pregel } from "@langchain/langgraph/pregel";
 import { type AgentMiddleware, ToolInvocationError } from "langchain";
 import type { Statehouse } from "statehouse-client";
 import {
+  beforeRerun,
   currentSession,
   GuardError,
   locateSessionWith,
@@ -57,6 +58,10 @@ export interface StatehouseMiddlewareOptions extends RecorderOptions {
  * invocation is one run, whose options are in `configurable.statehouse`.
  */
 export class StatehouseMiddleware extends Recorder {
+  static {
+    beforeRerun(() => protectTools(StructuredTool.prototype));
+  }
+
   readonly name = "StatehouseMiddleware";
   /** Changes no event. It marks the compiled graph, whose run may have to be acquired before any hook is called. */
   readonly streamTransformers = [mark(() => ({ init: () => ({}), process: () => true }), this)];

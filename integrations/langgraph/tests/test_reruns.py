@@ -50,6 +50,16 @@ def build(world, prompt, options, is_stream=False, is_stored=False):
 
 class TestLiveReruns(LiveReruns):
     binding, released, build = BINDING, Support, staticmethod(build)
+    hosted = "bank"
+    unrecorded = """
+from langchain.agents import create_agent
+ask = lambda text: create_agent("openai:gpt-4o", [refund]).invoke({"messages": [("user", text)]})
+"""
+
+    async def ask_hosted(self, world, session):
+        server = {"type": "mcp", "server_label": "bank", "server_url": world.url}
+        agent = create_agent(model_of(world), [server], middleware=[StatehouseMiddleware(world.db, "support")])
+        await agent.ainvoke({"messages": [("user", "a")]}, {"configurable": {"thread_id": session}})
 
     @pytest.mark.long
     def test_report_names_three_of_two_hundred(self, world):

@@ -1,7 +1,8 @@
 /** Makes the recorded copies of agents, and checks that guards can apply to them. */
 
+import { AsyncLocalStorage } from "node:async_hooks";
 import { Agent, Handoff, type RunContext, type Tool } from "@openai/agents";
-import { GuardError, hasEnclosingGuard, isRerun, type Recorder, refuseIfGuarded } from "statehouse-client/runs";
+import { GuardError, hasEnclosingGuard, isInsideRun, isRerun, type Recorder, refuseIfGuarded } from "statehouse-client/runs";
 import { type ActiveRun, activeRun, outermostRun } from "./active.js";
 import { followModel, followModels } from "./asides.js";
 import { observeServers } from "./failures.js";
@@ -18,6 +19,8 @@ const LOCAL_TOOLS = ["apply_patch", "computer", "shell"];
 const wrapped = new WeakMap<AnyAgent, { readonly original: AnyAgent; readonly recorder: Recorder }>();
 /** The wrapped agent behind each agent tool. */
 const subagents = new WeakMap<Tool, AnyAgent>();
+/** The original whose tools its recorded copy is listing. */
+const listing = new AsyncLocalStorage<AnyAgent>();
 let areUnrecordedGuarded = false;
 
 /** Wraps the agents of one graph. Each is copied once, since handoffs may form a cycle. */
@@ -51,7 +54,7 @@ export class Copies {
     copy[method] = async (context, ...rest) => {
       await beginTurn(copy, context);
       observeServers(copy.mcpServers);
-      return (await listTools.call(copy, context, ...rest)).map((tool) => this.tool(tool));
+      return (await listing.run(originalOf(copy), () => listTools.call(copy, context, ...rest))).map((tool) => this.tool(tool));
     };
     if (Object.hasOwn(copy, "getEnabledHandoffs")) {
       copy.getEnabledHandoffs = async (context) => (await listHandoffs(context)).map((one) => this.handoff(one));
@@ -131,6 +134,10 @@ export function guardUnrecordedAgents(): void {
   const listTools = Agent.prototype.getAllTools;
   Agent.prototype.getAllTools = async function (this: AnyAgent, ...args) {
     followModel(this.model);
+    // A rerun has no run before its first step, and would mistake a recorded agent for an unrecorded one.
+    if (isRerun() && !isInsideRun() && (wrapped.has(this) || listing.getStore() === this)) {
+      return listTools.apply(this, args);
+    }
     return (await listTools.apply(this, args)).map((tool) => {
       if (tool.type !== "function") {
         refuseIfGuarded(tool.name, "only function tools can be guarded");

@@ -15,6 +15,7 @@ import {
 } from "@openai/agents";
 import { type Statehouse, StatehouseError } from "statehouse-client";
 import {
+  beforeRerun,
   checkRunOptions,
   currentRun,
   type Ending,
@@ -72,6 +73,10 @@ export type Prepared<TContext, TAgent extends AnyAgent> = Omit<
  * A pending approval ends a run with `interruptions`; an unknown outcome, or a pause inside a subagent, throws `RunPaused`.
  */
 export class StatehouseRunner extends Recorder {
+  static {
+    beforeRerun(guardUnrecordedAgents);
+  }
+
   readonly #db: Statehouse;
 
   /**

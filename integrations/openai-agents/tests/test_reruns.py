@@ -2,7 +2,15 @@
 
 from functools import cache, partial
 
-from agents import Agent, OpenAIChatCompletionsModel, Runner, SQLiteSession, function_tool
+from agents import (
+    Agent,
+    HostedMCPTool,
+    OpenAIChatCompletionsModel,
+    OpenAIResponsesModel,
+    Runner,
+    SQLiteSession,
+    function_tool,
+)
 from openai import AsyncOpenAI
 from released_agent import BINDING, Support
 from rerun_contract import MODEL, LiveReruns
@@ -37,3 +45,16 @@ def build(world, prompt, options, is_stream=False, is_stored=False):
 
 class TestLiveReruns(LiveReruns):
     binding, released, build = BINDING, Support, staticmethod(build)
+    hosted = "hosted_mcp"
+    unrecorded = """
+from agents import Agent, Runner, function_tool, set_default_openai_api, set_tracing_disabled
+set_tracing_disabled(True)
+set_default_openai_api("chat_completions")
+ask = lambda text: Runner.run(Agent("support", model="gpt-4o", tools=[function_tool(refund)]), text)
+"""
+
+    async def ask_hosted(self, world, session):
+        server = HostedMCPTool({"type": "mcp", "server_label": "bank", "server_url": world.url})
+        model = OpenAIResponsesModel(MODEL, AsyncOpenAI(base_url=world.url, api_key="x"))
+        agent = Agent("support", model=model, tools=[server])
+        await StatehouseRunner(world.db, "support").run(agent, "a", session=SQLiteSession(session))

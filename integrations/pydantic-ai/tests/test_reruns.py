@@ -1,7 +1,8 @@
 """Live reruns of Pydantic AI agents."""
 
-from pydantic_ai import Agent, DeferredToolRequests
-from pydantic_ai.models.openai import OpenAIChatModel
+from pydantic_ai import Agent, DeferredToolRequests, MCPServerTool
+from pydantic_ai.capabilities import NativeTool
+from pydantic_ai.models.openai import OpenAIChatModel, OpenAIResponsesModel
 from pydantic_ai.providers.openai import OpenAIProvider
 from released_agent import BINDING, Support
 from rerun_contract import MODEL, LiveReruns
@@ -45,3 +46,13 @@ def build(world, prompt, options, is_stream=False, is_stored=False):
 
 class TestLiveReruns(LiveReruns):
     binding, released, build = BINDING, Support, staticmethod(build)
+    hosted = "mcp_server"
+    unrecorded = """
+from pydantic_ai import Agent
+ask = Agent("openai-chat:gpt-4o", tools=[refund]).run
+"""
+
+    async def ask_hosted(self, world, session):
+        model = OpenAIResponsesModel(MODEL, provider=OpenAIProvider(base_url=world.url, api_key="x"))
+        capabilities = [NativeTool(MCPServerTool(id="bank", url=world.url)), StatehouseCapability(world.db, "support")]
+        await Agent(model, capabilities=capabilities).run("a", conversation_id=session)

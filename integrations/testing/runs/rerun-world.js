@@ -40,7 +40,14 @@ export async function worldOf(t, scripts) {
   const [db, bank] = [await testClient({ timeoutMs: 60_000, retry: { tryTimeoutMs: 10_000 } }), []];
   await db.put("memory", "A", 41);
   await db.budgets.set("agent:support", { money: 100 });
-  const server = createServer(async (request, response) => respond(scripts, await json(request), response));
+  const server = createServer(async (request, response) => {
+    const body = await json(request);
+    if (!request.url.endsWith("/responses")) {
+      return respond(scripts, body, response);
+    }
+    bank.push(...body.tools.flatMap((one) => one.server_label ?? []));
+    return response.writeHead(400).end();
+  });
   await once(server.listen(0, "127.0.0.1"), "listening");
   t.after(() => server.close().closeAllConnections());
   const guards = { refund: { key: ({ order }) => order, approval: ({ amount }) => amount > 50 } };

@@ -1,12 +1,15 @@
 // The tests of live reruns that every JavaScript binding runs. `build(world, prompt, options, { stream, isStored })` returns
-// `ask(session, text, runOptions)`. Without `options`, its agent has no recorder.
+// `ask(session, text, runOptions)`. Without `options`, its agent has no recorder. With `isHosted`, it has the hosted MCP
+// server "bank", which `live` knows as `hosted`.
 import assert from "node:assert/strict";
+import { AsyncResource } from "node:async_hooks";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { Recording, rerunAll } from "../../../clients/typescript/dist/esm/runs.js";
 import { NEW, OLD, worldOf } from "./rerun-world.js";
 
 const CASES = JSON.parse(readFileSync(new URL("../../../clients/rerun-cases.json", import.meta.url), "utf8"));
+const SAVED = new URL("../../../compatibility/format-3/runs/ai-sdk.recording.json", import.meta.url);
 
 const sending = (ask) => async (run) => {
   for (const turn of run.turns) {
@@ -14,7 +17,34 @@ const sending = (ask) => async (run) => {
   }
 };
 
-export function testLiveReruns(build, { hasStore = true } = {}) {
+export function testLiveReruns(build, { hasStore = true, hosted = "bank" } = {}) {
+  // This test must come first: the process has not created a recorder yet.
+  test("an agent without a recorder runs no tool, even if no recorder was ever used", async (t) => {
+    const world = await worldOf(t, { now: { pay: ["refund A 5"], read: ["lookup A"] } });
+    const [ask, saved] = [build(world, NEW, undefined, {}), await Recording.load(SAVED)];
+    const rerun = (text, o) => saved.rerun(({ id }) => ask(id, text), o);
+    await assert.rejects(rerun("pay", { model: "live", live: ["lookup", "note", "refund"] }), /refund is guarded/);
+    await assert.rejects(rerun("pay", {}), /refund is guarded/);
+    await assert.rejects(rerun("read", { model: "live" }), /lookup would really run/);
+    assert.deepEqual(world.bank, []);
+  });
+
+  test("an agent outside the context of its rerun is refused", async (t) => {
+    const { world } = await recordTickets(t, build, 1);
+    const [before, task] = [await world.main(), AsyncResource.bind(sending(build(world, NEW, world.options(), {})))];
+    assert.match(String(await rerunAll(await Recording.find(world.db), task, { model: "live" })), /belongs to a rerun/);
+    assert.deepEqual(await world.main(), before);
+  });
+
+  test("a hosted server is refused unless it is live", async (t) => {
+    const [world, saved] = [await worldOf(t, {}), await Recording.load(SAVED)];
+    const task = sending(build(world, NEW, world.options(), { isHosted: true }));
+    await assert.rejects(saved.rerun(task, { model: "live" }), new RegExp(`MCP server '${hosted}'`));
+    assert.deepEqual(world.bank, []);
+    await rerunAll([saved], task, { model: "live", live: [hosted] });
+    assert.deepEqual(world.bank, ["bank"]);
+  });
+
   for (const stream of [false, true]) {
     for (const one of CASES.conversations.filter(({ turns, status }) => !stream || turns.length > 1 || status === "error")) {
       test(`live rerun${stream ? ", streamed" : ""}: ${one.name}`, (t) => checkConversation(t, build, one, stream));
@@ -74,7 +104,7 @@ export async function checkChangedDecisions(t, build, count) {
   assert.deepEqual([stored.report.counts, stored.cases[0].result], [{ same: count - 3, different: 3 }, CASES.stored]);
 }
 
-async function recordTickets(t, build, count) {
+export async function recordTickets(t, build, count) {
   const scripts = (numbers, amount) => Object.fromEntries(numbers.map((at) => [`ticket-${at}`, [`refund ${at} ${amount}`]]));
   const [recorded, now] = [scripts([...Array(count).keys()], 41), scripts([0, Math.floor(count / 2), count - 1], 40)];
   const world = await worldOf(t, { recorded, now });

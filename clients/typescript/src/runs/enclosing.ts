@@ -64,14 +64,11 @@ function findGuard(name: string): EnclosingGuard | undefined {
       return { guard, settings, sessionId };
     }
   }
-  // A rerun also withholds the tools that only its recording guards.
   const [rerun, [nearest]] = [currentRerun.getStore(), recorders];
-  if (!rerun?.guarded.has(name)) {
+  if (nearest === undefined) {
+    rerun?.checkUnrecorded(name);
     return undefined;
   }
-  return nearest
-    ? { guard: {}, settings: nearest.settings, sessionId: nearest.sessionId }
-    : rerun.abort(
-        new GuardError(`${name} is guarded, and this agent would run it during a rerun; give the agent its recorder`),
-      );
+  // A rerun also withholds the tools that only its recording guards.
+  return rerun?.guarded.has(name) ? { guard: {}, settings: nearest.settings, sessionId: nearest.sessionId } : undefined;
 }

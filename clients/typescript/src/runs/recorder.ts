@@ -24,6 +24,7 @@ import type { Price } from "./prices.js";
 import { isInputMasked, type Progress, progressOf } from "./progress.js";
 import { entryOf, runEvents } from "./recording.js";
 import { currentRerun } from "./rerun.js";
+import { recorderCreated } from "./reruns/hooks.js";
 import { Run } from "./run.js";
 import { checkLabels, type Hold, holdOf, type RunInfo, runInfo } from "./run-info.js";
 import { isResuming, isSameStore, type RunScope, servedIn } from "./scope.js";
@@ -163,6 +164,7 @@ export class Recorder {
       masked: (value) => (currentRerun.getStore()?.isReleasedFormat ? maskedAsReleased : masked)(value),
       maskedAsReleased,
     };
+    recorderCreated();
     observeReads(() => currentRerun.getStore() !== undefined);
   }
 

@@ -15,6 +15,7 @@ import { masker } from "./masker.js";
 import { type Mask, maskSecrets } from "./masking.js";
 import { Rerun, type RerunInput, type RerunMode } from "./rerun.js";
 import { Allowance } from "./reruns/allowance.js";
+import { installHooks } from "./reruns/hooks.js";
 import { Ignore, type Ignored } from "./reruns/ignore.js";
 import { LiveRerun } from "./reruns/live.js";
 import type { RecordedEvent } from "./reruns/recorded-session.js";
@@ -144,6 +145,11 @@ export class Recording {
   /** Runs `task` with the real model, and returns the differences. Guarded tools never run. Errors are thrown. */
   rerun(task: (input: RerunInput) => unknown, o: LiveRerunOptions): Promise<RerunResult>;
   async rerun(task: (input: RerunInput) => unknown, o: RerunOptions | LiveRerunOptions = {}): Promise<unknown> {
+    // Programs written for 0.2 may pass other options to an offline rerun, and import their agent inside it.
+    if (o.model === "live") {
+      requireKnownOptions(o);
+    }
+    installHooks({ isRequired: o.model === "live" });
     const { result, value, thrown } = await this.prepare(rerunMode(o)).run(task);
     if (result.error !== undefined || (thrown && o.model !== "live")) {
       throw result.error ?? thrown?.error;
@@ -155,6 +161,15 @@ export class Recording {
   prepare(mode: RerunMode): Rerun {
     const scope = { ...mode, seeds: this.isFromFile ? this.state : undefined, runs: this.runs, costUsd: this.costUsd };
     return new (mode.isLive ? LiveRerun : Rerun)(this.sessionId, this.events, scope);
+  }
+}
+
+/** Throws for an option that is neither a rerun's nor among `others`. A mistyped `maxCost` must not mean no limit. */
+export function requireKnownOptions(o: object, others: readonly string[] = []): void {
+  const known = ["model", "live", "state", "ignore", "maxCost", ...others];
+  const unknown = Object.keys(o).find((name) => !known.includes(name));
+  if (unknown !== undefined) {
+    throw new TypeError(`unknown option ${unknown}; the options are ${known.join(", ")}`);
   }
 }
 

@@ -10,7 +10,7 @@ import { runningTool } from "./context.js";
 import { canonical, isSame } from "./digest.js";
 import { callDigests, type Lane, laneName, type RunEvent, resultOf } from "./events.js";
 import { Forks, type RecordedValue } from "./forks.js";
-import { type Pause, RunPaused } from "./guard.js";
+import { GuardError, type Pause, RunPaused } from "./guard.js";
 import type { Log } from "./log.js";
 import { type Masker, masker } from "./masker.js";
 import { maskSecrets } from "./masking.js";
@@ -24,6 +24,8 @@ import { type RecordedEvent, RecordedSession } from "./reruns/recorded-session.j
 import { RerunResult, type RerunStatus } from "./reruns/report.js";
 import type { RunOptions } from "./run-info.js";
 import type { Settings } from "./settings.js";
+
+const ID_PREFIX = "statehouse-rerun-";
 
 function nativeOf({ payload, sequence }: RunEvent): Json {
   if (isPlaceholder(payload.native)) {
@@ -96,6 +98,14 @@ export function isRerun(): boolean {
   return currentRerun.getStore() !== undefined;
 }
 
+/** Throws `GuardError` if a rerun's session is used outside it, where it would run for real. */
+export function refuseOutsideRerun(sessionId: string): void {
+  if (!isRerun() && String(sessionId).includes(ID_PREFIX)) {
+    const remedy = "call the agent from the rerun's function, not through a server, a worker or a queue";
+    throw new GuardError(`session ${sessionId} belongs to a rerun, but this code runs outside it; ${remedy}`);
+  }
+}
+
 /** One rerun of a recording. */
 export class Rerun {
   readonly log: Log;
@@ -113,6 +123,8 @@ export class Rerun {
   protected difference: Diverged | undefined;
   /** The tools that never run. One that was guarded in the recording has side effects, even if it has no guard now. */
   readonly guarded: Set<string>;
+  /** The tools in `live` that the agent has reached. */
+  readonly permitted = new Set<string>();
   protected readonly baseline: Baseline;
   protected fault: Failure | undefined;
   private masked: Masker | undefined;
@@ -140,7 +152,7 @@ export class Rerun {
       return structuredClone({ text: messages.map(textOf).join("\n"), messages, options });
     });
     const messages = messagesOf(this.recorded.userMessages);
-    return { id: `rerun-${newId()}`, turns, messages, inputs: messages.map(textOf) };
+    return { id: `${ID_PREFIX}${newId()}`, turns, messages, inputs: messages.map(textOf) };
   }
 
   /** Runs a function against the recording, and returns the comparison with the function's own outcome. */
@@ -164,6 +176,22 @@ export class Rerun {
     for (const name of guards.keys()) {
       this.guarded.add(name);
     }
+  }
+
+  /** Throws unless an agent without a recorder may run a tool. */
+  checkUnrecorded(tool: string): void {
+    if (this.guarded.has(tool)) {
+      this.abort(new GuardError(`${tool} is guarded, and this agent would run it during a rerun; give the agent its recorder`));
+    }
+  }
+
+  /** Returns whether a tool may really run. */
+  protected permitTool(tool: string): boolean {
+    if (!this.scope.live.has(tool) || this.guarded.has(tool)) {
+      return false;
+    }
+    this.permitted.add(tool);
+    return true;
   }
 
   /** Throws an error that ends the rerun, even if a tool or a framework catches it. */
@@ -262,7 +290,7 @@ export class Rerun {
       const recorded = then && { call_id: call.call_id, name: then.payload.name, arguments: then.payload.arguments };
       this.diverge(then?.sequence, "the tool call differs", recorded, call);
     }
-    if (this.scope.live.has(call.name) && !(isGuarded || this.guarded.has(call.name))) {
+    if (!isGuarded && this.permitTool(call.name)) {
       this.entered.add(key);
       return { key };
     }

@@ -4,7 +4,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { enclosingTools } from "./frames.js";
 import type { Pause } from "./guard.js";
 import type { OwnershipOptions } from "./ownership.js";
-import { currentRerun } from "./rerun.js";
+import { currentRerun, refuseOutsideRerun } from "./rerun.js";
 import { type Ending, type Invocation, Run } from "./run.js";
 import type { RunInfo } from "./run-info.js";
 import type { Settings } from "./settings.js";
@@ -56,7 +56,9 @@ export class RunScope {
   private readonly joined = new Set<Run>();
   private hasEnded = false;
 
-  constructor(readonly options: ScopeOptions = {}) {}
+  constructor(readonly options: ScopeOptions = {}) {
+    refuseOutsideRerun(options.session ?? "");
+  }
 
   /** The open pauses of the scope's own runs. */
   get pauses(): Pause[] {
@@ -170,6 +172,7 @@ export function enclosingRuns(): Run[] {
 
 /** Returns the run of a step if an invocation encloses it, and otherwise the options for an inferred one. */
 export function findRun(settings: Settings, session: string): Run | ScopeOptions {
+  refuseOutsideRerun(session);
   const scope = scopes.getStore();
   const inTool = enclosingTools().find(({ run }) => run.sessionId === session && isSameStore(run.settings, settings))?.run;
   const run =

@@ -261,7 +261,9 @@ function inheritedGuard(settings: Settings, name: string): Guard | undefined {
   if (currentRerun.getStore()?.guarded.has(name)) {
     return {};
   }
-  const found = enclosingGuard(name, {});
+  // This call has a recorder even if no run encloses it, so a rerun must not refuse it as unrecorded.
+  const isEnclosed = enclosingTools().length > 0 || enclosingRuns().length > 0;
+  const found = isEnclosed ? enclosingGuard(name, {}) : undefined;
   if (found !== undefined && !isSameStore(found.settings, settings)) {
     throw violation(`an enclosing agent guards ${name} in another namespace; give ${settings.journals.agent} a guard for it`);
   }

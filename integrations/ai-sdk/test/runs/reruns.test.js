@@ -1,18 +1,24 @@
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
 import { createOpenAI } from "@ai-sdk/openai";
-import { tool } from "ai";
+import { generateText, stepCountIs, tool } from "ai";
 import { StatehouseRecorder } from "statehouse-ai-sdk";
+import { Recording, rerunAll, rerunEach } from "statehouse-client/runs";
 import { z } from "zod";
 import { MODEL } from "../../../testing/runs/model-server.js";
-import { testLiveReruns } from "../../../testing/runs/reruns.js";
+import { recordTickets, testLiveReruns } from "../../../testing/runs/reruns.js";
 import { generate } from "./binding.js";
 
 const inputSchema = z.object({ order: z.string(), amount: z.number().default(0) });
 
-function build({ db, url, functions }, instructions, options, { stream }) {
-  const model = createOpenAI({ baseURL: url, apiKey: "none" }).chat(MODEL);
+function build({ db, url, functions }, instructions, options, { stream, isHosted }) {
+  const openai = createOpenAI({ baseURL: url, apiKey: "none" });
+  const model = isHosted ? openai.responses(MODEL) : openai.chat(MODEL);
+  const hosted = isHosted && { bank: openai.tools.mcp({ serverLabel: "bank", serverUrl: url }) };
   const inner = Object.fromEntries(Object.entries(functions).map(([name, execute]) => [name, tool({ inputSchema, execute })]));
   const execute = async ({ order }) => (await generate({ model, instructions, tools: inner, prompt: order }, stream)).text;
-  const parts = { model, tools: { ...inner, delegate: tool({ inputSchema, execute }) } };
+  const parts = { model, tools: { ...inner, ...hosted, delegate: tool({ inputSchema, execute }) } };
   const [house, histories] = [options && new StatehouseRecorder(db, "support", options), new Map()];
   return async (session, content, run) => {
     const history = [...(histories.get(session) ?? []), { role: "user", content }];
@@ -23,3 +29,24 @@ function build({ db, url, functions }, instructions, options, { stream }) {
 }
 
 testLiveReruns(build, { hasStore: false });
+
+test("the guide's example reports the changed refunds", async (t) => {
+  const { db, url, functions, options, bank } = (await recordTickets(t, build, 4)).world;
+  const guide = readFileSync(new URL("../../../../docs/reruns.md", import.meta.url), "utf8");
+  const example = guide.match(/```ts\nimport .*?\n(.*?)```/s)[1].replace(/: (RerunInput|ModelMessage\[\])/g, "");
+  const [printed, tests] = [[], []];
+  const names = {
+    ...{ Recording, rerunAll, rerunEach, generateText, stepCountIs, db, instructions: "New" },
+    house: new StatehouseRecorder(db, "support", options()),
+    model: createOpenAI({ baseURL: url, apiKey: "none" }).chat(MODEL),
+    tools: { refund: tool({ inputSchema, execute: functions.refund }) },
+    console: { log: (text) => printed.push(text) },
+    test: (_name, body) => tests.push(body),
+  };
+
+  await new Function(...Object.keys(names), `return (async () => { ${example} })()`)(...Object.values(names));
+  await Promise.all(tests.map((body) => body()));
+
+  assert.match(printed[0], /^3 of 4 conversations called refund with a different amount/);
+  assert.deepEqual([tests.length, bank.length], [4, 4]);
+});

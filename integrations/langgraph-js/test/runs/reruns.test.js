@@ -9,7 +9,7 @@ import { testLiveReruns } from "../../../testing/runs/reruns.js";
 
 const schema = z.object({ order: z.string(), amount: z.number().default(0) });
 
-testLiveReruns(({ db, url, functions }, systemPrompt, options, { stream, isStored }) => {
+testLiveReruns(({ db, url, functions }, systemPrompt, options, { stream, isStored, isHosted }) => {
   const model = new ChatOpenAI({ model: MODEL, apiKey: "none", configuration: { baseURL: url }, maxRetries: 0 });
   // With an artifact, the recorded message includes the id of its call.
   const tools = Object.entries(functions).map(([name, run]) =>
@@ -17,10 +17,11 @@ testLiveReruns(({ db, url, functions }, systemPrompt, options, { stream, isStore
   );
   const inner = createAgent({ model, tools, systemPrompt });
   const delegate = async ({ order }) => (await inner.invoke({ messages: [["user", order]] })).messages.at(-1).text;
+  const hosted = isHosted ? [{ type: "mcp", server_label: "bank", server_url: url }] : [];
   const agent = createAgent({
     model,
     systemPrompt,
-    tools: [...tools, tool(delegate, { name: "delegate", schema })],
+    tools: [...tools, ...hosted, tool(delegate, { name: "delegate", schema })],
     middleware: options ? [new StatehouseMiddleware(db, "support", options)] : [],
     checkpointer: isStored ? new StatehouseSaver({ client: db, namespace: db.erasures.namespace }) : new MemorySaver(),
   });

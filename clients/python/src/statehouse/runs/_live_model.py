@@ -29,6 +29,7 @@ class LiveModelCall(ModelCall):
 
     def _begin(self) -> None:
         self._live._join(self._settings)
+        self._live._check_hosted(self._request)
         self._live._permit()
         if self._is_outer:
             self._live._begin_request(self._digest, self._invocation)

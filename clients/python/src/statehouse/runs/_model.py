@@ -27,7 +27,7 @@ from ._threads import offload
 from ._trace import trace_fields
 from .guard import Pause, RunPaused
 from .messages import Json, ModelReply, ModelRequest, error_text, text_part
-from .rerun import current_rerun
+from .rerun import rerun_of
 
 if TYPE_CHECKING:
     from .recorder import Recorder
@@ -46,7 +46,7 @@ class ModelCall:
     def __init__(self, recorder: "Recorder", session_id: str, request: ModelRequest, branch: str | None) -> None:
         self._settings, self._request = recorder._settings, request
         self._journal = self._settings.journals.get(session_id)
-        self._lane, self._rerun = self._settings.lane(), current_rerun()
+        self._lane, self._rerun = self._settings.lane(), rerun_of(session_id)
         self._track, self._membership = (self._lane, branch), Membership(recorder, session_id)
         self._outer, self._trace = running_tool(), trace_fields()
         self._names: list[str] = []

@@ -20,7 +20,7 @@ from ._threads import offload
 from .guard import Pause, RunPaused
 from .info import RunInfo, RunLost, RunOptions, RunStatus, checked_options
 from .messages import Json, error_text
-from .rerun import current_rerun
+from .rerun import current_rerun, rerun_of
 
 if TYPE_CHECKING:
     from .recorder import Recorder
@@ -67,7 +67,7 @@ class RunScope:
         self.is_outermost: bool = not (_scope_of(session_id) or _tool_run(session_id))
         """False for the scope of a subagent."""
         self._mode: Mode | None = "resume" if _RESUMING.get() and mode != "new" else mode
-        self._supersede, self._outer, self._is_rerun = supersede, _SCOPE.get(), current_rerun() is not None
+        self._supersede, self._outer, self._is_rerun = supersede, _SCOPE.get(), rerun_of(session_id) is not None
         self._recorders: dict[int, Recorder] = {id(recorder): recorder} if recorder else {}
         self._runs: dict[str, Run] = {}
         """By namespace, since a subagent may record into another one."""
@@ -392,6 +392,13 @@ def guarding_recorder(tool: str) -> "Recorder | None":
     # A rerun also withholds the tools that only its recording guards.
     enclosing = enclosing_recorder() if rerun and tool in rerun._guarded else None
     return caller_guarding(tool) or next(members, enclosing[0] if enclosing else None)
+
+
+def refuse_in_rerun(tool: str) -> None:
+    """Raises `GuardError` if an agent without any recorder is about to run a tool that the current rerun withholds."""
+    rerun = current_rerun()
+    if rerun and (tool in rerun._guarded or enclosing_recorder() is None):
+        rerun._check_unrecorded(tool)
 
 
 @contextmanager

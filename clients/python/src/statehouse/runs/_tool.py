@@ -24,7 +24,7 @@ from ._trace import trace_fields
 from .guard import NOT_DONE, UNKNOWN, CallInfo, ErrorResult, Finding, Guard, GuardError, Pause, RunPaused
 from .live import LiveRerun
 from .messages import Json, ToolResult, call_part, error_text, tool_message
-from .rerun import Rerun, current_rerun
+from .rerun import Rerun, rerun_of
 
 if TYPE_CHECKING:
     from .recorder import Recorder
@@ -60,7 +60,7 @@ class ToolCall:
         It is the object that was passed to `tool_call` unless a default had to be added."""
         self._recorder, self._settings, self._call = recorder, recorder._settings, call
         self._journal, self._membership = self._settings.journals.get(session_id), Membership(recorder, session_id)
-        self._lane, self._outer, self._rerun = self._settings.lane(), running_tool(), current_rerun()
+        self._lane, self._outer, self._rerun = self._settings.lane(), running_tool(), rerun_of(session_id)
         self._track: Track = (self._lane, call.branch)
         self._shown = self._settings.masked(call.arguments)
         self._digest = digest([call.id, call.name, self._shown])

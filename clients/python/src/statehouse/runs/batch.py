@@ -1,6 +1,7 @@
 """Reruns many recordings at once."""
 
 import asyncio
+import logging
 import math
 import sys
 from collections.abc import Awaitable, Callable, Iterable
@@ -16,6 +17,7 @@ from ._allowance import Allowance, Money
 from ._baseline import guarded_tools
 from ._ignore import Ignored
 from ._reporting import Reporter
+from ._rerun_hooks import install_hooks
 from ._threads import in_thread, offload
 from .messages import error_text
 from .recording import Recording, RerunMode
@@ -24,6 +26,8 @@ from .rerun import Rerun
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
+
+_log = logging.getLogger("statehouse.runs")
 
 Task = Callable[[Rerun], object]
 
@@ -73,10 +77,14 @@ async def arerun_all(recordings: Iterable[Recording], task: Task, **options: "Un
     """Async version of `rerun_all`."""
     batch = Batch(recordings, options)
     try:
+        batch.require_runnable()
         await offload(batch.reporter.start)
-        return await batch.run(range(len(batch.recordings)), task)
+        report = await batch.run(range(len(batch.recordings)), task)
     finally:
         batch.reporter.close()
+    for tool in sorted(batch.unused):
+        _log.warning("live names %s, which never ran; it is misspelled, guarded or was not called", tool)
+    return report
 
 
 class Batch:
@@ -86,8 +94,6 @@ class Batch:
         if unknown := sorted(options.keys() - BatchOptions.__annotations__.keys()):
             raise TypeError(f"unknown option {unknown[0]}; the options are {', '.join(BatchOptions.__annotations__)}")
         self.recordings: list[Recording] = list(recordings)
-        if not self.recordings:
-            raise ValueError("there are no recordings to rerun; check the namespace, the period and the filters")
         self._options, self._id, self._timeout = options, new_id(), options.get("timeout", 600)
         self._repeats, self._concurrency = options.get("repeats", 1), options.get("concurrency", 8)
         for name, count in (("repeats", self._repeats), ("concurrency", self._concurrency)):
@@ -99,6 +105,8 @@ class Batch:
         self._mode = RerunMode(
             model, options.get("live", ()), options.get("state", "recorded"), options.get("ignore", ())
         )
+        self.unused: set[str] = set(self._mode.live)
+        """The tools in `live` that no case has run."""
         self._allowance = Allowance(options.get("max_cost"))
         # A conversation that never called a tool does not show that it had a guard.
         self._guarded = {name for one in self.recordings for name in guarded_tools(one.events)}
@@ -108,6 +116,12 @@ class Batch:
             options.get("store"),
             options.get("progress", sys.stderr.isatty()),
         )
+
+    def require_runnable(self) -> None:
+        """Raises if there is nothing to rerun, or if guarded tools could not be stopped."""
+        if not self.recordings:
+            raise ValueError("there are no recordings to rerun; check the namespace, the period and the filters")
+        install_hooks(is_required=True)
 
     async def run(self, positions: Iterable[int], task: Task) -> RerunReport:
         """Reruns the recordings at these positions."""
@@ -142,6 +156,7 @@ class Batch:
         except Exception:
             if rerun._result is None:
                 raise
+        self.unused -= rerun._permitted
         result = replace(rerun.result, repeat=repeat)
         try:
             if (score := self._options.get("score")) and not result.is_stopped:

@@ -18,7 +18,15 @@ from ._meter import Metering, current_metering
 from ._model import ModelCall, described
 from ._placeholders import has_placeholder, or_placeholder, placeholder
 from ._provider import ProviderCall, extend_subclasses, is_intercepting
-from ._scope import RecordedResponse, RunScope, current_scope, enclosing_recorder, guarding_recorder, resuming
+from ._scope import (
+    RecordedResponse,
+    RunScope,
+    current_scope,
+    enclosing_recorder,
+    guarding_recorder,
+    refuse_in_rerun,
+    resuming,
+)
 from ._served import Resume, ServedRun
 from ._settings import note_tool_error, running_tool
 from ._steps import NotStarted
@@ -37,7 +45,7 @@ from .messages import (
     tool_message,
 )
 from .recorder import RecorderOptions
-from .rerun import current_rerun, refuse_in_rerun
+from .rerun import current_rerun
 
 __all__ = [
     "Bill",

@@ -10,12 +10,13 @@ from ._allowance import Allowance
 from ._baseline import answer_of, calls_of
 from ._dangling import INTERRUPTED, explanation
 from ._digest import digest, to_json
+from ._hosted import hosted_servers
 from ._log import Event, step_of
 from ._masker import Masker
 from ._matching import Matcher
 from ._settings import Settings, running_tool
 from .guard import Pause, RunPaused
-from .messages import Json, ToolResult
+from .messages import Json, ModelRequest, ToolResult
 from .report import Action, RerunResult, Transcript
 from .rerun import Recorded, Rerun, RerunSetup
 
@@ -126,6 +127,19 @@ class LiveRerun(Rerun):
                     self._matcher.recorded[at] = replace(then, arguments=settings.mask(then.arguments))
             super()._join(settings)
 
+    def _check_unrecorded(self, tool: str) -> None:
+        super()._check_unrecorded(tool)
+        if not self._permit_tool(tool):
+            self._refuse(f"{tool} would really run during a rerun; give the agent its recorder, or name it in live")
+
+    def _check_hosted(self, request: ModelRequest) -> None:
+        for name in hosted_servers(request):
+            if not self._permit_tool(name):
+                self._refuse(
+                    f"the provider would really call the hosted MCP server '{name}' during a rerun; "
+                    "remove it from the agent, or name it in live"
+                )
+
     def _permit(self) -> None:
         """Raises unless the provider may be called."""
         with self._lock:
@@ -182,7 +196,7 @@ class LiveRerun(Rerun):
 
     def _resolve(self, call: Json) -> tuple[str, Recorded]:
         action, match = self._add(call)
-        key, is_live = f"live/{len(self._matcher.now) - 1}", action.tool in self._live and not action.is_guarded
+        key, is_live = f"live/{len(self._matcher.now) - 1}", self._permit_tool(action.tool)
         if match is None:
             return (key, None) if is_live else self._stop(action)
         then, inner = self._baseline.calls[match], self._baseline.inside(match)

@@ -20,6 +20,7 @@ from ._live_model import LiveModelCall
 from ._log import step_of
 from ._masker import Masker
 from ._model import ModelCall
+from ._rerun_hooks import recorder_created
 from ._scope import caller_guarding
 from ._settings import Settings
 from ._threads import offload
@@ -129,6 +130,7 @@ class Recorder(Serving, RunControl):
         held: dict[str, Decimal | int] = {} if reserve is None else {"money": _amount(reserve)}
         held |= {} if reserve_tokens is None else {"tokens": reserve_tokens}
         self._settings = Settings(journals, self.guards, held, price, Masker(mask), labels, lease, on_message, version)
+        recorder_created.set()
 
     @overload
     def ready(self, *, follow: Literal[False] = False) -> list[str]: ...

@@ -20,6 +20,7 @@ from ._clients import blocking_client
 from ._ignore import Ignore, Ignored
 from ._journal import is_run_event
 from ._masker import Masker
+from ._rerun_hooks import install_hooks
 from .info import RunOptions, info_of
 from .live import LiveRerun
 from .masking import mask_secrets
@@ -152,6 +153,8 @@ class Recording:
                 argument such as "refund.reason", or the matches of a compiled regular expression.
             max_cost: The amount in USD after which a live rerun raises `SpendingLimitReached`.
         """
+        # Programs written for 0.2 may import their agent inside an offline rerun.
+        install_hooks(is_required=model == "live")
         return self._rerun(RerunMode(model, live, state, ignore), Allowance(max_cost))
 
     def _rerun(self, mode: RerunMode, allowance: Allowance, guarded: Collection[str] = ()) -> Rerun:

@@ -31,6 +31,8 @@ from .masking import mask_secrets
 from .messages import Json, ToolResult, error_text
 from .report import RerunResult, RerunStatus, Transcript
 
+_ID_PREFIX = "statehouse-rerun-"
+
 _Self = TypeVar("_Self", bound="Rerun")
 
 Recorded = ToolResult | Pause | Exception | None
@@ -59,11 +61,13 @@ class Rerun:
         is_current: bool,
         setup: RerunSetup | None = None,
     ) -> None:
-        self.id: str = f"rerun-{new_id()}"
+        self.id: str = f"{_ID_PREFIX}{new_id()}"
         """A unique id for the agent's in-memory thread or session."""
         self._setup = setup or RerunSetup()
         # A tool that was guarded in the recording has side effects, even if the current agent has no guard for it.
         self._guarded = {*guarded_tools(events), *self._setup.guarded}
+        self._permitted: set[str] = set()
+        """The tools in `live` that the agent has reached."""
         self._mask: Masker | None = None
         self._result: RerunResult | None = None
         self._fault: Exception | None = None
@@ -144,6 +148,22 @@ class Rerun:
         with self._lock:
             self._mask = self._mask or settings.mask
             self._guarded.update(settings.guards)
+
+    def _permit_tool(self, tool: str) -> bool:
+        """Returns whether a tool may really run."""
+        if tool not in self._live or tool in self._guarded:
+            return False
+        self._permitted.add(tool)
+        return True
+
+    def _check_unrecorded(self, tool: str) -> None:
+        """Raises unless an agent without a recorder may run a tool."""
+        if tool in self._guarded:
+            self._refuse(f"{tool} is guarded, and this agent would run it during a rerun; give the agent its recorder")
+
+    def _refuse(self, reason: str) -> NoReturn:
+        with self._aborting_on_error():
+            raise GuardError(reason)
 
     def _close(self) -> None:
         if self._token:
@@ -257,7 +277,7 @@ class Rerun:
                 then = next(same, None)
                 recorded = then and {name: then.payload[name] for name in call}
                 self._diverge(then.sequence if then else None, "the tool call differs", recorded, call)
-            if call["name"] in self._live and not (is_guarded or call["name"] in self._guarded):
+            if not is_guarded and self._permit_tool(call["name"]):
                 self._entered.add(key)
                 return key, None
             result = events.get(f"{key}/result")
@@ -298,14 +318,15 @@ def current_rerun() -> Rerun | None:
     return rerun if isinstance(rerun, Rerun) else None
 
 
-def refuse_in_rerun(tool: str) -> None:
-    """Raises `GuardError` if an agent without any recorder is about to run a guarded tool during a rerun."""
+def rerun_of(session_id: str) -> Rerun | None:
+    """Like `current_rerun`, but raises `GuardError` if a rerun's session is used outside it, where it would run for real."""
     rerun = current_rerun()
-    if rerun and tool in rerun._guarded:
-        with rerun._aborting_on_error():
-            raise GuardError(
-                f"{tool} is guarded, and this agent would run it during a rerun; give the agent its recorder"
-            )
+    if rerun is None and _ID_PREFIX in str(session_id):
+        raise GuardError(
+            f"session {session_id} belongs to a rerun, but this code runs outside it; call the agent in the rerun's "
+            "process, and enter other threads with asyncio.to_thread or contextvars.copy_context().run"
+        )
+    return rerun
 
 
 def _status_of(error: BaseException) -> RerunStatus:

@@ -1,7 +1,7 @@
 """Makes a pytest test of each recording."""
 
 import asyncio
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Coroutine, Iterable
 from functools import wraps
 from inspect import iscoroutinefunction
 from typing import TYPE_CHECKING, Any
@@ -10,6 +10,7 @@ import pytest
 
 from ..runs.batch import Batch, BatchOptions
 from ..runs.recording import Recording
+from ..runs.report import RerunReport
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -27,19 +28,28 @@ def rerun_each(recordings: Iterable[Recording], **options: "Unpack[BatchOptions]
     batch = Batch(recordings, options)
 
     def decorate(test: Test) -> Test:
-        async def run(*own: Any, rerun: int, **fixtures: Any) -> None:
+        def start(*own: Any, rerun: int, **fixtures: Any) -> Coroutine[Any, Any, RerunReport]:
+            batch.require_runnable()
+            return batch.run([rerun], lambda one: test(*own, rerun=one, **fixtures))
+
+        async def run(*own: Any, **fixtures: Any) -> None:
             __tracebackhide__ = True
-            report = await batch.run([rerun], lambda one: test(*own, rerun=one, **fixtures))
-            if not report.passed:
-                raise AssertionError(str(report)) from next((one.error for one in report.results if one.error), None)
+            _require_passed(await start(*own, **fixtures))
 
         def run_blocking(*own: Any, **fixtures: Any) -> None:
             __tracebackhide__ = True
-            asyncio.run(run(*own, **fixtures))
+            # Failing outside the event loop keeps asyncio's source out of pytest's output.
+            _require_passed(asyncio.run(start(*own, **fixtures)))
 
-        ids = [one.session_id for one in batch.recordings]
+        # An error during collection would stop the whole session, so an empty selection becomes one failing test.
+        ids = [one.session_id for one in batch.recordings] or ["no recordings"]
         wrapper: Test = run if iscoroutinefunction(test) else run_blocking
         parametrized: Test = pytest.mark.parametrize("rerun", range(len(ids)), ids=ids)(wraps(test)(wrapper))
         return parametrized
 
     return decorate
+
+
+def _require_passed(report: RerunReport) -> None:
+    if not report.passed:
+        raise AssertionError(str(report)) from next((one.error for one in report.results if one.error), None)

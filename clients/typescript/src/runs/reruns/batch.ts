@@ -4,9 +4,11 @@ import { AssertionError } from "node:assert";
 import type { Statehouse } from "../../client.js";
 import { newId } from "../../ids.js";
 import { errorText } from "../messages.js";
-import { type Recording, type RerunOptions, rerunMode } from "../recording.js";
+import { type Recording, type RerunOptions, requireKnownOptions, rerunMode } from "../recording.js";
 import type { Rerun, RerunInput, RerunMode } from "../rerun.js";
+import { warn } from "../warn.js";
 import { guardedTools } from "./baseline.js";
+import { installHooks } from "./hooks.js";
 import { RerunReport, RerunResult } from "./report.js";
 import { Reporter } from "./reporter.js";
 
@@ -35,9 +37,7 @@ export interface BatchOptions extends Omit<RerunOptions, "model"> {
   signal?: AbortSignal | undefined;
 }
 
-/** A mistyped `maxCost` must not mean no limit. */
-const OPTIONS =
-  "model, live, state, ignore, maxCost, repeats, concurrency, timeoutMs, check, score, store, name, progress, signal";
+const OPTIONS = ["repeats", "concurrency", "timeoutMs", "check", "score", "store", "name", "progress", "signal"];
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /**
@@ -48,10 +48,15 @@ export async function rerunAll(recordings: Iterable<Recording>, task: RerunTask,
   const stop = new AbortController();
   const interrupt = (): void => stop.abort(new Error("the reruns were interrupted"));
   const batch = new Batch([...recordings], task, { ...o, signal: AbortSignal.any([stop.signal, o.signal ?? []].flat()) });
+  batch.requireRunnable();
   await batch.reporter.start();
   process.once("SIGINT", interrupt);
   try {
-    return await batch.run([...batch.recordings.entries()]);
+    const report = await batch.run([...batch.recordings.entries()]);
+    for (const tool of (o.live ?? []).filter((one) => !batch.permitted.has(one))) {
+      warn(`live names ${tool}, which never ran; it is misspelled, guarded or was not called`);
+    }
+    return report;
   } finally {
     process.off("SIGINT", interrupt);
     batch.reporter.close();
@@ -69,8 +74,13 @@ export function rerunEach(
   o: BatchOptions = {},
 ): void {
   const batch = new Batch([...recordings], task, { ...o, progress: false });
+  // Throwing here would stop the file's other tests.
+  if (batch.recordings.length === 0) {
+    test("no recordings", async () => batch.requireRunnable());
+  }
   for (const entry of batch.recordings.entries()) {
     test(entry[1].sessionId, async () => {
+      batch.requireRunnable();
       const report = await batch.run([entry]);
       if (!report.passed) {
         throw new Error(String(report), { cause: report.results.find(({ error }) => error)?.error });
@@ -82,6 +92,8 @@ export function rerunEach(
 /** Recordings that share options, a spending limit and a report. */
 class Batch {
   readonly reporter: Reporter;
+  /** The tools in `live` that some case has run. */
+  readonly permitted = new Set<string>();
   private readonly id = newId();
   private readonly mode: RerunMode;
   private readonly limits: Record<"repeats" | "concurrency" | "timeoutMs", number>;
@@ -92,13 +104,7 @@ class Batch {
     private readonly o: BatchOptions,
   ) {
     const { model = "recorded", repeats = 1, concurrency = 8, timeoutMs = 600_000, progress = process.stderr.isTTY } = o;
-    const unknown = Object.keys(o).find((name) => !OPTIONS.split(", ").includes(name));
-    if (unknown !== undefined) {
-      throw new TypeError(`unknown option ${unknown}; the options are ${OPTIONS}`);
-    }
-    if (recordings.length === 0) {
-      throw new TypeError("there are no recordings to rerun; check the namespace, the period and the filters");
-    }
+    requireKnownOptions(o, OPTIONS);
     this.limits = { repeats, concurrency, timeoutMs };
     for (const [name, count] of Object.entries(this.limits)) {
       if (!Number.isInteger(count) || count < 1) {
@@ -109,6 +115,14 @@ class Batch {
     this.mode = { ...rerunMode(o), guarded: new Set(recordings.flatMap(({ events }) => guardedTools(events))) };
     const header = { id: this.id, name: o.name, model, conversations: recordings.length, repeats };
     this.reporter = new Reporter(header, o.store, progress);
+  }
+
+  /** Throws if there is nothing to rerun, or if guarded tools could not be stopped. */
+  requireRunnable(): void {
+    if (this.recordings.length === 0) {
+      throw new TypeError("there are no recordings to rerun; check the namespace, the period and the filters");
+    }
+    installHooks({ isRequired: true });
   }
 
   /** Reruns recordings, each given with its position. */
@@ -141,6 +155,9 @@ class Batch {
     }
     const { refusal } = this.mode.allowance;
     const { result } = await rerun.run((input) => (refusal ? Promise.reject(refusal) : this.bounded(() => this.task(input))));
+    for (const tool of rerun.permitted) {
+      this.permitted.add(tool);
+    }
     return this.judge(rerun, result.with({ repeat }));
   }
 

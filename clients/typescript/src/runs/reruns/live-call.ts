@@ -29,6 +29,7 @@ export class LiveCall {
 
   begin(): undefined {
     if (this.state === "new") {
+      this.rerun.checkHosted(this.request);
       this.rerun.permit();
       this.state = "begun";
       if (this.invocation !== undefined) {

@@ -5,10 +5,11 @@ import type { Options } from "../../options.js";
 import { runningTool } from "../context.js";
 import { digest } from "../digest.js";
 import { type RunEvent, resultOf, stepOf } from "../events.js";
-import { RunPaused } from "../guard.js";
-import type { Message, Part } from "../messages.js";
+import { GuardError, RunPaused } from "../guard.js";
+import type { Message, ModelRequest, Part } from "../messages.js";
 import { type Failure, type PlannedCall, type RecordedOutcome, Rerun } from "../rerun.js";
 import { answerOf, callsIn } from "./baseline.js";
+import { hostedServers } from "./hosted.js";
 import { mapMembers } from "./ignore.js";
 import { Matcher } from "./matching.js";
 import { type Action, addUsd, type RerunResult } from "./report.js";
@@ -40,6 +41,21 @@ export class LiveRerun extends Rerun {
   private modelCalls = 0;
   private unpricedCalls = 0;
   private costUsd = 0;
+
+  override checkUnrecorded(tool: string): void {
+    super.checkUnrecorded(tool);
+    if (!this.permitTool(tool)) {
+      this.abort(new GuardError(`${tool} would really run during a rerun; give the agent its recorder, or name it in live`));
+    }
+  }
+
+  checkHosted(request: ModelRequest): void {
+    const name = hostedServers(request).find((one) => !this.permitTool(one));
+    if (name !== undefined) {
+      const remedy = "remove it from the agent, or name it in live";
+      this.abort(new GuardError(`the provider would really call the hosted MCP server '${name}' during a rerun; ${remedy}`));
+    }
+  }
 
   /** Throws unless the provider may be called. */
   permit(): void {
@@ -174,7 +190,7 @@ export class LiveRerun extends Rerun {
     const [action, match] = this.add(call.name, call.arguments);
     const called = match && baseline.calls.get(match);
     this.matches.set(call.call_id, called);
-    if (this.scope.live.has(action.tool) && !action.isGuarded) {
+    if (this.permitTool(action.tool)) {
       this.running.set(key, action);
       return { key };
     }
