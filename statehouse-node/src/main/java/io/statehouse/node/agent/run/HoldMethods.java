@@ -36,6 +36,9 @@ public final class HoldMethods {
 
     private static final Pattern SCOPE = Pattern.compile("(agent|tool):.+|label:[^=]+=.*", Pattern.DOTALL);
 
+    /** Budgets accept {@code label:NAME=*}. As a hold, it would report success and stop nothing. */
+    private static final Pattern WILDCARD = Pattern.compile("(agent:|tool:|label:[^=]+=)\\*");
+
     private HoldMethods() {}
 
     public static Map<String, Method> all() {
@@ -55,6 +58,11 @@ public final class HoldMethods {
 
     private static PlacedHold set(MethodCall call, SetHold request) {
         Key key = key(call, request.scope());
+        if (WILDCARD.matcher(request.scope()).matches()) {
+            throw Refusals.invalid(
+                    "scope",
+                    "* is not a wildcard in a hold; name one value, or hold agent:NAME to stop all of its users");
+        }
         DocumentBuilder hold =
                 StopNotes.of(call, request.by(), request.reason()).with("scope", request.scope());
         Decisions.Done done = call.commit(

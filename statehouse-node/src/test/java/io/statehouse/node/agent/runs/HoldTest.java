@@ -144,6 +144,9 @@ class HoldTest extends RunFixture {
         assertThat(attempt("holds.lift", "{'scope':'tool:pay'}")).contains("permission_denied");
         assertThat(attempt("holds.set", "{'scope':'tool:mail'}")).contains("permission_denied");
         assertThat(asOperator("holds.set", "{'scope':'label:ada'}")).contains("not agent:NAME");
+        for (String scope : List.of("label:user=*", "agent:*", "tool:*")) {
+            assertThat(asOperator("holds.set", "{'scope':'" + scope + "'}")).contains("not a wildcard");
+        }
         assertThat(texts(items(call("holds.list", "{}"), "holds"), "scope")).containsExactly("tool:pay");
     }
 }
