@@ -80,17 +80,23 @@ final class LabelKeys {
 
     /** Adds the reservations that have held a place. Returns false if retention has removed some of its versions. */
     private boolean addHolders(Key place, LabelBudgets budgets) {
+        boolean hasGap = false;
         long newest = Long.MAX_VALUE;
-        while (newest > 0 && !reservations.isFull()) {
-            List<StoredEntry> page = view.versions(place, newest, PAGE_KEYS, PAGE_BYTES);
-            if (page.isEmpty() || (newest != Long.MAX_VALUE && page.getFirst().version() != newest)) {
+        while (!reservations.isFull()) {
+            List<StoredEntry> page = view.storedVersions(place, newest, PAGE_KEYS);
+            if (page.isEmpty()) {
                 return false;
             }
             page.stream()
                     .map(version -> LabelBudgets.reservationIn(version.value()))
                     .filter(Objects::nonNull)
                     .forEach(name -> reservations.add(spending.key(name), budgets::isNamedIn, budgets::without));
-            newest = page.getLast().version() - 1;
+            // Pages overlap by one version, because a page cannot start in a gap.
+            newest = page.getLast().version();
+            hasGap |= page.getFirst().version() - newest >= page.size();
+            if (page.size() < PAGE_KEYS) {
+                return newest == 1 && !hasGap;
+            }
         }
         return true;
     }

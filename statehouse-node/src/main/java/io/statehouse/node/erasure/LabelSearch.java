@@ -24,6 +24,7 @@ import io.statehouse.statemachine.view.ListPage;
 import io.statehouse.statemachine.view.NamedEntry;
 import io.statehouse.statemachine.view.PageRequest;
 import io.statehouse.statemachine.view.StateView;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -56,6 +57,7 @@ public final class LabelSearch {
     private final StateView view;
     private final Keyspace main;
     private final RequestedTarget.Label label;
+    private final LabelTraces traces;
     private final SharedSessions shared;
     private final Map<String, Session> found = new LinkedHashMap<>();
     private long reads;
@@ -65,6 +67,7 @@ public final class LabelSearch {
         this.view = past.present();
         this.main = new MainKeyspace(namespace, view.wallMillis());
         this.label = label;
+        this.traces = new LabelTraces(label);
         this.shared = shared;
     }
 
@@ -121,15 +124,19 @@ public final class LabelSearch {
     private boolean mayHaveLabel(EventKeys keys) {
         reads++;
         StoredEntry session = view.find(keys.session());
-        if (session == null || session.version() > 1 || hasLabel(session.value())) {
+        if (session == null || session.version() > 1 || hasLabel(keys.session().name(), session.value())) {
             return session != null;
         }
+        return anyHasLabel(keys, EventKeys.RUN_RECORD) || anyHasLabel(keys, EventKeys.RUN_LABELS);
+    }
+
+    private boolean anyHasLabel(EventKeys keys, String prefix) {
         String after = null;
         do {
-            ListPage<NamedEntry> runs =
-                    view.scan(keys.agent(), new PageRequest(EventKeys.RUN_RECORD, after, PAGE_KEYS, PAGE_BYTES));
+            ListPage<NamedEntry> runs = view.scan(keys.agent(), new PageRequest(prefix, after, PAGE_KEYS, PAGE_BYTES));
             reads += runs.items().size();
-            if (runs.items().stream().anyMatch(run -> hasLabel(run.entry().value()))) {
+            if (runs.items().stream()
+                    .anyMatch(run -> hasLabel(run.name(), run.entry().value()))) {
                 return true;
             }
             after = runs.next();
@@ -152,7 +159,7 @@ public final class LabelSearch {
                 after = CommitTs.ZERO;
             } else {
                 records(commit)
-                        .filter(put -> hasLabel(put.value()))
+                        .filter(put -> hasLabel(put.key().name(), put.value()))
                         .forEach(put -> examine(put.key().agent().id()));
                 after = commit.commitTs();
             }
@@ -172,19 +179,25 @@ public final class LabelSearch {
         // An empty value stands for a record without the label.
         Map<String, String> byRecord = new HashMap<>();
         Set<String> values = new HashSet<>();
+        Set<LabelTraces.Value> traced = EnumSet.noneOf(LabelTraces.Value.class);
         AgentCommits.forEach(machine, main.namespace(), agentId, commit -> {
             records(commit)
                     .filter(put -> put.key().agent().id().equals(agentId))
                     .forEach(put -> {
-                        String value = valueIn(put.value());
+                        String value = valueIn(put.key().name(), put.value());
                         byRecord.put(put.key().name(), value);
                         values.add(value);
                     });
+            if (commit.events().stream().anyMatch(this::isRemovedRecord)) {
+                traced.addAll(traces.in(commit));
+            }
             return true;
         });
         values.remove("");
-        if (values.contains(label.value())) {
-            found.put(agentId, describe(agentId, byRecord, values.size() > 1));
+        byRecord.keySet().removeIf(name -> name.startsWith(EventKeys.RUN_LABELS));
+        if (values.remove(label.value()) || traced.contains(LabelTraces.Value.SAME)) {
+            boolean isShared = !values.isEmpty() || traced.contains(LabelTraces.Value.OTHER);
+            found.put(agentId, describe(agentId, byRecord, isShared));
         }
     }
 
@@ -219,7 +232,7 @@ public final class LabelSearch {
                 Map.of("reason", reason));
     }
 
-    /** Returns the commit's writes of session documents and run records. */
+    /** Returns the commit's writes of session documents, run records and the labels of runs that had not started. */
     private Stream<KeyEvent.EntryPut> records(CommittedTransaction commit) {
         reads += commit.events().size();
         return commit.events().stream()
@@ -227,17 +240,26 @@ public final class LabelSearch {
                 .map(KeyEvent.EntryPut.class::cast);
     }
 
+    private boolean isRemovedRecord(KeyEvent event) {
+        return event instanceof KeyEvent.EntryErased removed && removed.wasPut() && isRecord(event.key());
+    }
+
     private boolean isRecord(Key key) {
         return key.agent().namespace().equals(main.namespace())
                 && LayerKeys.isOfSession(key.agent())
-                && (key.name().equals(LayerKeys.SESSION_DOCUMENT) || key.name().startsWith(EventKeys.RUN_RECORD));
+                && (key.name().equals(LayerKeys.SESSION_DOCUMENT)
+                        || key.name().startsWith(EventKeys.RUN_RECORD)
+                        || key.name().startsWith(EventKeys.RUN_LABELS));
     }
 
-    private boolean hasLabel(@Nullable JsonBytes record) {
-        return valueIn(record).equals(label.value());
+    private boolean hasLabel(String keyName, @Nullable JsonBytes record) {
+        return valueIn(keyName, record).equals(label.value());
     }
 
-    private String valueIn(@Nullable JsonBytes record) {
+    private String valueIn(String keyName, @Nullable JsonBytes record) {
+        if (keyName.startsWith(EventKeys.RUN_LABELS)) {
+            return ToolRecords.text(ToolRecords.document(record), label.name());
+        }
         return ToolRecords.document(record).get("labels") instanceof JsonObject labels
                 ? ToolRecords.text(labels.members(), label.name())
                 : "";

@@ -50,7 +50,7 @@ final class ReservationVersions {
             return;
         }
         StoredEntry current = view.find(key);
-        for (StoredEntry version : view.versions(key, Long.MAX_VALUE, VERSIONS_PER_RESERVATION_MAX, Long.MAX_VALUE)) {
+        for (StoredEntry version : view.storedVersions(key, Long.MAX_VALUE, VERSIONS_PER_RESERVATION_MAX)) {
             JsonBytes value = version.value();
             if (value == null || !hasName.test(value)) {
                 continue;

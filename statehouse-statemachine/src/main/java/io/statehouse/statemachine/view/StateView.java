@@ -154,11 +154,23 @@ public final class StateView {
      * ones.
      */
     public List<StoredEntry> versions(Key key, long newest, int itemsMax, long bytesMax) {
+        return listVersions(key, newest, itemsMax, bytesMax, false);
+    }
+
+    /** Like {@link #versions(Key, long, int, long)} for small values, but includes the older versions that only timelines keep. */
+    public List<StoredEntry> storedVersions(Key key, long newest, int itemsMax) {
+        return listVersions(key, newest, itemsMax, Long.MAX_VALUE, true);
+    }
+
+    private List<StoredEntry> listVersions(Key key, long newest, int itemsMax, long bytesMax, boolean skipsGaps) {
         List<StoredEntry> found = new ArrayList<>();
         try (LineageVersions versions = versions(key.agent())) {
             long bytes = 0;
             Row row = versions.newestUpToVersion(KeyCodec.ofKey(key), newest);
-            while (row != null && found.size() < itemsMax && bytes <= bytesMax && continues(found, row)) {
+            while (row != null
+                    && found.size() < itemsMax
+                    && bytes <= bytesMax
+                    && (skipsGaps || continues(found, row))) {
                 StoredEntry entry = EntryCodec.decode(row, store);
                 bytes += row.value().length;
                 if (entry != null) {

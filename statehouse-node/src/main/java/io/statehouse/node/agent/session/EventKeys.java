@@ -18,6 +18,9 @@ public record EventKeys(Agent agent) {
     /** Followed by the hash of a run's id: its current scores. */
     static final String RUN_SCORES = LayerKeys.RUN + "scores/";
 
+    /** Followed by the hash of a run's id: its labels, if it recorded events before it started. */
+    public static final String RUN_LABELS = LayerKeys.RUN + "labels/";
+
     public static EventKeys of(Keyspace call, String sessionId) {
         return new EventKeys(call.agent(ReservedKeys.SESSION + sessionId));
     }
@@ -85,7 +88,7 @@ public record EventKeys(Agent agent) {
 
     /** Returns the key of the labels of a run that recorded events before it started. */
     Key earlyLabels(String runHash) {
-        return agent.key(LayerKeys.RUN + "labels/" + runHash);
+        return agent.key(RUN_LABELS + runHash);
     }
 
     /** Returns the key that exists if appends must name the writer's lease. */
