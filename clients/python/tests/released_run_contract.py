@@ -36,12 +36,10 @@ def types(shop, session):
     return [event.type for event in shop.db.sessions.events(session)]
 
 
-@pytest.mark.long
-class ReleasedRuns:
-    """A subclass sets `binding` and `agent`. The tests share a node, and each continues sessions of its own."""
+class ReleasedNode:
+    """Gives each subclass its own node with a release's runs. A subclass sets `binding`."""
 
     binding: str
-    agent: type
 
     @pytest.fixture(scope="class", params=RELEASES, ids=lambda runs: runs.parent.name)
     @classmethod
@@ -67,6 +65,13 @@ class ReleasedRuns:
         """A shop that has made the release's payments."""
         with Client(node.api, namespace=self.binding, timeout=60) as db:
             yield Shop(node.api, self.binding, db, (runs / f"{self.binding}.payments.txt").read_text().split())
+
+
+@pytest.mark.long
+class ReleasedRuns(ReleasedNode):
+    """A subclass also sets `agent`. The tests share a node, and each continues sessions of its own."""
+
+    agent: type
 
     @each_tool
     def test_pending_approval_resumes_once_approved(self, shop, tool):

@@ -234,6 +234,8 @@ export class Erasures {
    *
    * This cannot be undone. It is not atomic; repeat it after any failure. Throws `Refused` before erasing anything if a
    * session has a running run, or also has another value for the label and `shared` refuses that.
+   *
+   * An adapter's conversations stay, and can then be found only by the returned ids. Its `forgetUser` erases both.
    */
   async eraseLabel(label: string, o: EraseLabelOptions): Promise<LabelErasure> {
     const found = await this.findLabel(label, o.shared || "refuse", o);

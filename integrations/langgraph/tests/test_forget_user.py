@@ -82,6 +82,11 @@ def test_erased_user_is_in_no_namespace_and_the_other_is_unchanged(support):
     assert support.agent.resume("ticket-1") == "Done: sent 6"
 
 
+def test_user_must_be_a_string(support):
+    with pytest.raises(TypeError, match="user has type int"):
+        support.saver.forget_user(42, reason="test")
+
+
 def test_default_budget_stops_one_user_only(support):
     support.shop.db.budgets.set("label:user=*", money="0.01")
     support.say(ERASED, "first", "hello")

@@ -81,6 +81,8 @@ class AsyncErasures:
         if a session has a running run, or also has another value for the label and `shared` refuses that.
         `before_session` gets each session's id while a repeated call would still find it; erase other data under that
         id there.
+
+        An adapter's conversations stay, and can then be found only by the returned ids. Its `forget_user` erases both.
         """
         found = await self._find_label(label, shared or "refuse")
         sessions = [one.id for one in found.sessions if not one.is_kept]
@@ -107,6 +109,8 @@ class AsyncErasures:
         progress: Progress | None = None,
     ) -> LabelErasure:
         """Like `erase_label` for the label `user` in `runs_namespace`. Adapters pass `forget` to erase a conversation."""
+        if not isinstance(user, str):
+            raise TypeError(f"user has type {type(user).__name__}; pass the string in the runs' label `user`")
         runs = AsyncErasures(self._calls.view(namespace=runs_namespace or self._namespace))
         return await runs.erase_label(
             "user=" + user, reason=reason, shared=shared, progress=progress, before_session=forget

@@ -180,6 +180,8 @@ public final class ErasureClient {
      * Erases the sessions that have a label, with their runs, approvals and tool results, and then the label's budgets,
      * spending and totals. This cannot be undone. It is not atomic; repeat it after any failure.
      *
+     * <p>An adapter's conversations stay, and can then be found only by the returned IDs. Its {@code forgetUser} erases both.
+     *
      * @param label the label, such as {@code user=u-42}
      * @param reason the reason, which is kept in the receipts and the audit log and so must not identify the person
      * @param shared the treatment of sessions that also have another value for the label
@@ -196,6 +198,7 @@ public final class ErasureClient {
                 .filter(session -> !session.kept())
                 .map(LabelErasure.Session::id)
                 .toList();
+        notified.beforeErasure(sessions);
         List<Erasure> receipts = new ArrayList<>();
         for (int from = 0; from < sessions.size(); from += SESSIONS_PER_ERASURE) {
             List<String> batch = sessions.subList(from, Math.min(sessions.size(), from + SESSIONS_PER_ERASURE));

@@ -40,6 +40,13 @@ public record LabelErasure(List<Session> sessions, boolean held, List<Erasure> r
     /** Follows the erasure of a label. An exception stops the erasure, which can then be repeated. */
     public interface Listener {
         /**
+         * Called once, before anything is erased.
+         *
+         * @param sessionIds the sessions that will be erased
+         */
+        default void beforeErasure(List<String> sessionIds) {}
+
+        /**
          * Called before a session is erased, while a repeated call would still find it. Erase other data under its ID here.
          *
          * @param sessionId the session

@@ -81,6 +81,12 @@ public final class EraseCommand extends CliCommand {
     String shared;
 
     @Option(
+            names = "--keep-conversations",
+            description =
+                    "With --label, erase even if an adapter stores conversations of these sessions. They stay, and its forget_user no longer finds them.")
+    boolean keepsConversations;
+
+    @Option(
             names = "--tool-call",
             paramLabel = "KEY",
             description = "Erase the result and key of a tool call. The tool does not run again.")
@@ -139,7 +145,7 @@ public final class EraseCommand extends CliCommand {
             throw new UsageError("--yes requires --reason, such as a ticket number");
         }
         if (label != null) {
-            var eraser = new LabelEraser(session, label, shared);
+            var eraser = new LabelEraser(session, label, shared, keepsConversations);
             if (!isConfirmed) {
                 eraser.preview();
             } else if (!eraser.erase(reason, isNow)) {
@@ -189,6 +195,9 @@ public final class EraseCommand extends CliCommand {
         }
         if (acceptsValueLoss && from == null) {
             throw new UsageError("--accept-value-loss requires --from");
+        }
+        if (keepsConversations && label == null) {
+            throw new UsageError("--keep-conversations requires --label");
         }
         if (shared != null && label == null) {
             throw new UsageError("--shared requires --label");

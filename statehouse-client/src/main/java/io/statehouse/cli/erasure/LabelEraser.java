@@ -11,7 +11,9 @@ import io.statehouse.client.ErasureTarget;
 import io.statehouse.client.LabelErasure;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Previews and runs {@code erase --label}. */
@@ -19,11 +21,22 @@ final class LabelEraser implements LabelErasure.Listener {
     private static final String HELD =
             "The hold on this label is still set and names it. Lift it with holds lift, then erase again.";
 
+    private static final String USE_ADAPTER =
+            "Call the adapter's forget_user instead, which erases the conversations too. Or add --keep-conversations, and pass each id to the adapter's forget method.";
+
+    private static final String MAY_REMAIN =
+            "Whatever a framework stores for these sessions stays, and forget_user finds it only through them. After this erasure, pass each id to the adapter's forget method.";
+
     private final CommandContext session;
     private final String label;
     private final LabelErasure.Shared shared;
+    private final boolean keepsConversations;
 
-    LabelEraser(CommandContext session, String label, @Nullable String shared) {
+    /** The namespaces that store a conversation, by session id. */
+    private Map<String, List<String>> conversations = Map.of();
+
+    LabelEraser(CommandContext session, String label, @Nullable String shared, boolean keepsConversations) {
+        this.keepsConversations = keepsConversations;
         this.session = session;
         this.label = label;
         this.shared = switch (Objects.requireNonNullElse(shared, "refuse")) {
@@ -37,14 +50,16 @@ final class LabelEraser implements LabelErasure.Listener {
     void preview() {
         LabelErasure found = session.client().erasures().previewLabel(label);
         ErasurePreview rest = session.client().erasures().preview(List.of(ErasureTarget.label(label)));
+        List<LabelErasure.Session> erased = found.sessions().stream()
+                .filter(one -> !one.shared() || shared != LabelErasure.Shared.KEEP)
+                .toList();
+        conversations = StoredConversations.find(
+                session.client(), erased.stream().map(LabelErasure.Session::id).toList());
         if (session.isJson()) {
             session.output()
                     .line(json(found).number("label_versions", rest.versions()).truth("complete", rest.complete()));
             return;
         }
-        List<LabelErasure.Session> erased = found.sessions().stream()
-                .filter(one -> !one.shared() || shared != LabelErasure.Shared.KEEP)
-                .toList();
         session.output()
                 .line("Would erase " + count(erased) + ", and " + (rest.complete() ? "" : "at least ")
                         + Plural.of(rest.versions(), "version") + " of the label's budgets, spending and totals.");
@@ -60,10 +75,12 @@ final class LabelEraser implements LabelErasure.Listener {
         if (found.held()) {
             session.output().line(HELD);
         }
+        if (wouldOrphanConversations()) {
+            session.output().line(USE_ADAPTER);
+            return;
+        }
         if (!erased.isEmpty()) {
-            session.output()
-                    .line(
-                            "A framework's checkpoints and messages stay. To erase them too, call the adapter's forget_user instead: it finds them through these sessions.");
+            session.output().line(MAY_REMAIN);
         }
         session.output()
                 .line(
@@ -72,7 +89,7 @@ final class LabelEraser implements LabelErasure.Listener {
                                 : "Repeat with --yes and --reason to erase.");
     }
 
-    /** Returns false if nothing matched, or if the label remains in a hold or a shared session. */
+    /** Returns false if the label remains in a hold or a shared session. No match is a success, so that a job can be retried. */
     boolean erase(String reason, boolean isNow) {
         LabelErasure done = session.client().erasures().eraseLabel(label, reason, shared, this);
         List<Erasure> receipts = done.receipts().stream()
@@ -98,10 +115,25 @@ final class LabelEraser implements LabelErasure.Listener {
             failures.add(HELD);
         }
         if (failures.isEmpty() && effective.isEmpty()) {
-            failures.add(noMatch());
+            session.output().remark(noMatch());
         }
         failures.forEach(session.output()::failure);
         return failures.isEmpty();
+    }
+
+    /** Prints the ids first, because after an interruption nothing else would link them to the label. */
+    @Override
+    public void beforeErasure(List<String> sessionIds) {
+        conversations = StoredConversations.find(session.client(), sessionIds);
+        if (wouldOrphanConversations()) {
+            conversations.keySet().forEach(id -> session.output().remark("  " + ShellWord.of(id) + remainder(id)));
+            throw new UsageError("nothing was erased, because " + Plural.of(conversations.size(), "conversation")
+                    + " would remain with no link to the label. " + USE_ADAPTER);
+        }
+        if (!sessionIds.isEmpty()) {
+            session.output().remark(MAY_REMAIN);
+            sessionIds.forEach(id -> session.output().remark("  " + ShellWord.of(id) + remainder(id)));
+        }
     }
 
     @Override
@@ -123,18 +155,23 @@ final class LabelEraser implements LabelErasure.Listener {
                 .flatMap(receipt -> ReceiptText.caveats(receipt).stream())
                 .distinct()
                 .forEach(session.output()::remark);
-        if (!erased.isEmpty()) {
-            session.output()
-                    .remark(
-                            "A framework's checkpoints and messages stay; pass these ids to the adapter's forget method.");
-        }
         session.output().line(ReceiptText.disks(receipts.get(receipts.size() - 1)));
     }
 
     private void show(LabelErasure.Session one) {
         session.output()
                 .line("  " + ShellWord.of(one.id()) + ": " + Plural.of(one.runs(), "run")
-                        + (one.shared() ? ", shared" : "") + (one.running() ? ", running" : ""));
+                        + (one.shared() ? ", shared" : "") + (one.running() ? ", running" : "") + remainder(one.id()));
+    }
+
+    private boolean wouldOrphanConversations() {
+        return !keepsConversations && !conversations.isEmpty();
+    }
+
+    private String remainder(String sessionId) {
+        return conversations.getOrDefault(sessionId, List.of()).stream()
+                .map(namespace -> "; its conversation stays in namespace " + ShellWord.of(namespace))
+                .collect(Collectors.joining());
     }
 
     private String noMatch() {
@@ -148,14 +185,19 @@ final class LabelEraser implements LabelErasure.Listener {
                         sessions.stream().mapToLong(LabelErasure.Session::runs).sum(), "run");
     }
 
-    private static JsonLine json(LabelErasure found) {
+    private JsonLine json(LabelErasure found) {
         List<JsonLine> sessions = found.sessions().stream()
                 .map(one -> new JsonLine()
                         .text("id", one.id())
                         .number("runs", one.runs())
                         .truth("shared", one.shared())
                         .truth("running", one.running())
-                        .truth("kept", one.kept()))
+                        .truth("kept", one.kept())
+                        .array(
+                                "conversations",
+                                conversations.getOrDefault(one.id(), List.of()).stream()
+                                        .map(namespace -> new JsonLine().text("namespace", namespace))
+                                        .toList()))
                 .toList();
         return new JsonLine().array("sessions", sessions).truth("held", found.held());
     }

@@ -2,6 +2,7 @@ package io.statehouse.cli.erasure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import io.statehouse.cli.CommandShell;
@@ -21,6 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The erasure of everything with a label. */
@@ -53,6 +55,33 @@ class ErasedUserTest extends ErasureFixture {
         assertThat(find(MARKER)).as(out).isEmpty();
     }
 
+    private void eraseFirstBatch() {
+        db.erasures().eraseLabel(LABEL, "request", LabelErasure.Shared.REFUSE, new LabelErasure.Listener() {
+            @Override
+            public void progress(int erased, int total) {
+                throw new IllegalStateException(erased + " of " + total);
+            }
+        });
+    }
+
+    /** Stands in for the 30 days after which a reservation expires. */
+    private void expire(String reservation) {
+        db.delete("@spending", "reservation/" + reservation);
+    }
+
+    private void removeHistory() {
+        db.put("other", "tick", Json.of("end of history"));
+        ok("retention", "set", namespace, "--max-commits", "1");
+        awaitRemoval("end of history");
+    }
+
+    private void awaitRemoval(String text) {
+        await().atMost(Duration.ofMinutes(1)).until(() -> {
+            db.put("other", "tick", Json.of(1));
+            return find(text).isEmpty();
+        });
+    }
+
     @Test
     void runsApprovalsToolRecordsBudgetsAndLiftedHoldsAreErased() {
         ok("budget", "set", "namespace");
@@ -81,7 +110,127 @@ class ErasedUserTest extends ErasureFixture {
         assertThat(ok("budget", "show", "label:user=bob")).isEqualTo(bob).contains("(default label:user=*)");
         assertThat(ok("budget", "list")).contains("$50.00 each");
         assertThat(ok("erasure", "list", "--json")).doesNotContain(MARKER);
-        assertThat(erase("refuse").screen()).contains("erased already");
+        CommandShell.Run repeated = erase("refuse");
+        assertThat(repeated.screen()).contains("erased already");
+        assertThat(repeated.code()).isEqualTo(CommandExit.OK);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"t1,t1,0", "@t2,%@t2,0", "@t3,%40t3,0", "t4,log/t4/1,0", "t5,t5,1000"})
+    void conversationOfAnAdapterIsLeftBehindOnlyOnRequest(String id, String agent, int otherAgents) {
+        String threads = namespace + "-threads";
+        createSession(agents, id, USER);
+        createSession(agents, "t", USER);
+        Commit.Builder commit = Commit.builder().put(agent, "head", Json.of(1));
+        IntStream.range(0, otherAgents).forEach(number -> commit.put("a" + number, "head", Json.of(1)));
+        db.inNamespace(threads).commit(commit.build());
+        String stays = "its conversation stays in namespace " + threads;
+
+        assertThat(ok("erase", "--label", LABEL)).containsOnlyOnce(stays).contains("forget_user");
+        assertThat(ok("erase", "--label", LABEL, "--json")).containsOnlyOnce(threads);
+        CommandShell.Run refused = erase("refuse");
+        assertThat(refused.code()).isNotEqualTo(CommandExit.OK);
+        assertThat(refused.screen()).contains(stays, "--keep-conversations");
+        assertThat(db.erasures().list()).isEmpty();
+
+        assertThat(ok("erase", "--label", LABEL, "--keep-conversations", "--reason", "request", "--yes"))
+                .contains(stays);
+        assertThat(find(MARKER)).isEmpty();
+
+        createSession(agents, id, USER);
+        db.inNamespace(threads).erasures().erase("request", List.of(ErasureTarget.wholeNamespace()), true);
+        assertErased();
+    }
+
+    @Test
+    void labelOfARunThatNeverStartedIsFound() {
+        agents.execute("events.record", Map.of("session_id", "early", "create", Map.of()));
+        Map<String, ?> request = Map.of("key", "k", "type", "llm_request", "payload", Map.of("run", "r"));
+        agents.execute(
+                "events.record",
+                Map.of(
+                        "session_id",
+                        "early",
+                        "create",
+                        Map.of("labels", Map.of("user", USER)),
+                        "events",
+                        List.of(request)));
+        assertThat(find(MARKER)).isNotEmpty();
+
+        assertErased();
+    }
+
+    @Tag("cluster")
+    @Test
+    void purgedSessionsAreFoundAfterRetentionHasRemovedTheirLabels() {
+        ScriptedRun paid = start("chat-" + USER, USER);
+        paid.finish(paid.begin(Map.of()), "succeeded", SECRET);
+        paid.release("completed");
+        start("group", USER).release("completed");
+        start("group", "bob").release("completed");
+        start("bobs", "bob").release("completed");
+        List.of("chat-" + USER, "group", "bobs").forEach(id -> ok("session", "delete", id, "--purge"));
+        removeHistory();
+
+        assertThat(db.erasures().previewLabel(LABEL).sessions())
+                .extracting(LabelErasure.Session::id, LabelErasure.Session::shared)
+                .containsExactly(tuple("chat-" + USER, false), tuple("group", true));
+        assertThat(erase("erase").code()).isEqualTo(CommandExit.OK);
+        assertThat(find(MARKER)).isEmpty();
+    }
+
+    @Tag("cluster")
+    @Test
+    void reservationsThatOnlyATimelineKeepsAreErased() {
+        ok("budget", "set", "label:user=*");
+        createSession(agents, "chat", USER);
+        String settled = String.valueOf(
+                call("budget.reserve", Map.of("session", "chat", "money", 1)).get("id"));
+        ok("budget", "settle", settled);
+        String open = reserve(USER, 1);
+        db.timelines().create("try");
+        ok("budget", "settle", open);
+        String later = reserve(USER, 1);
+        ok("budget", "settle", later);
+        List.of(settled, open, later).forEach(this::expire);
+        removeHistory();
+        assertThat(find(MARKER))
+                .extracting(TextMatch::key)
+                .contains("reservation/" + settled, "reservation/" + open)
+                .doesNotContain("reservation/" + later);
+
+        assertErased();
+    }
+
+    @Tag("cluster")
+    @Test
+    void endedReservationWithoutASessionGoesWithTheTimelineThatKeepsIt() {
+        ok("budget", "set", "label:user=*");
+        String id = reserve(USER, 1);
+        ok("budget", "settle", id);
+        db.timelines().create("try");
+        expire(id);
+        removeHistory();
+        erase("refuse");
+        assertThat(find(MARKER)).extracting(TextMatch::key).containsExactly("reservation/" + id);
+
+        db.timelines().delete("try");
+
+        awaitRemoval(MARKER);
+    }
+
+    @Test
+    void erasureThatStopsAfterTheLastSessionIsCompletedByRepeatingIt() {
+        ok("budget", "set", "label:user=*");
+        ScriptedRun paid = start("chat", USER);
+        paid.finish(paid.begin(Map.of()), "succeeded", SECRET);
+        call("budget.reserve", Map.of("session", "chat", "labels", List.of(LABEL), "money", 1));
+        paid.release("completed");
+
+        assertThatThrownBy(this::eraseFirstBatch).hasMessage("1 of 1");
+
+        assertThat(find(MARKER)).isNotEmpty();
+        assertErased();
     }
 
     @Test
@@ -184,15 +333,8 @@ class ErasedUserTest extends ErasureFixture {
     @Test
     void interruptedErasureOfSeveralPagesIsCompletedByRepeatingIt() {
         IntStream.range(0, 230).forEach(number -> createSession(agents, USER + "-" + number, USER));
-        var failing = new LabelErasure.Listener() {
-            @Override
-            public void progress(int erased, int total) {
-                throw new IllegalStateException(erased + " of " + total);
-            }
-        };
 
-        assertThatThrownBy(() -> db.erasures().eraseLabel(LABEL, "request", LabelErasure.Shared.REFUSE, failing))
-                .hasMessage("25 of 230");
+        assertThatThrownBy(this::eraseFirstBatch).hasMessage("25 of 230");
 
         assertErased();
     }
@@ -201,12 +343,7 @@ class ErasedUserTest extends ErasureFixture {
     void reservationIsFoundAfterRetentionHasRemovedItsPlace() {
         ok("budget", "set", "label:user=*");
         ok("budget", "settle", reserve(USER, 1));
-        int before = find(MARKER).size();
-        ok("retention", "set", namespace, "--max-commits", "1");
-        await().atMost(Duration.ofMinutes(1)).until(() -> {
-            db.put("other", "tick", Json.of(1));
-            return find(MARKER).size() < before;
-        });
+        removeHistory();
 
         assertErased();
     }
