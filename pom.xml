@@ -54,6 +54,7 @@
     <jetty.version>12.1.16</jetty.version>
     <picocli.version>4.7.7</picocli.version>
     <micrometer.version>1.17.2</micrometer.version>
+    <nimbus.version>10.5</nimbus.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <awssdk.version>2.59.7</awssdk.version>
     <snakeyaml.version>2.5</snakeyaml.version>
@@ -142,6 +143,11 @@
         <version>${awssdk.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>nimbus-jose-jwt</artifactId>
+        <version>${nimbus.version}</version>
       </dependency>
       <dependency>
         <groupId>org.junit</groupId>

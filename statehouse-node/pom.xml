@@ -91,6 +91,10 @@
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.nimbusds</groupId>
+      <artifactId>nimbus-jose-jwt</artifactId>
+    </dependency>
     <!-- Loaded only by nodes that export spans. -->
     <dependency>
       <groupId>io.opentelemetry</groupId>

@@ -170,12 +170,14 @@ public final class AccessClient {
         return AccessGrant.newBuilder()
                 .setRole(AccessRole.valueOf("ACCESS_ROLE_" + grant.role().toUpperCase(Locale.ROOT)))
                 .setNamespace(grant.namespace())
+                .addAllTools(grant.tools())
                 .build();
     }
 
     private static TokenGrant grant(AccessGrant grant) {
         String role = grant.getRole().name().replace("ACCESS_ROLE_", "").toLowerCase(Locale.ROOT);
-        return new TokenGrant(TokenGrant.ROLES.contains(role) ? role : "unknown", grant.getNamespace());
+        return new TokenGrant(
+                TokenGrant.ROLES.contains(role) ? role : "unknown", grant.getNamespace(), grant.getToolsList());
     }
 
     private static String sha256(String secret) {

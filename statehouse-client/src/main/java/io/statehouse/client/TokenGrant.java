@@ -1,37 +1,48 @@
 package io.statehouse.client;
 
+import io.statehouse.proto.text.GrantText;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * A role granted in a namespace.
  *
  * @param role one of {@link #ROLES}, although a newer server may report others
  * @param namespace the namespace, or {@code *} for all namespaces
+ * @param tools the tools to which an approver's decisions and settlements are limited, or empty for all tools
  */
-public record TokenGrant(String role, String namespace) {
-    /** The roles, from least to most privileged. Each includes the permissions of those before it. */
-    public static final List<String> ROLES = List.of("reader", "writer", "operator", "admin");
+public record TokenGrant(String role, String namespace, List<String> tools) {
+    /** The roles. Each includes the permissions of those before it, except that an approver is not a writer. */
+    public static final List<String> ROLES = GrantText.ROLES;
+
+    /** Copies the list of tools. */
+    public TokenGrant {
+        tools = List.copyOf(tools);
+    }
+
+    /**
+     * Creates a grant that is not limited to named tools.
+     *
+     * @param role one of {@link #ROLES}
+     * @param namespace the namespace, or {@code *} for all namespaces
+     */
+    public TokenGrant(String role, String namespace) {
+        this(role, namespace, List.of());
+    }
 
     /**
      * Parses a grant.
      *
-     * @param text the grant, as {@code ROLE:NAMESPACE}
+     * @param text the grant, as {@code ROLE:NAMESPACE} or {@code approver(TOOL,TOOL):NAMESPACE}
      * @return the grant
      * @throws IllegalArgumentException if the text is malformed or the role is unknown
      */
     public static TokenGrant parse(String text) {
-        int colon = text.indexOf(':');
-        String role = (colon < 0 ? text : text.substring(0, colon)).toLowerCase(Locale.ROOT);
-        if (colon < 0 || colon == text.length() - 1 || !ROLES.contains(role)) {
-            throw new IllegalArgumentException(
-                    "'" + text + "' is not ROLE:NAMESPACE; the roles are " + ROLES + ", and * means all namespaces");
-        }
-        return new TokenGrant(role, text.substring(colon + 1));
+        GrantText grant = GrantText.parse(text);
+        return new TokenGrant(grant.role(), grant.namespace(), grant.tools());
     }
 
     @Override
     public String toString() {
-        return role + ":" + namespace;
+        return new GrantText(role, namespace, tools).toString();
     }
 }

@@ -15,6 +15,7 @@ import io.statehouse.node.caller.AccessPolicy;
 import io.statehouse.node.config.NodeArchive;
 import io.statehouse.node.config.NodeConfig;
 import io.statehouse.node.config.NodeLimits;
+import io.statehouse.node.config.NodeOidc;
 import io.statehouse.node.config.NodeSecurity;
 import io.statehouse.node.config.SpanTarget;
 import io.statehouse.node.decision.Decisions;
@@ -35,6 +36,7 @@ import io.statehouse.node.limit.LimitGuard;
 import io.statehouse.node.limit.NodeLimiters;
 import io.statehouse.node.limit.WaitDeadlines;
 import io.statehouse.node.metrics.NodeMetrics;
+import io.statehouse.node.oidc.OidcProvider;
 import io.statehouse.node.security.ApiTls;
 import io.statehouse.node.security.TokenPolicy;
 import io.statehouse.node.service.AdvertisedAddresses;
@@ -100,6 +102,7 @@ public final class StatehouseNode implements AutoCloseable {
     private final Tracing tracing;
     private final ReplicatedLog log;
     private final NodeHealth health;
+    private final @Nullable OidcProvider provider;
     private final AccessPolicy policy;
     private final DiskWatch disk;
     private final LeaderForwarding peers;
@@ -133,7 +136,8 @@ public final class StatehouseNode implements AutoCloseable {
         health = new NodeHealth(log, gauge, shares.calls());
         disk = new DiskWatch(gauge, log, diskOf(config), Halt.ofProcess(), System::nanoTime);
         observe(build, gauge);
-        policy = policy(config, log);
+        provider = provider(config.security().oidc());
+        policy = policy(config, log, provider);
         StateService.Node core =
                 new StateService.Node(log, policy, guard, gauge, new AdvertisedAddresses(config.advertisedAddresses()));
         StateService state = new StateService(core, peers, metrics, deadlines);
@@ -205,11 +209,15 @@ public final class StatehouseNode implements AutoCloseable {
         metrics.watchCertificates(config.security()::certificateEnds);
     }
 
-    private static AccessPolicy policy(NodeConfig config, ReplicatedLog log) {
+    private static @Nullable OidcProvider provider(@Nullable NodeOidc oidc) {
+        return oidc == null ? null : new OidcProvider(oidc, Clock.systemUTC(), System::nanoTime);
+    }
+
+    private static AccessPolicy policy(NodeConfig config, ReplicatedLog log, @Nullable OidcProvider provider) {
         NodeSecurity.Tokens tokens = config.security().tokens();
         return tokens == null
                 ? AccessPolicy.OPEN
-                : new TokenPolicy(log, tokens.bootstrap(), tokens.owner(), Clock.systemUTC(), config.audit());
+                : new TokenPolicy(log, tokens.bootstrap(), tokens.owner(), Clock.systemUTC(), config.audit(), provider);
     }
 
     private static Services.Past past(StateService state, StateService.Node core, NodeLimits limits) {
@@ -299,6 +307,9 @@ public final class StatehouseNode implements AutoCloseable {
         try {
             transactions.expireDue();
             policy.flush();
+            if (provider != null) {
+                provider.tick();
+            }
             FaultLog.ofProcess().flush();
             grpc.tick();
         } catch (RuntimeException e) {
@@ -364,6 +375,9 @@ public final class StatehouseNode implements AutoCloseable {
         step("reducers", reducers::close);
         step("tracing", tracing::close);
         step("audit", policy::stop);
+        if (provider != null) {
+            step("identity provider", provider::close);
+        }
         threads.shutdown();
         deadlines.close();
         metrics.close();

@@ -92,8 +92,11 @@ public final class FeatureLevel {
     /** Erasure of lists, origins that survive in commits outside the scope, and receipts that locate reads and rewritten commits. */
     public static final int EXACT_ERASURE = 12;
 
+    /** Tokens with the approver role. */
+    public static final int APPROVERS = 13;
+
     /** The highest level that this release supports. */
-    public static final int LATEST = 12;
+    public static final int LATEST = 13;
 
     private FeatureLevel() {}
 }

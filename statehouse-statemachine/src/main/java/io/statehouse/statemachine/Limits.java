@@ -71,6 +71,9 @@ public record Limits(
     /** The most grants a token has. */
     public static final int GRANTS_MAX = 16;
 
+    /** Maximum number of tools that one grant names. */
+    public static final int GRANT_TOOLS_MAX = 64;
+
     /**
      * The work budget for the edits of one transaction, in bytes. Each edit costs the size of the old value, the new
      * value and the argument. Each step of a patch also costs the size of the value at that step.

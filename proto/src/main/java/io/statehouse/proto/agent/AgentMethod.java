@@ -1,6 +1,7 @@
 package io.statehouse.proto.agent;
 
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -23,6 +24,8 @@ public final class AgentMethod<P extends Record, R> {
         NULL
     }
 
+    private static final Set<String> OPEN_TO_APPROVERS = Set.of("approval.decide", "tools.reconcile", "runs.score");
+
     private final String name;
     private final Access access;
     private final Class<P> params;
@@ -43,6 +46,11 @@ public final class AgentMethod<P extends Record, R> {
     static <P extends Record, I> AgentMethod<P, List<I>> ofList(
             String name, Access access, Class<P> params, Class<I> item) {
         return new AgentMethod<>(name, access, params, () -> new Shape.ListOf(Shape.of(item), false));
+    }
+
+    /** Returns whether the approver role may call the writing method with this name, in addition to its usual role. */
+    public static boolean isOpenToApprovers(String name) {
+        return OPEN_TO_APPROVERS.contains(name);
     }
 
     public String name() {

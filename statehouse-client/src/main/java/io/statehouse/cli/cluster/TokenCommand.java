@@ -35,13 +35,15 @@ public final class TokenCommand {
             name = "create",
             description = {
                 "Creates a token and prints it once; the cluster keeps only its hash. Roles are reader, writer, operator and"
-                        + " admin; each includes those before it."
+                        + " admin; each includes those before it. An approver reads, decides approvals, settles unknown"
+                        + " outcomes and adds scores."
             },
             footer = {
                 "",
                 "Examples:",
                 "  statehousectl token create root --grant admin:* -o root.token",
                 "  statehousectl token create ci --grant writer:builds --grant reader:default --expires-in 30d",
+                "  statehousectl token create desk --grant 'approver(refund,cancel):shop'",
                 "  statehousectl get ada plan --token-file root.token"
             })
     static final class Create extends CliCommand {
@@ -52,7 +54,8 @@ public final class TokenCommand {
                 names = "--grant",
                 paramLabel = "ROLE:NAMESPACE",
                 required = true,
-                description = "A role in a namespace; * means all namespaces. May be given up to 16 times.")
+                description = "A role in a namespace; * means all namespaces. approver(TOOL,TOOL) limits an approver to"
+                        + " those tools. May be given up to 16 times.")
         List<String> grants = new ArrayList<>();
 
         @Option(

@@ -41,6 +41,7 @@ import io.statehouse.node.decision.Decisions;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.limit.LimitGuard;
+import io.statehouse.proto.agent.AgentMethod;
 import io.statehouse.proto.text.Spelling;
 import io.statehouse.statemachine.Role;
 import io.statehouse.statemachine.TimelineId;
@@ -193,7 +194,7 @@ public final class AgentEngine {
      */
     public JsonNode run(CallContext caller, Call call, boolean mayWrite) {
         Method method = authorize(caller, call, mayWrite);
-        if (isAudited(method)) {
+        if (isAudited(caller, call, method)) {
             var unusedLine = Decisions.await(caller, audit(caller, call, method), false);
         }
         Admitted admitted = admit(caller, call, method);
@@ -215,7 +216,7 @@ public final class AgentEngine {
      */
     public CompletableFuture<MethodResult> begin(CallContext caller, Call call, boolean mayWrite, Executor waiters) {
         Method method = authorize(caller, call, mayWrite);
-        return isAudited(method)
+        return isAudited(caller, call, method)
                 ? audit(caller, call, method)
                         .thenComposeAsync(recorded -> begin(caller, call, method, waiters), caller.threads())
                 : begin(caller, call, method, waiters);
@@ -248,7 +249,11 @@ public final class AgentEngine {
     private Method authorize(CallContext caller, Call call, boolean mayWrite) {
         AccessPolicy policy = dependencies.policy();
         dependencies.guard().checkNamespace(call.namespace());
-        policy.require(caller, Method.roleOf(mayWrite), call.namespace());
+        boolean isApprover =
+                AgentMethod.isOpenToApprovers(call.method()) && policy.permits(caller, Role.APPROVER, call.namespace());
+        if (!isApprover) {
+            policy.require(caller, Method.roleOf(mayWrite), call.namespace());
+        }
         dependencies.guard().check(call.txnId());
         Method method = methods.get(call.method());
         if (method == null) {
@@ -257,15 +262,19 @@ public final class AgentEngine {
         if (method.isWrite() && !mayWrite) {
             throw Refusals.invalid("method", call.method() + " may change state; call it with Execute");
         }
-        if (!Method.roleOf(mayWrite).includes(method.role())) {
+        if (!isApprover && !Method.roleOf(mayWrite).includes(method.role())) {
             policy.require(caller, method.role(), call.namespace());
         }
         return method;
     }
 
     /** The transports audit by RPC, and the RPCs that carry these calls are open to writers. */
-    private boolean isAudited(Method method) {
-        return method.role().includes(Role.OPERATOR) && dependencies.policy().requiresTokens();
+    private boolean isAudited(CallContext caller, Call call, Method method) {
+        AccessPolicy policy = dependencies.policy();
+        // Agents settle and score too, at rates that would displace the lines about people.
+        boolean isReview = AgentMethod.isOpenToApprovers(call.method())
+                && (caller.authority().person() != null || !policy.permits(caller, Role.WRITER, call.namespace()));
+        return policy.requiresTokens() && (isReview || method.role().includes(Role.OPERATOR));
     }
 
     private CompletableFuture<Void> audit(CallContext caller, Call call, Method method) {

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Describes the call of an operator's method for the audit log, before its parameters are validated. */
+/** Describes the call of an operator's or approver's method for the audit log, before its parameters are validated. */
 final class MethodSubject {
     /** These may name a person, and erasure does not reach the audit log. */
-    private static final List<String> HASHED = List.of("id", "budget", "scope");
+    private static final List<String> HASHED = List.of("id", "budget", "scope", "key", "session_id");
 
     /** Fixed words and amounts. All other parameters are omitted. */
-    private static final List<String> SHOWN = List.of("decision", "period", "tokens", "money", "calls");
+    private static final List<String> SHOWN = List.of("decision", "outcome", "period", "tokens", "money", "calls");
 
     private static final int SHOWN_CHARS_MAX = 64;
 

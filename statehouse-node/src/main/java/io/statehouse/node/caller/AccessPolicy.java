@@ -1,5 +1,6 @@
 package io.statehouse.node.caller;
 
+import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.statemachine.AccessToken;
 import io.statehouse.statemachine.Grant;
@@ -42,8 +43,13 @@ public interface AccessPolicy {
      * @param authorization the authorization header, or null if absent
      * @param peer the remote address
      * @param trace identifies the call in logs
+     * @param hasForwardingKey whether the call presents a forwarding key, which is checked after admission
      */
-    record Arrival(String rpc, @Nullable String authorization, String peer, Trace trace) {
+    record Arrival(String rpc, @Nullable String authorization, String peer, Trace trace, boolean hasForwardingKey) {
+        public Arrival(String rpc, @Nullable String authorization, String peer, Trace trace) {
+            this(rpc, authorization, peer, trace, false);
+        }
+
         /** Omits the authorization header, which is a secret. */
         @Override
         public String toString() {
@@ -94,6 +100,23 @@ public interface AccessPolicy {
 
     /** Requires a role, and logs the given request details if access is denied. */
     void require(CallContext caller, Role role, @Nullable String namespace, About about);
+
+    /** Throws unless the caller may decide on calls of the tool. */
+    default void requireApprover(CallContext caller, String namespace, String tool) {}
+
+    /** Returns whether people can sign in, which reserves the names that begin with {@link Person#PREFIX}. */
+    default boolean verifiesPersons() {
+        return false;
+    }
+
+    /** Throws if a name that the caller chose would pass as another person's verified name. */
+    default void requireUnreserved(CallContext caller, String field, String name) {
+        if (verifiesPersons() && !name.equals(caller.authority().name()) && Person.looksVerified(name)) {
+            throw Refusals.invalid(
+                    field,
+                    "begins with " + Person.PREFIX + ", which marks a verified person; remove the prefix, or sign in");
+        }
+    }
 
     /** Returns whether callers must present a token. */
     default boolean requiresTokens() {

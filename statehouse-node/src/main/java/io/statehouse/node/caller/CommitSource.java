@@ -12,5 +12,8 @@ public enum CommitSource {
     /** A merge copies what was written on a timeline, where the same rules applied. */
     MERGE,
     /** A method of the agent layer computed the operations from its own rules. */
-    METHOD
+    METHOD;
+
+    /** The label under which a commit names the agent method that made it. */
+    public static final String METHOD_LABEL = "statehouse.method";
 }

@@ -1,5 +1,6 @@
 package io.statehouse.node.caller;
 
+import io.statehouse.proto.text.GrantText;
 import io.statehouse.raft.MembershipChange;
 import io.statehouse.statemachine.AccessToken;
 import io.statehouse.statemachine.Grant;
@@ -89,12 +90,16 @@ public record Subject(String text) {
 
     private static String grants(List<Grant> grants) {
         return grants.stream()
-                .map(grant -> grant.role().name().toLowerCase(Locale.ROOT) + ":" + word(grant.namespace()))
+                .map(grant -> new GrantText(
+                                grant.role().name().toLowerCase(Locale.ROOT),
+                                word(grant.namespace()),
+                                grant.tools().stream().map(Subject::word).toList())
+                        .toString())
                 .collect(Collectors.joining(","));
     }
 
     /** Escapes arbitrary text, such as a namespace, into a single unambiguous word. */
-    private static String word(String text) {
+    static String word(String text) {
         StringBuilder word = new StringBuilder(text.length());
         for (int index = 0; index < text.length(); index++) {
             char next = text.charAt(index);

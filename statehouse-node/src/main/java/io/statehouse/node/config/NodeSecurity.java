@@ -18,12 +18,14 @@ import org.jspecify.annotations.Nullable;
  * @param wantsClientCertificate whether callers of the API and HTTP must present a certificate
  * @param raft the TLS files for traffic between members, or null for plaintext
  * @param tokens null if authentication is disabled
+ * @param oidc null if people cannot sign in
  */
 public record NodeSecurity(
         @Nullable TlsFiles api,
         boolean wantsClientCertificate,
         @Nullable TlsFiles raft,
-        @Nullable Tokens tokens) {
+        @Nullable Tokens tokens,
+        @Nullable NodeOidc oidc) {
     private static final int BOOTSTRAP_CHARACTERS_MIN = 32;
 
     /**
@@ -52,12 +54,12 @@ public record NodeSecurity(
             throw new ConfigException(settings.name(Setting.RAFT_TLS_CERT) + " is set without "
                     + Setting.RAFT_TLS_CA.key() + "; members accept only certificates signed by a configured CA");
         }
-        return new NodeSecurity(api, wantsClientCertificate, raft, tokens(settings));
+        return new NodeSecurity(api, wantsClientCertificate, raft, tokens(settings), NodeOidc.from(settings));
     }
 
     /** Returns the security of a single node that serves the holder of one token. */
     static NodeSecurity ofOwner(String token) {
-        return new NodeSecurity(null, false, null, new Tokens("", token));
+        return new NodeSecurity(null, false, null, new Tokens("", token), null);
     }
 
     /** Returns whether this is a node in local mode that requires its owner's token. */

@@ -261,6 +261,48 @@ public enum Setting {
             "",
             "Bootstrap secret of at least 32 characters. It can create and revoke tokens; use it to"
                     + " create the first one."),
+    OIDC_ISSUER(
+            "oidc.issuer",
+            Kind.TEXT,
+            "",
+            "URL of the OpenID Connect provider whose JWTs are accepted (with auth). Must be https, except on loopback."),
+    OIDC_CLIENT_ID(
+            "oidc.client.id", Kind.TEXT, "", "Client id of Statehouse at the provider. Required with oidc.issuer."),
+    OIDC_CLIENT_SECRET("oidc.client.secret", Kind.SECRET, "", "Secret of that client, if the provider requires one."),
+    OIDC_DEVICE_CLIENT_ID(
+            "oidc.device.client.id",
+            Kind.TEXT,
+            "",
+            "Client id for statehousectl login, if the provider requires a second client."),
+    OIDC_DEVICE_CLIENT_SECRET(
+            "oidc.device.client.secret", Kind.SECRET, "", "Secret of the second client, if the provider requires one."),
+    OIDC_SCOPES(
+            "oidc.scopes", Kind.TEXT, "openid profile email", "Scopes that a sign-in requests, separated by spaces."),
+    OIDC_AUDIENCE(
+            "oidc.audience",
+            Kind.TEXT,
+            "",
+            "Audiences that are accepted in addition to the client ids, separated by commas."),
+    OIDC_NAME_CLAIM(
+            "oidc.name.claim",
+            Kind.TEXT,
+            "email",
+            "Claim that names the person in records. Choose one that people cannot edit."),
+    OIDC_GROUPS_CLAIM(
+            "oidc.groups.claim",
+            Kind.TEXT,
+            "groups",
+            "Claim with a group or a list of groups. Dots select a nested claim, as in realm_access.roles."),
+    OIDC_GRANTS(
+            "oidc.grants",
+            Kind.TEXT,
+            "",
+            "Grants by group, as in support=approver(refund):shop; sre=operator:shop,reader:billing. Required with oidc.issuer."),
+    OIDC_CA(
+            "oidc.ca",
+            Kind.TEXT,
+            "",
+            "PEM file with the CAs that sign the provider's certificate. Default: the JDK's CAs."),
     AUDIT_FILE_BYTES_MAX(
             "audit.file.bytes.max", Kind.NUMBER, "16MiB", "Size at which an audit file is rotated (with auth)."),
     AUDIT_FILES_MAX(

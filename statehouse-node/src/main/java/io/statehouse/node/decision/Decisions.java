@@ -1,5 +1,6 @@
 package io.statehouse.node.decision;
 
+import io.statehouse.node.caller.AccessPolicy;
 import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.caller.CommitSource;
 import io.statehouse.node.error.ErrorKind;
@@ -111,7 +112,7 @@ public final class Decisions {
         /** Returns the labels of the call's commits, by which a retry is recognized. */
         private List<CommitOrigin.Label> labels() {
             List<CommitOrigin.Label> labels = new ArrayList<>(List.of(
-                    new CommitOrigin.Label("statehouse.method", contents.method()),
+                    new CommitOrigin.Label(CommitSource.METHOD_LABEL, contents.method()),
                     new CommitOrigin.Label(PARAMS_LABEL, contents.params())));
             if (!timeline.equals(TimelineId.MAIN)) {
                 labels.add(new CommitOrigin.Label("statehouse.timeline", Integer.toString(timeline.id())));
@@ -194,6 +195,10 @@ public final class Decisions {
     /** Returns whether this node has begun to stop, and waits for its calls to end. */
     public boolean isStopping() {
         return isStopping.getAsBoolean();
+    }
+
+    public AccessPolicy policy() {
+        return state.policy();
     }
 
     /** Returns the feature level that all members support. */

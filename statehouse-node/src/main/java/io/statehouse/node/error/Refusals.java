@@ -150,6 +150,15 @@ public final class Refusals {
                 Map.of("role", role.name().toLowerCase(Locale.ROOT), NAMESPACE, where));
     }
 
+    /** Returns the error for an approver who is limited to other tools. */
+    public static ServiceException deniedTool(String tool, String namespace) {
+        return new ServiceException(
+                ErrorKind.PERMISSION_DENIED,
+                "the token does not grant approver for the tool " + tool + " in " + namespace
+                        + "; ask an approver of that tool",
+                Map.of("role", "approver", NAMESPACE, namespace));
+    }
+
     /** Returns the error for an administrative call that is rejected because it cannot be audited first. */
     public static ServiceException unaudited(UncheckedIOException failure) {
         return new ServiceException(

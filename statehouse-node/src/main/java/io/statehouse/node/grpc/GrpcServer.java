@@ -21,6 +21,7 @@ import io.statehouse.node.grpc.forward.LeaderForwarding;
 import io.statehouse.node.grpc.stream.OpenStreams;
 import io.statehouse.node.limit.FairExecutor;
 import io.statehouse.node.limit.NodeLimiters;
+import io.statehouse.node.oidc.OidcProvider;
 import io.statehouse.node.security.ApiTls;
 import io.statehouse.node.security.ProtoAccessRules;
 import io.statehouse.node.service.ValueStarts;
@@ -121,7 +122,8 @@ public final class GrpcServer implements AutoCloseable {
                 .executor(dependencies.threads().arrivals())
                 .addStreamTracerFactory(CallBytes.factory(dependencies.shares()))
                 .maxInboundMessageSize(setup.limits().requestBytesMax())
-                .maxInboundMetadataSize(METADATA_BYTES_MAX)
+                .maxInboundMetadataSize(METADATA_BYTES_MAX
+                        + (dependencies.policy().verifiesPersons() ? OidcProvider.TOKEN_CHARS_MAX : 0))
                 .maxConcurrentCallsPerConnection(Calls.callsOnAConnectionMax(setup.limits()))
                 .initialFlowControlWindow(WINDOW_BYTES)
                 .handshakeTimeout(HANDSHAKE_MAX.toMillis(), TimeUnit.MILLISECONDS)

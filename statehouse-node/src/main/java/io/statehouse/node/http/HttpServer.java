@@ -221,7 +221,9 @@ public final class HttpServer implements AutoCloseable {
                 RpcPage.write(response, callback, HttpStatus.OK_200, PROMETHEUS, page);
             } catch (ServiceException e) {
                 int status = HttpStatus.FORBIDDEN_403;
-                if (e.kind() != ErrorKind.PERMISSION_DENIED) {
+                if (e.kind() == ErrorKind.NOT_READY) {
+                    status = HttpStatus.SERVICE_UNAVAILABLE_503;
+                } else if (e.kind() != ErrorKind.PERMISSION_DENIED) {
                     status = HttpStatus.UNAUTHORIZED_401;
                     response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, "Bearer");
                 }

@@ -4,6 +4,7 @@ import com.google.protobuf.DescriptorProtos.MethodOptions;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
+import io.statehouse.node.caller.AccessPolicy;
 import io.statehouse.proto.v1.AccessRule;
 import io.statehouse.proto.v1.AccessRuleProto;
 import io.statehouse.proto.v1.AgentRequest;
@@ -125,6 +126,15 @@ public final class ProtoAccessRules {
             throw new IllegalStateException(rpc + " has no access rule; add the option (access) in its .proto file");
         }
         return rule;
+    }
+
+    /**
+     * Returns whether a call that needs the writer role also admits approvers, because it carries an agent method or the
+     * commit that a member computed for one. The method is checked once the request has been parsed.
+     */
+    static boolean admitsApprovers(AccessPolicy.Arrival arrival) {
+        return arrival.rpc().equals("statehouse.v1.AgentService/Execute")
+                || (arrival.hasForwardingKey() && arrival.rpc().equals("statehouse.v1.StatehouseService/Commit"));
     }
 
     /** Returns the names of all RPCs that have a rule. */

@@ -4,8 +4,11 @@ import io.statehouse.node.audit.AuditPlace;
 import io.statehouse.node.caller.AccessPolicy;
 import io.statehouse.node.caller.Authority;
 import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.caller.Person;
 import io.statehouse.node.caller.Subject;
 import io.statehouse.node.error.Refusals;
+import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.oidc.OidcProvider;
 import io.statehouse.proto.address.HostPort;
 import io.statehouse.raft.LogException;
 import io.statehouse.raft.NotReady;
@@ -31,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * Requires tokens: a call is allowed only if its token grants it.
  *
  * <p>Tokens are stored in the replicated state. They are looked up on every check and never cached, so a revoked token
- * fails the next check, even in the middle of a stream.
+ * fails the next check, even in the middle of a stream. A JWT of the identity provider is verified on admission, and
+ * its expiry on every check.
  */
 public final class TokenPolicy implements AccessPolicy {
     private static final String BOOTSTRAP = "bootstrap";
@@ -47,6 +51,7 @@ public final class TokenPolicy implements AccessPolicy {
     private final InstantSource clock;
     private final @Nullable AuditPlace place;
     private final AuditLog audit = new AuditLog();
+    private final @Nullable Persons persons;
     private volatile boolean hasStarted;
 
     /**
@@ -56,9 +61,16 @@ public final class TokenPolicy implements AccessPolicy {
      * @param ownerSecret the admin token of a node in local mode; empty if there is none
      * @param clock provides the timestamps of audit lines
      * @param place the location of the audit files; null to audit only to the process log
+     * @param provider null if people cannot sign in
      */
     public TokenPolicy(
-            ReplicatedLog log, String bootstrap, String ownerSecret, InstantSource clock, @Nullable AuditPlace place) {
+            ReplicatedLog log,
+            String bootstrap,
+            String ownerSecret,
+            InstantSource clock,
+            @Nullable AuditPlace place,
+            @Nullable OidcProvider provider) {
+        this.persons = provider == null ? null : new Persons(provider, audit);
         this.log = log;
         this.clock = clock;
         this.place = place;
@@ -79,13 +91,20 @@ public final class TokenPolicy implements AccessPolicy {
             throw new LogException.Unavailable("this node is starting", null);
         }
         Authority authority = authenticate(arrival);
+        if (authority == null && persons != null) {
+            authority = persons.authenticate(arrival);
+        }
         if (authority == null) {
             audit.denied("", arrival, "no known token", About.NOTHING);
             requireCurrentTokens(arrival);
             throw Refusals.unauthenticated();
         }
         String where = rule.scope() == ProtoAccessRules.Scope.EVERYWHERE ? Grant.EVERYWHERE : null;
-        require(new CallContext(authority, CallContext.Hop.FREE, Long.MAX_VALUE), role, where);
+        var caller = new CallContext(authority, CallContext.Hop.FREE, Long.MAX_VALUE);
+        if (!permits(caller, role, where)
+                && !(ProtoAccessRules.admitsApprovers(arrival) && permits(caller, Role.APPROVER, null))) {
+            throw denial(authority, role, where, About.NOTHING);
+        }
         return authority;
     }
 
@@ -105,6 +124,9 @@ public final class TokenPolicy implements AccessPolicy {
     @Override
     public String account(Arrival arrival) {
         Authority authority = authenticate(arrival);
+        if (authority == null && persons != null) {
+            authority = persons.recall(arrival);
+        }
         return authority == null ? "host " + HostPort.withoutPort(arrival.peer()) : authority.account();
     }
 
@@ -156,10 +178,35 @@ public final class TokenPolicy implements AccessPolicy {
     @Override
     public void require(CallContext caller, Role role, @Nullable String namespace, About about) {
         if (!permits(caller, role, namespace)) {
-            String missing = role + " in " + (namespace == null ? "any namespace" : namespace);
-            audit.denied(caller.authority().name(), caller.authority().arrival(), missing, about);
-            throw Refusals.denied(role, namespace);
+            throw denial(caller.authority(), role, namespace, about);
         }
+    }
+
+    private ServiceException denial(Authority authority, Role role, @Nullable String namespace, About about) {
+        Person person = authority.person();
+        if (person != null && persons != null) {
+            // A stream that outlives its JWT ends with the error that leads to a new sign-in.
+            persons.provider().requireActive(person);
+        }
+        String missing = role + " in " + (namespace == null ? "any namespace" : namespace);
+        audit.denied(authority.audited(), authority.arrival(), missing, about);
+        return Refusals.denied(role, namespace);
+    }
+
+    @Override
+    public void requireApprover(CallContext caller, String namespace, String tool) {
+        Authority authority = caller.authority();
+        if (grants(authority).stream().noneMatch(grant -> grant.approves(tool, namespace))) {
+            require(caller, Role.APPROVER, namespace);
+            audit.denied(
+                    authority.audited(), authority.arrival(), "APPROVER of the tool in " + namespace, About.NOTHING);
+            throw Refusals.deniedTool(tool, namespace);
+        }
+    }
+
+    @Override
+    public boolean verifiesPersons() {
+        return persons != null;
     }
 
     @Override
@@ -185,14 +232,15 @@ public final class TokenPolicy implements AccessPolicy {
     public CompletableFuture<Void> admitted(CallContext caller) {
         Arrival arrival = caller.authority().arrival();
         return audit.admitted(
-                caller.authority().name(),
+                caller.authority().audited(),
                 arrival,
                 ProtoAccessRules.of(arrival.rpc()).isRead());
     }
 
     @Override
     public CompletableFuture<Void> administered(CallContext caller, @Nullable TxnId id, Subject subject) {
-        return audit.administered(caller.authority().name(), caller.authority().arrival(), id, subject);
+        return audit.administered(
+                caller.authority().audited(), caller.authority().arrival(), id, subject);
     }
 
     @Override
@@ -214,6 +262,10 @@ public final class TokenPolicy implements AccessPolicy {
     }
 
     private List<Grant> grants(Authority authority) {
+        Person person = authority.person();
+        if (person != null) {
+            return persons != null && persons.provider().isActive(person) ? person.grants() : List.of();
+        }
         if (authority.name().equals(BOOTSTRAP)) {
             return List.of(new Grant(Role.ADMIN, Grant.EVERYWHERE));
         }
@@ -223,6 +275,10 @@ public final class TokenPolicy implements AccessPolicy {
 
     @Override
     public @Nullable AccessToken tokenOf(Authority authority) {
+        Person person = authority.person();
+        if (person != null) {
+            return new AccessToken(authority.name(), NO_SECRET, person.grants(), "", person.expiresMillis(), 0);
+        }
         if (authority.name().equals(OWNER) && isSame(owner.secretSha256(), authority.secretSha256())) {
             return owner;
         }

@@ -32,6 +32,15 @@ record TokenText(String name, String secretSha256, String text) {
                 : new TokenText(text.substring(FORMAT.length(), end), sha256(text.substring(end + 1)), text);
     }
 
+    /** Returns the bearer token of an Authorization header if it has the dots of a JWT and is not a Statehouse token; else null. */
+    static @Nullable String jwt(@Nullable String authorization) {
+        if (authorization == null || !authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
+            return null;
+        }
+        String text = authorization.substring(BEARER.length()).strip();
+        return text.startsWith(FORMAT) || text.indexOf('.') == text.lastIndexOf('.') ? null : text;
+    }
+
     static String sha256(String secret) {
         return HexFormat.of().formatHex(Sha256.of(secret.getBytes(StandardCharsets.UTF_8)));
     }

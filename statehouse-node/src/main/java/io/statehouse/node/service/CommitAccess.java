@@ -4,10 +4,12 @@ import io.statehouse.node.caller.AccessPolicy;
 import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.caller.CommitSource;
 import io.statehouse.node.caller.KeyGrants;
+import io.statehouse.node.caller.Person;
 import io.statehouse.node.caller.Subject;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.reserved.ReservedAgents;
 import io.statehouse.node.reserved.ToolResultPieces;
+import io.statehouse.proto.agent.AgentMethod;
 import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.Key;
@@ -50,12 +52,22 @@ public final class CommitAccess {
     /**
      * Throws PERMISSION_DENIED unless the caller may commit the transaction. Conditions and the read set need the reader role.
      *
-     * @return the keys that needed the operator role; if there are any, the commit must wait for {@link #audit}
+     * @return the keys that a writer could not change; if there are any, the commit must wait for {@link #audit}
      */
     List<Key> require(CallContext caller, CommitTransaction transaction, CommitSource source) {
         List<Key> protectedKeys = new ArrayList<>();
+        requireActor(caller, transaction);
+        boolean isOpenToApprovers = isOpenToApprovers(caller, transaction, source);
         KeyGrants writes = new KeyGrants(policy, caller, Role.WRITER, transaction.txnId());
         for (KeyOperation operation : transaction.operations()) {
+            if (isOpenToApprovers
+                    && policy.permits(
+                            caller, Role.APPROVER, operation.key().agent().namespace())) {
+                if (ReservedAgents.needsOperator(operation, transaction.conditions(), source)) {
+                    protectedKeys.add(operation.key());
+                }
+                continue;
+            }
             writes.require(operation.key());
             if (requireIfProtected(caller, transaction.txnId(), operation, transaction.conditions(), source)) {
                 protectedKeys.add(operation.key());
@@ -69,6 +81,32 @@ public final class CommitAccess {
             reads.require(read.key());
         }
         return protectedKeys;
+    }
+
+    /** Operators may name any actor, because an import keeps the original ones. */
+    private void requireActor(CallContext caller, CommitTransaction transaction) {
+        String actor = transaction.origin().actor();
+        if (!policy.verifiesPersons() || !Person.looksVerified(actor)) {
+            return;
+        }
+        List<String> namespaces = transaction.operations().stream()
+                .map(operation -> operation.key().agent().namespace())
+                .distinct()
+                .toList();
+        if (namespaces.isEmpty()
+                || !namespaces.stream().allMatch(namespace -> policy.permits(caller, Role.OPERATOR, namespace))) {
+            policy.requireUnreserved(caller, "actor", actor);
+        }
+    }
+
+    /** The label is trusted only if this node or the holder of its forwarding key set it. The method has checked the tool. */
+    private boolean isOpenToApprovers(CallContext caller, CommitTransaction transaction, CommitSource source) {
+        return source == CommitSource.METHOD
+                && policy.requiresTokens()
+                && transaction.origin().labels().stream()
+                        .anyMatch(label -> label.name().equals(CommitSource.METHOD_LABEL)
+                                && AgentMethod.isOpenToApprovers(label.value()))
+                && caller.hop() != CallContext.Hop.AT_LEADER;
     }
 
     /** Records a commit that changes keys which only operators may change. Completes when the record is durable. */

@@ -259,6 +259,10 @@ public final class StateService {
         }
     }
 
+    public AccessPolicy policy() {
+        return policy;
+    }
+
     public CommitAccess access() {
         return access;
     }

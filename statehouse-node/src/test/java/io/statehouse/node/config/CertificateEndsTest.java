@@ -34,7 +34,7 @@ class CertificateEndsTest {
         Path chain = write("n1.pem", "CERTIFICATE", certificate.getEncoded());
         Path key = write("n1-key.pem", "PRIVATE KEY", own.getEncoded());
         Path authority = write("ca.pem", "CERTIFICATE", certificate.getEncoded());
-        var security = new NodeSecurity(new TlsFiles(chain, key, authority), false, null, null);
+        var security = new NodeSecurity(new TlsFiles(chain, key, authority), false, null, null, null);
         try (var metrics = new NodeMetrics()) {
             metrics.watchCertificates(security::certificateEnds);
 

@@ -43,7 +43,7 @@ public final class SecuredNode implements AutoCloseable {
         this(Map.of(Setting.GRPC_REFLECTION, "true"));
     }
 
-    SecuredNode(Map<Setting, String> more) {
+    public SecuredNode(Map<Setting, String> more) {
         this(TestNode.start(secured(more)));
     }
 
@@ -69,7 +69,7 @@ public final class SecuredNode implements AutoCloseable {
     }
 
     /** A channel that shows a token; an empty one shows none. */
-    Channel as(String token) {
+    public Channel as(String token) {
         Metadata headers = new Metadata();
         if (!token.isEmpty()) {
             headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);

@@ -28,8 +28,10 @@ public final class TokenCodec {
                 .setExpiresMs(token.expiresMillis())
                 .setCreatedMs(token.createdMillis());
         for (Grant grant : token.grants()) {
-            stored.addGrants(
-                    LoggedGrant.newBuilder().setRole(number(grant.role())).setNamespace(grant.namespace()));
+            stored.addGrants(LoggedGrant.newBuilder()
+                    .setRole(number(grant.role()))
+                    .setNamespace(grant.namespace())
+                    .addAllTools(grant.tools()));
         }
         return stored.build();
     }
@@ -37,7 +39,7 @@ public final class TokenCodec {
     static AccessToken toToken(LoggedToken stored) {
         List<Grant> grants = new ArrayList<>(stored.getGrantsCount());
         for (LoggedGrant grant : stored.getGrantsList()) {
-            grants.add(new Grant(role(grant.getRole()), grant.getNamespace()));
+            grants.add(new Grant(role(grant.getRole()), grant.getNamespace(), grant.getToolsList()));
         }
         return new AccessToken(
                 stored.getName(),
@@ -54,6 +56,7 @@ public final class TokenCodec {
             case WRITER -> 2;
             case OPERATOR -> 3;
             case ADMIN -> 4;
+            case APPROVER -> 5;
         };
     }
 
@@ -63,6 +66,7 @@ public final class TokenCodec {
             case 2 -> Role.WRITER;
             case 3 -> Role.OPERATOR;
             case 4 -> Role.ADMIN;
+            case 5 -> Role.APPROVER;
             default -> throw LogCodec.unknown("a role " + number);
         };
     }

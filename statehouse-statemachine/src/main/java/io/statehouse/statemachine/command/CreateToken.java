@@ -4,6 +4,7 @@ import io.statehouse.statemachine.AccessToken;
 import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.Grant;
 import io.statehouse.statemachine.Limits;
+import io.statehouse.statemachine.Role;
 import io.statehouse.statemachine.TxnId;
 import java.util.regex.Pattern;
 
@@ -13,6 +14,12 @@ public record CreateToken(TxnId txnId, AccessToken token) implements SettingComm
 
     @Override
     public int featureLevel() {
+        // An earlier release would drop the tools of any role, and then accept a token that this one refuses.
+        if (token.grants().stream()
+                .anyMatch(
+                        grant -> grant.role() == Role.APPROVER || !grant.tools().isEmpty())) {
+            return FeatureLevel.APPROVERS;
+        }
         return token.expiresMillis() == 0 ? FeatureLevel.FIRST : FeatureLevel.TOKEN_EXPIRY;
     }
 
@@ -24,7 +31,15 @@ public record CreateToken(TxnId txnId, AccessToken token) implements SettingComm
         rules.notNegative("expires_time_ms", token.expiresMillis());
         rules.require(!token.grants().isEmpty(), "grants", "are none");
         rules.atMost("grantsMax", Limits.GRANTS_MAX, token.grants().size());
-        token.grants().forEach(grant -> rules.id("namespace", grant.namespace()));
+        for (Grant grant : token.grants()) {
+            rules.id("namespace", grant.namespace());
+            rules.require(
+                    grant.tools().isEmpty() || grant.role() == Role.APPROVER,
+                    "grants.tools",
+                    "can limit only the approver role");
+            rules.atMost("grantToolsMax", Limits.GRANT_TOOLS_MAX, grant.tools().size());
+            grant.tools().forEach(tool -> rules.id("grants.tools", tool));
+        }
     }
 
     @Override
@@ -32,6 +47,9 @@ public record CreateToken(TxnId txnId, AccessToken token) implements SettingComm
         long bytes = Sizes.of(token.name()) + Sizes.of(token.secretSha256()) + Sizes.of(token.createdBy());
         for (Grant grant : token.grants()) {
             bytes += Sizes.PART + Sizes.of(grant.namespace());
+            for (String tool : grant.tools()) {
+                bytes += Sizes.PART + Sizes.of(tool);
+            }
         }
         return bytes;
     }

@@ -221,7 +221,8 @@ public final class RandomLog {
     }
 
     private Grant grant() {
-        Role[] roles = Role.values();
+        // The roles of the first feature level, at which a log starts.
+        Role[] roles = {Role.READER, Role.WRITER, Role.OPERATOR, Role.ADMIN};
         return new Grant(roles[random.nextInt(roles.length)], random.nextInt(20) == 0 ? "" : hostile(4));
     }
 

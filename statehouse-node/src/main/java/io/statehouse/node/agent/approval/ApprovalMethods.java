@@ -45,7 +45,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** An agent requests approval for an action with exact arguments, an operator decides, and one transaction consumes it. */
+/** An agent requests approval for an action with exact arguments, an approver decides, and one transaction consumes it. */
 public final class ApprovalMethods {
     /** How long a request can be decided and used by default. */
     private static final Duration TTL_DEFAULT = Duration.ofDays(1);
@@ -155,7 +155,7 @@ public final class ApprovalMethods {
         }
         DocumentBuilder decision = DocumentBuilder.empty()
                 .with("decision", request.decision().word())
-                .with("by", Objects.requireNonNullElse(request.by(), token))
+                .with("by", call.rights().author("by", request.by()))
                 .with("token", token.isEmpty() ? null : token)
                 .with("reason", request.reason());
         String digest = request.digest();
@@ -164,6 +164,7 @@ public final class ApprovalMethods {
                 call,
                 id,
                 (approval, view) -> {
+                    call.rights().requireApprover(approval.action());
                     // A request may have been put directly, with a digest that does not match the arguments it shows.
                     boolean isAsShown = ApprovedAction.of(approval).digest().equals(approval.digest());
                     if (!isAsShown || (digest != null && !digest.equals(approval.digest()))) {

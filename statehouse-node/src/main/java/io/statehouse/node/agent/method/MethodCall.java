@@ -117,9 +117,13 @@ public final class MethodCall implements Keyspace {
         return !timeline.isWithoutEffects();
     }
 
-    /** Returns the name of the caller's token, or an empty string if the node requires none. */
+    /** Returns the name of the caller's token or of the verified person, or an empty string if the node requires none. */
     public String callerName() {
         return request.caller().authority().name();
+    }
+
+    public CallerRights rights() {
+        return new CallerRights(decisions.policy(), request.caller(), request.namespace());
     }
 
     /** Returns a UUID that is derived from the transaction id, so that a retry gets the same one. */

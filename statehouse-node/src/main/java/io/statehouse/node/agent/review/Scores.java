@@ -56,7 +56,7 @@ final class Scores {
         addText(score, "name", request.name(), NAME_CHARS_MAX);
         score.with("value", new JsonNumber(request.value().toPlainString()));
         addText(score, "comment", request.comment(), COMMENT_CHARS_MAX);
-        addText(score, "author", Objects.requireNonNullElse(request.author(), call.callerName()), NAME_CHARS_MAX);
+        addText(score, "author", call.rights().author("author", request.author()), NAME_CHARS_MAX);
         var decision = new SessionDecision(
                 call, sessionId, new RecordEvents(sessionId, null, null, null, null, null, null, null));
         SessionDecision.Result<ScoredRun> result = decision.commit(

@@ -13,8 +13,9 @@ final class StopNotes {
     static DocumentBuilder of(MethodCall call, @Nullable String by, @Nullable String reason) {
         requireShort("by", by);
         requireShort("reason", reason);
+        String author = call.rights().author("by", by);
         return DocumentBuilder.empty()
-                .with("by", by != null || call.callerName().isEmpty() ? by : call.callerName())
+                .with("by", author.isEmpty() ? by : author)
                 .with("reason", reason);
     }
 

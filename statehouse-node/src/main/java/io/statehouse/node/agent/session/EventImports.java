@@ -13,6 +13,7 @@ import io.statehouse.proto.agent.EventContract.ImportedEvent;
 import io.statehouse.proto.agent.EventContract.ImportedSession;
 import io.statehouse.proto.agent.SessionContract.WriterPolicy;
 import io.statehouse.statemachine.JsonBytes;
+import io.statehouse.statemachine.Role;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.state.StoredEntry;
@@ -43,7 +44,7 @@ final class EventImports {
                 .with(IMPORTED, true);
         EventKeys keys = EventKeys.of(call, id);
         List<ImportedEvent> events = Defaults.orEmpty(request.events());
-        List<KeyOperation> appends = appends(events, keys, call.featureLevel());
+        List<KeyOperation> appends = appends(events, keys, call);
         long lengthBefore = events.isEmpty() ? 0 : events.getFirst().sequenceNumber() - 1;
         call.commit(view -> {
             StoredEntry stored = view.find(keys.session());
@@ -78,7 +79,9 @@ final class EventImports {
         return session;
     }
 
-    private static List<KeyOperation> appends(List<ImportedEvent> events, EventKeys keys, int featureLevel) {
+    private static List<KeyOperation> appends(List<ImportedEvent> events, EventKeys keys, MethodCall call) {
+        int featureLevel = call.featureLevel();
+        boolean mayKeepAuthors = call.rights().has(Role.OPERATOR);
         List<KeyOperation> operations = new ArrayList<>();
         long expected = events.isEmpty() ? 0 : events.getFirst().sequenceNumber();
         for (ImportedEvent given : events) {
@@ -89,6 +92,9 @@ final class EventImports {
             // A retry is recognized by its parameters, so the stored form need not match that of another release.
             NewEvent event = NewEvent.of(given.content(), EventMetadata.KEPT_WHOLE);
             LargePayloads.requireSupported(event, featureLevel);
+            if (!mayKeepAuthors) {
+                event.requireUnreservedAuthor(call);
+            }
             JsonBytes item = event.toDoc()
                     .with(NewEvent.TIMESTAMP, inUtc(NewEvent.TIMESTAMP, given.timestamp()))
                     .toJson();

@@ -47,6 +47,7 @@ public final class EventMethods {
         NewEvent event = NewEvent.of(
                 new EventContent(request.type(), request.payload(), request.metadata(), request.payloadParts()), level);
         LargePayloads.requireSupported(event, level);
+        event.requireUnreservedAuthor(call);
         DocumentBuilder stored = event.toDoc();
         JsonBytes item = stored.toJson();
         List<CommitCondition> conditions = conditions(call, keys, request);

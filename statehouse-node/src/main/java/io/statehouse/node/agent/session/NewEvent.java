@@ -2,12 +2,16 @@ package io.statehouse.node.agent.session;
 
 import io.statehouse.node.agent.method.ContractCodec;
 import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.method.Params;
 import io.statehouse.node.agent.totals.CountedCall;
+import io.statehouse.node.caller.AccessPolicy;
+import io.statehouse.node.error.Refusals;
 import io.statehouse.proto.agent.EventContract.EventContent;
 import io.statehouse.proto.agent.EventContract.EventInfo;
 import io.statehouse.proto.agent.EventContract.TotalsBy;
 import io.statehouse.proto.agent.RawJson;
+import io.statehouse.proto.agent.ReviewContract;
 import io.statehouse.proto.agent.RunContract;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.command.KeyOperation;
@@ -41,6 +45,21 @@ record NewEvent(String type, JsonNode payload, @Nullable JsonBytes large, Docume
                 ? DocumentBuilder.empty()
                 : EventMetadata.of(Params.of(ContractCodec.object(given), List.of()), featureLevel);
         return new NewEvent(content.type(), ContractCodec.node(content.payload()), LargePayloads.of(content), metadata);
+    }
+
+    /** Refuses a client's own score event that names a verified author, since it is displayed like one of {@code runs.score}. */
+    void requireUnreservedAuthor(MethodCall call) {
+        AccessPolicy policy = call.rights().policy();
+        if (!policy.verifiesPersons() || !type.equals(ReviewContract.SCORE_EVENT)) {
+            return;
+        }
+        if (large != null) {
+            throw Refusals.invalid("payload", "too large for an event of type score; use another type");
+        }
+        if (payload instanceof JsonNode.JsonObject score
+                && score.members().get("author") instanceof JsonNode.JsonString author) {
+            policy.requireUnreserved(call.caller(), "payload.author", author.value());
+        }
     }
 
     /** Returns the stored form. The number and the time are those of its commit. */

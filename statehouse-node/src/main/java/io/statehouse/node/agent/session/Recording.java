@@ -96,6 +96,7 @@ public final class Recording {
             }
             NewEvent content = NewEvent.of(event.content(), EventMetadata.KEPT_WHOLE);
             LargePayloads.requireSupported(content, call.featureLevel());
+            content.requireUnreservedAuthor(call);
             events.add(new Event(event, keys.marker(event.key()), content));
         }
         return new Recording(call.inSession(request.sessionId()), new Batch(request, keys, events));

@@ -1,5 +1,6 @@
 package io.statehouse.node.agent.tool;
 
+import io.statehouse.node.agent.method.CallerRights;
 import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.Keyspace;
@@ -21,12 +22,12 @@ import io.statehouse.proto.agent.ToolContract.ToolClaim;
 import io.statehouse.proto.agent.ToolContract.ToolInfo;
 import io.statehouse.proto.agent.ToolContract.ToolStatus;
 import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.Role;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.StateView;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -106,7 +107,17 @@ public final class ToolMethods {
             case SUCCEEDED -> ToolStatus.SUCCEEDED;
             case FAILED -> ToolStatus.FAILED;
         };
+        CallerRights rights = call.rights();
+        String by = rights.author("by", request.by());
+        if (request.record() != null) {
+            // These are arbitrary writes to a session.
+            rights.require(Role.WRITER);
+        }
+        boolean isWriter = rights.has(Role.WRITER);
         return settle(call, request.key(), request.record(), (record, view) -> {
+            if (!isWriter) {
+                rights.requireApprover(record.tool());
+            }
             if (record.status() != ToolStatus.AMBIGUOUS && !(record.lacksResult() && status == ToolStatus.SUCCEEDED)) {
                 String advice = record.status() == ToolStatus.RUNNING ? "; finish it with the token of its claim" : "";
                 throw MethodCall.ruleBroken("the effect is " + record.status().word() + ", not ambiguous" + advice);
@@ -119,7 +130,7 @@ public final class ToolMethods {
                 throw MethodCall.ruleBroken(
                         "the latest claim is " + record.token() + ", not " + request.claim(), "other_attempt");
             }
-            record.markReconciled(Objects.requireNonNullElse(request.by(), call.callerName()));
+            record.markReconciled(by);
             record.setOutcome(status, request.output(), request.error());
         });
     }

@@ -57,7 +57,8 @@ public record CallExecutors(AccessPolicy policy, FairExecutor threads) implement
                 call.getMethodDescriptor().getFullMethodName(),
                 headers.get(Calls.AUTHORIZATION),
                 origin(call, headers),
-                trace);
+                trace,
+                headers.containsKey(Calls.FORWARDING_KEY));
     }
 
     /**

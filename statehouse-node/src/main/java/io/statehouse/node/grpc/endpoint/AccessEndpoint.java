@@ -55,7 +55,7 @@ record AccessEndpoint(Calls calls, LeaderCalls leader, TokenService tokens) impl
 
     private static CreateToken command(CreateTokenRequest request, String createdBy) {
         List<Grant> grants = request.getGrantsList().stream()
-                .map(grant -> new Grant(role(grant.getRole()), grant.getNamespace()))
+                .map(grant -> new Grant(role(grant.getRole()), grant.getNamespace(), grant.getToolsList()))
                 .toList();
         return new CreateToken(
                 new TxnId(request.getTxnId()),
@@ -94,6 +94,7 @@ record AccessEndpoint(Calls calls, LeaderCalls leader, TokenService tokens) impl
                 .map(grant -> AccessGrant.newBuilder()
                         .setRole(role(grant.role()))
                         .setNamespace(grant.namespace())
+                        .addAllTools(grant.tools())
                         .build())
                 .toList();
     }
@@ -102,6 +103,7 @@ record AccessEndpoint(Calls calls, LeaderCalls leader, TokenService tokens) impl
         return switch (role) {
             case READER -> AccessRole.ACCESS_ROLE_READER;
             case WRITER -> AccessRole.ACCESS_ROLE_WRITER;
+            case APPROVER -> AccessRole.ACCESS_ROLE_APPROVER;
             case OPERATOR -> AccessRole.ACCESS_ROLE_OPERATOR;
             case ADMIN -> AccessRole.ACCESS_ROLE_ADMIN;
         };
@@ -111,6 +113,7 @@ record AccessEndpoint(Calls calls, LeaderCalls leader, TokenService tokens) impl
         return switch (role) {
             case ACCESS_ROLE_READER -> Role.READER;
             case ACCESS_ROLE_WRITER -> Role.WRITER;
+            case ACCESS_ROLE_APPROVER -> Role.APPROVER;
             case ACCESS_ROLE_OPERATOR -> Role.OPERATOR;
             case ACCESS_ROLE_ADMIN -> Role.ADMIN;
             case ACCESS_ROLE_UNSPECIFIED, UNRECOGNIZED -> throw Refusals.invalid("grants.role", "is not set");

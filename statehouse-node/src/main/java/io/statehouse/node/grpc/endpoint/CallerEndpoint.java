@@ -20,6 +20,7 @@ record CallerEndpoint(Calls calls, AccessPolicy policy, ReplicatedLog log) imple
     private GetCallerResponse response(Authority authority) {
         GetCallerResponse.Builder response = GetCallerResponse.newBuilder()
                 .setAsksForTokens(policy.requiresTokens())
+                .setIsPerson(authority.person() != null)
                 .setLogTimeMs(log.logTime().millis());
         AccessToken token = policy.tokenOf(authority);
         if (token != null) {

@@ -1,6 +1,7 @@
 package io.statehouse.node.agent.generator;
 
 import io.statehouse.node.agent.method.Method;
+import io.statehouse.proto.agent.AgentMethod;
 import io.statehouse.proto.agent.RecordShape;
 import io.statehouse.proto.agent.Shape;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ public final class MethodReference {
                 .forEach((name, method) -> out.append("| `%s` | %s | %s | %s |\n"
                         .formatted(
                                 name,
-                                method.access().word(),
+                                method.access().word() + (AgentMethod.isOpenToApprovers(name) ? " or approver" : ""),
                                 members(method.params(), true),
                                 type(method.result(), false))));
         out.append("\n## Types\n\n");
