@@ -38,6 +38,16 @@ def test_tokens(guarded: str, namespace: str) -> None:
             root.admin.create_token("bob", "king:*")
 
 
+def test_approver_grant_keeps_its_tools(guarded: str, namespace: str) -> None:
+    with Client(guarded, token=GUARDED["STATEHOUSE_AUTH_BOOTSTRAP"], timeout=60) as root:
+        name, grants = f"desk-{namespace}", ("approver(refund,cancel):a:b", "approver:c")
+        root.admin.create_token(name, *grants)
+        assert [one.grants for one in root.admin.tokens() if one.name == name] == [grants]
+        for invalid in ("approver():a", "writer(refund):a"):
+            with pytest.raises(ValueError, match="invalid list of tools"):
+                root.admin.create_token("bob", invalid)
+
+
 def test_who_may_only_read_is_told_what_became_of_a_tool_call(guarded: str, namespace: str) -> None:
     with Client(guarded, token=GUARDED["STATEHOUSE_AUTH_BOOTSTRAP"], timeout=60) as root:
         writing = root.admin.create_token(f"writer-{namespace}", f"writer:{namespace}")

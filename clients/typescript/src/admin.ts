@@ -44,7 +44,7 @@ export interface Retention extends RetentionRules {
 type Some<T> = { readonly [Field in keyof T]?: T[Field] | undefined } & CallOptions;
 
 const SECRET_BYTES = 32;
-const GRANT = /^(reader|writer|operator|admin):(.+)$/;
+const GRANT = /^(reader|writer|approver|operator|admin)(?:\(([^()]*)\))?:(.+)$/;
 
 /** Manages members, access tokens, quotas and retention. */
 export class Admin {
@@ -96,7 +96,7 @@ export class Admin {
   }
 
   /**
-   * Creates and returns an access token with grants such as "writer:shop" or "admin:*".
+   * Creates and returns an access token with grants such as "writer:shop", "approver(refund):shop" or "admin:*".
    *
    * If `lifeMs` is set, the token expires after that time. The secret is generated locally and only its hash is sent,
    * so it cannot be retrieved later.
@@ -177,14 +177,18 @@ export class Admin {
   }
 }
 
-/** Parses a grant of the form ROLE:NAMESPACE. */
+/** Parses a grant of the form ROLE:NAMESPACE or approver(TOOL,TOOL):NAMESPACE. */
 function grant(text: string): Ask<AccessGrant> {
-  const [, role, namespace] = GRANT.exec(text) ?? [];
+  const [, role, listed, namespace] = GRANT.exec(text) ?? [];
   if (role === undefined) {
-    const known = "roles are reader, writer, operator, admin, and * means all namespaces";
+    const known = "roles are reader, writer, approver, operator, admin, and * means all namespaces";
     throw new TypeError(`'${text}' is not ROLE:NAMESPACE; ${known}`);
   }
-  return { role: `ACCESS_ROLE_${role.toUpperCase()}` as AccessRole, namespace };
+  const tools = listed?.split(",").map((tool) => tool.trim());
+  if (tools !== undefined && (role !== "approver" || tools.includes(""))) {
+    throw new TypeError(`'${text}' has an invalid list of tools; write approver(TOOL,TOOL):NAMESPACE`);
+  }
+  return { role: `ACCESS_ROLE_${role.toUpperCase()}` as AccessRole, namespace, ...(tools && { tools }) };
 }
 
 const hex = (bytes: Uint8Array): string => Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");

@@ -88,7 +88,7 @@ export class Approvals {
   }
 
   /**
-   * Approves a pending request. Requires the operator role.
+   * Approves a pending request. Requires the approver or operator role.
    *
    * `shown` is the approval as it was shown to the person who decides. The stored request must still match it.
    */
@@ -96,7 +96,7 @@ export class Approvals {
     return this.decide(shown, "approved", by, o);
   }
 
-  /** Refuses a pending request, or withdraws an unused approval. Requires the operator role. */
+  /** Refuses a pending request, or withdraws an unused approval. Requires the approver or operator role. */
   refuse(shown: Approval, by: string, o: { reason?: string | undefined } & RepeatableOptions = {}): Promise<Approval> {
     return this.decide(shown, "refused", by, o);
   }

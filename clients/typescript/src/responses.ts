@@ -182,11 +182,17 @@ export function cluster(of: wire.GetClusterStatusResponse): values.ClusterStatus
   };
 }
 
+function grant(of: wire.AccessGrant): string {
+  // Nodes of earlier releases send no tools.
+  const tools = of.tools?.length ? `(${of.tools.join(",")})` : "";
+  return `${role(of.role)}${tools}:${of.namespace}`;
+}
+
 /** Converts the metadata of an access token. */
 export function token(of: wire.TokenInfo): values.Token {
   return {
     name: of.name,
-    grants: of.grants.map((one) => `${role(one.role)}:${one.namespace}`),
+    grants: of.grants.map(grant),
     createdBy: of.createdBy,
     created: time(of.createdTimeMs),
     expires: Number(of.expiresTimeMs) === 0 ? undefined : time(of.expiresTimeMs),

@@ -65,6 +65,7 @@ export interface Calls {
 export interface AccessGrant {
   role: AccessRole;
   namespace: string;
+  tools: string[];
 }
 
 export type AccessRole =
@@ -72,7 +73,8 @@ export type AccessRole =
   | "ACCESS_ROLE_READER"
   | "ACCESS_ROLE_WRITER"
   | "ACCESS_ROLE_OPERATOR"
-  | "ACCESS_ROLE_ADMIN";
+  | "ACCESS_ROLE_ADMIN"
+  | "ACCESS_ROLE_APPROVER";
 
 export interface ActivitySpan {
   index: number;
@@ -434,6 +436,7 @@ export interface GetCallerResponse {
   asksForTokens: boolean;
   token?: TokenInfo;
   logTimeMs: Long;
+  isPerson: boolean;
 }
 
 export type GetClusterStatusRequest = Record<string, never>;

@@ -14,6 +14,17 @@ import { Relay } from "./relay.js";
 
 const HOUR = 3_600_000;
 
+test("an approver grant keeps its tools", async () => {
+  const root = new Admin({ addresses: await guarded(), ...PATIENT, token: BOOTSTRAP });
+  const name = freshNamespace();
+  const grants = ["approver(refund,cancel):a:b", "approver:c"];
+  await root.createToken(name, grants);
+  assert.deepEqual((await root.tokens()).find((one) => one.name === name)?.grants, grants);
+  for (const invalid of ["approver():a", "writer(refund):a"]) {
+    await assert.rejects(root.createToken("bob", [invalid]), /invalid list of tools/);
+  }
+});
+
 test("a token grants what it says until it is revoked", async () => {
   const options = { addresses: await guarded(), ...PATIENT };
   const root = new Admin({ ...options, token: BOOTSTRAP });

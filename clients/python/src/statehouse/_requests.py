@@ -1,5 +1,6 @@
 """Converts arguments to the fields of request messages."""
 
+import re
 from collections.abc import Iterable, Mapping
 from datetime import datetime
 from typing import Any, Literal
@@ -207,15 +208,20 @@ def _condition(namespace: str, one: Condition) -> Fields:
     return fields
 
 
-_ROLES = ("reader", "writer", "operator", "admin")
+_ROLES = ("reader", "writer", "approver", "operator", "admin")
+_GRANT = re.compile(r"(\w+)(?:\(([^()]*)\))?:(.+)", re.DOTALL)
 
 
 def grant(text: str) -> Fields:
-    """Parses a grant of the form ROLE:NAMESPACE."""
-    role, _, namespace = text.partition(":")
-    if role not in _ROLES or not namespace:
+    """Parses a grant of the form ROLE:NAMESPACE or approver(TOOL,TOOL):NAMESPACE."""
+    form = _GRANT.fullmatch(text)
+    if form is None or form[1] not in _ROLES:
         raise ValueError(f"{text!r} is not ROLE:NAMESPACE; roles are {', '.join(_ROLES)}, and * means all namespaces")
-    return {"role": f"ACCESS_ROLE_{role.upper()}", "namespace": namespace}
+    role, listed, namespace = form.groups()
+    tools = [] if listed is None else [tool.strip() for tool in listed.split(",")]
+    if "" in tools or (tools and role != "approver"):
+        raise ValueError(f"{text!r} has an invalid list of tools; write approver(TOOL,TOOL):NAMESPACE")
+    return {"role": f"ACCESS_ROLE_{role.upper()}", "namespace": namespace, "tools": tools}
 
 
 def event_filter(

@@ -172,6 +172,11 @@ def timeline_change(one: Any) -> TimelineChange:
     return TimelineChange(one.agent_id, one.key, *versions, one.deleted, one.appended, one.conflict)
 
 
+def _grant(grant: Any) -> str:
+    tools = f"({','.join(grant.tools)})" if grant.tools else ""
+    return f"{_role(grant)}{tools}:{grant.namespace}"
+
+
 def _role(message: Any) -> str:
     known = message.DESCRIPTOR.fields_by_name["role"].enum_type.values_by_number.get(message.role)
     return known.name.rpartition("_")[2].lower() if known else "unspecified"
@@ -198,7 +203,7 @@ def cluster(response: Any) -> ClusterStatus:
 def token(one: Any) -> Token:
     """Converts the metadata of an access token."""
     expires = time(one.expires_time_ms) if one.expires_time_ms else None
-    grants = tuple(f"{_role(grant)}:{grant.namespace}" for grant in one.grants)
+    grants = tuple(_grant(grant) for grant in one.grants)
     return Token(one.name, grants, one.created_by, time(one.created_time_ms), expires)
 
 

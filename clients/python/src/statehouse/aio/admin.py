@@ -68,7 +68,7 @@ class AsyncAdmin:
         return await self._calls.send(method, request, server_wait=self._calls.options.timeout)
 
     async def create_token(self, name: str, *grants: str, life: float | None = None) -> str:
-        """Creates and returns an access token with grants such as "writer:shop" or "admin:*".
+        """Creates and returns an access token with grants such as "writer:shop", "approver(refund):shop" or "admin:*".
 
         If `life` is set, the token expires after that many seconds. The secret is generated locally and only its hash
         is sent, so it cannot be retrieved later.

@@ -67,14 +67,14 @@ class AsyncApprovals:
                 return result
 
     async def approve(self, shown: Approval, by: str, reason: str = "", *, id: str | None = None) -> Approval:
-        """Approves a pending request. Requires the operator role.
+        """Approves a pending request. Requires the approver or operator role.
 
         `shown` is the approval as it was shown to the person who decides. The stored request must still match it.
         """
         return await self._decide(shown, "approved", by, reason, id)
 
     async def refuse(self, shown: Approval, by: str, reason: str = "", *, id: str | None = None) -> Approval:
-        """Refuses a pending request, or withdraws an unused approval. Requires the operator role."""
+        """Refuses a pending request, or withdraws an unused approval. Requires the approver or operator role."""
         return await self._decide(shown, "refused", by, reason, id)
 
     async def _decide(

@@ -68,14 +68,14 @@ class Approvals:
                 return result
 
     def approve(self, shown: Approval, by: str, reason: str = "", *, id: str | None = None) -> Approval:
-        """Approves a pending request. Requires the operator role.
+        """Approves a pending request. Requires the approver or operator role.
 
         `shown` is the approval as it was shown to the person who decides. The stored request must still match it.
         """
         return self._decide(shown, "approved", by, reason, id)
 
     def refuse(self, shown: Approval, by: str, reason: str = "", *, id: str | None = None) -> Approval:
-        """Refuses a pending request, or withdraws an unused approval. Requires the operator role."""
+        """Refuses a pending request, or withdraws an unused approval. Requires the approver or operator role."""
         return self._decide(shown, "refused", by, reason, id)
 
     def _decide(self, shown: Approval, decision: _contract.Verdict, by: str, reason: str, id: str | None) -> Approval:

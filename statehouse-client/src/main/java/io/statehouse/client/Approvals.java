@@ -101,7 +101,7 @@ public final class Approvals {
     }
 
     /**
-     * Approves a pending request. Requires the operator role in the namespace.
+     * Approves a pending request. Requires the approver or operator role in the namespace.
      *
      * @param shown the approval as it was shown to the decider; its digest must match the stored request
      * @param by the decider's name
@@ -113,7 +113,7 @@ public final class Approvals {
     }
 
     /**
-     * Refuses a pending request, or withdraws an approval that has not been used. Requires the operator role in the
+     * Refuses a pending request, or withdraws an approval that has not been used. Requires the approver or operator role in the
      * namespace.
      *
      * @param shown the approval as it was shown to the decider; its digest must match the stored request

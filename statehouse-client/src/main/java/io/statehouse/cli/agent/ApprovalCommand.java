@@ -223,7 +223,7 @@ public final class ApprovalCommand {
     @Command(
             name = "decide",
             description = "Approves or refuses a request; --refuse also withdraws an approval that was not used"
-                    + " yet. Needs the operator role in the namespace.",
+                    + " yet. Needs the approver or operator role in the namespace.",
             footer = {
                 "",
                 "Example:",
