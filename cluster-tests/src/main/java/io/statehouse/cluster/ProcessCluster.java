@@ -55,8 +55,8 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /** Starts a new cluster with the given binaries, such as those of an earlier release. */
-    public static ProcessCluster start(String name, Distribution distribution) {
-        return start(emptyDirectory(name), Map.of(), Ground.PLAIN, distribution);
+    public static ProcessCluster start(String name, Map<String, String> settings, Distribution distribution) {
+        return start(emptyDirectory(name), settings, Ground.PLAIN, distribution);
     }
 
     /** Starts a new cluster in the given directory and environment. */

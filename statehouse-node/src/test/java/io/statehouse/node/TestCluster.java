@@ -35,7 +35,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** With settings that all nodes have. */
-    static TestCluster start(Path directory, Map<Setting, String> common) {
+    public static TestCluster start(Path directory, Map<Setting, String> common) {
         return start(directory, common, "127.0.0.1");
     }
 

@@ -204,6 +204,10 @@ final class Laws {
                     soleImporter("io.opentelemetry..", "io.statehouse.node.tracing.."),
                     "package io.statehouse.node.service; class A { io.opentelemetry.api.trace.Span span; }"),
             new Law(
+                    "only the node's oidc package uses Nimbus",
+                    soleImporter("com.nimbusds..", "io.statehouse.node.oidc.."),
+                    "package io.statehouse.node.service; class A { com.nimbusds.jwt.SignedJWT jwt; }"),
+            new Law(
                     "only the node's archive package uses the AWS SDK, which is an optional dependency",
                     soleImporter("software.amazon..", "io.statehouse.node.archive.."),
                     "package io.statehouse.node.service; class A { software.amazon.awssdk.regions.Region region; }"),

@@ -1,10 +1,15 @@
 package io.statehouse.cluster.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.statehouse.client.Access;
+import io.statehouse.client.ClientOptions;
 import io.statehouse.client.Json;
 import io.statehouse.client.Range;
 import io.statehouse.client.StatehouseClient;
+import io.statehouse.client.StatehouseException;
+import io.statehouse.client.TokenGrant;
 import io.statehouse.cluster.Await;
 import io.statehouse.cluster.Distribution;
 import io.statehouse.cluster.Io;
@@ -27,12 +32,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replaces the nodes of the last release one at a time, while its Java client and this build's client both write. */
+/** Replaces the nodes of the last release one at a time, while its Java client and this build's client both write with a token. */
 @Tag("cluster")
 @Tag("alone")
 class ReleaseUpgradeCase {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int ROUNDS_PER_STEP = 20;
+
+    private static final String BOOTSTRAP = "0123456789abcdef0123456789abcdef";
+    private static final List<TokenGrant> APPROVER = List.of(TokenGrant.parse("approver(refund):default"));
 
     @TempDir
     private Path directory;
@@ -41,7 +49,7 @@ class ReleaseUpgradeCase {
     void rollingUpgradeLosesNoAcknowledgedWrite() throws Exception {
         Distribution released = Distribution.lastRelease();
         Distribution current = Distribution.assemble();
-        try (var cluster = ProcessCluster.start("ReleaseUpgradeCase", released);
+        try (var cluster = startWithTokens(released);
                 var oldClient = new Writer("old", released, cluster);
                 var newClient = new Writer("new", current, cluster)) {
             List<Writer> writers = List.of(oldClient, newClient);
@@ -57,11 +65,15 @@ class ReleaseUpgradeCase {
                 for (NodeProcess leader : List.of(node, cluster.nodes().getLast())) {
                     cluster.change(admin -> admin.transferLeadership(leader.id()));
                     writers.forEach(Writer::awaitProgress);
+                    if (!node.equals(cluster.nodes().getLast())) {
+                        assertApproverIsRefused(cluster, leader);
+                    }
                 }
             }
             Await.until("the feature level rises", TIMEOUT, () -> featureLevel(cluster) == FeatureLevel.LATEST);
             writers.forEach(Writer::awaitProgress);
 
+            assertApproverDecidesOnEveryNode(cluster);
             List<Integer> acknowledged = List.of(oldClient.stop(), newClient.stop());
             cluster.nodes().forEach(node -> assertIntact(cluster, node));
             for (Writer writer : writers) {
@@ -69,8 +81,75 @@ class ReleaseUpgradeCase {
                 cluster.nodes().forEach(node -> assertHasEachWriteOnce(cluster, node, writer.name, rounds));
             }
             var get = released.command(
-                    "statehousectl", "get", "old", "round/7", "--json", "--address", cluster.endpoints());
+                    "statehousectl",
+                    "get",
+                    "old",
+                    "round/7",
+                    "--json",
+                    "--address",
+                    cluster.endpoints(),
+                    "--token-file",
+                    tokenFile("writer").toString());
             assertThat(Shell.run(get, TIMEOUT)).containsPattern("\"value\": ?7\\b");
+        }
+    }
+
+    private ProcessCluster startWithTokens(Distribution released) throws IOException {
+        // The cluster's own clients read this file whenever they connect.
+        Files.writeString(tokenFile("admin"), BOOTSTRAP);
+        var settings = Map.of(
+                "STATEHOUSE_AUTH",
+                "true",
+                "STATEHOUSE_AUTH_BOOTSTRAP",
+                BOOTSTRAP,
+                "STATEHOUSE_TOKEN_FILE",
+                tokenFile("admin").toString());
+        var cluster = ProcessCluster.start("ReleaseUpgradeCase", settings, released);
+        try (StatehouseClient client = cluster.client()) {
+            for (String role : List.of("writer", "admin")) {
+                Files.writeString(
+                        tokenFile(role),
+                        client.withTimeout(TIMEOUT).access().createToken(role, List.of(new TokenGrant(role, "*"))));
+            }
+            Await.until(
+                    "every node has the tokens",
+                    TIMEOUT,
+                    () -> cluster.nodes().stream().allMatch(node -> cluster.status(node) != null));
+            return cluster;
+        } catch (IOException | RuntimeException | Error e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    private Path tokenFile(String role) {
+        return directory.resolve(role + ".token");
+    }
+
+    /** A member of the last release would halt on a log entry with this role. */
+    private static void assertApproverIsRefused(ProcessCluster cluster, NodeProcess leader) {
+        try (StatehouseClient client = cluster.clientOf(leader)) {
+            assertThatThrownBy(() -> client.withTimeout(TIMEOUT).access().createToken("desk", APPROVER))
+                    .isInstanceOf(StatehouseException.Refused.class)
+                    .hasMessageFindingMatch("feature.level|grants.role");
+        }
+    }
+
+    private static void assertApproverDecidesOnEveryNode(ProcessCluster cluster) {
+        try (StatehouseClient admin = cluster.client()) {
+            Access desk = Access.OPEN.token(admin.access().createToken("desk", APPROVER));
+            for (NodeProcess node : cluster.nodes()) {
+                admin.agentLayer()
+                        .execute("approval.request", Map.of("id", node.id(), "action", "refund", "arguments", 1));
+                cluster.awaitCaughtUp();
+                try (var client = StatehouseClient.connect(
+                        ClientOptions.of(node.api()).memberDiscovery(false).access(desk))) {
+                    assertThat(client.agentLayer()
+                                    .execute("approval.decide", Map.of("id", node.id(), "decision", "approved"))
+                                    .toString())
+                            .contains("\"by\":\"desk\"");
+                }
+            }
         }
     }
 
@@ -147,7 +226,7 @@ class ReleaseUpgradeCase {
                             Path.of("target/test-classes").toAbsolutePath().toString()));
             String java =
                     Path.of(System.getProperty("java.home"), "bin", "java").toString();
-            process = new ProcessBuilder(
+            var builder = new ProcessBuilder(
                             java,
                             "-XX:TieredStopAtLevel=1",
                             "-cp",
@@ -157,8 +236,10 @@ class ReleaseUpgradeCase {
                             name,
                             stopFile.toString())
                     .redirectErrorStream(true)
-                    .redirectOutput(output.toFile())
-                    .start();
+                    .redirectOutput(output.toFile());
+            builder.environment()
+                    .put("STATEHOUSE_TOKEN_FILE", tokenFile("writer").toString());
+            process = builder.start();
         }
 
         void awaitProgress() {

@@ -1,5 +1,6 @@
 package io.statehouse.cluster.release;
 
+import io.statehouse.client.Access;
 import io.statehouse.client.ClientOptions;
 import io.statehouse.client.Commit;
 import io.statehouse.client.Json;
@@ -24,8 +25,9 @@ final class UpgradeLoad {
     /** Takes the cluster's addresses, the name of the writer, and a file whose creation stops it. */
     public static void main(String[] arguments) {
         String writer = arguments[1];
-        try (var client =
-                StatehouseClient.connect(ClientOptions.of(arguments[0]).callTimeout(TIMEOUT))) {
+        try (var client = StatehouseClient.connect(ClientOptions.of(arguments[0])
+                .access(Access.fromEnvironment(System.getenv()))
+                .callTimeout(TIMEOUT))) {
             client.agentLayer().execute("events.create_session", Map.of("id", writer));
             for (int round = 1; !Files.exists(Path.of(arguments[2])); round++) {
                 write(client, writer, round);

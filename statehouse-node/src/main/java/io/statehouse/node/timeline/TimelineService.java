@@ -134,6 +134,7 @@ public final class TimelineService {
         guard.check(id);
         guard.checkNamespace(namespace);
         guard.check(origin);
+        policy.requireUnreserved(caller, "actor", origin.actor());
     }
 
     private CompletableFuture<Reply.Committed> propose(SettingCommand command) {

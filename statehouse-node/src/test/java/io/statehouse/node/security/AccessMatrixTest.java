@@ -1,6 +1,7 @@
 package io.statehouse.node.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
@@ -10,7 +11,10 @@ import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServiceResponse;
 import io.grpc.stub.ClientCalls;
+import io.statehouse.node.config.Setting;
+import io.statehouse.node.oidc.MockIssuer;
 import io.statehouse.proto.v1.AccessRole;
+import io.statehouse.proto.v1.CallerServiceGrpc;
 import io.statehouse.statemachine.Grant;
 import io.statehouse.statemachine.Role;
 import java.util.ArrayList;
@@ -29,6 +33,7 @@ class AccessMatrixTest {
     private static final String OWN = "own";
     private static final String FOREIGN = "foreign";
 
+    private static MockIssuer issuer;
     private static SecuredNode node;
     private static List<CallerInTest> callers;
 
@@ -37,12 +42,18 @@ class AccessMatrixTest {
 
     @BeforeAll
     static void start() {
-        node = new SecuredNode();
+        issuer = new MockIssuer();
+        var settings = issuer.settings("desk=approver:" + OWN);
+        settings.put(Setting.GRPC_REFLECTION, "true");
+        node = new SecuredNode(settings);
         String root = node.token(SecuredNode.BOOTSTRAP, "root", AccessRole.ACCESS_ROLE_ADMIN, Grant.EVERYWHERE);
         callers = new ArrayList<>();
         callers.add(new CallerInTest("nobody", "", null, ""));
         callers.add(new CallerInTest("stranger", "sh1.stranger.secret", null, ""));
         callers.add(new CallerInTest("forger", "sh1.root.secret", null, ""));
+        String person = issuer.token("dana@example.org", "desk");
+        await().until(() -> node.call(person, CallerServiceGrpc.getGetCallerMethod(), new byte[0]) == Status.Code.OK);
+        callers.add(new CallerInTest("person", person, Role.APPROVER, OWN));
         for (Role role : Role.values()) {
             AccessRole wire = AccessRole.valueOf("ACCESS_ROLE_" + role);
             for (String granted : List.of(OWN, Grant.EVERYWHERE)) {
@@ -59,6 +70,7 @@ class AccessMatrixTest {
     @AfterAll
     static void stop() {
         node.close();
+        issuer.close();
     }
 
     static List<MethodDescriptor<?, ?>> calls() {
@@ -153,6 +165,8 @@ class AccessMatrixTest {
             case NAMESPACE -> isEverywhere || namespace.equals(OWN);
             case EVERYWHERE -> isEverywhere;
         };
-        return role.includes(asked) && isThere ? Status.Code.OK : Status.Code.PERMISSION_DENIED;
+        // JsonRpcMatrixTest covers the agent methods that approvers may also call.
+        boolean hasRole = role == Role.APPROVER ? asked == Role.READER : role.includes(asked);
+        return hasRole && isThere ? Status.Code.OK : Status.Code.PERMISSION_DENIED;
     }
 }

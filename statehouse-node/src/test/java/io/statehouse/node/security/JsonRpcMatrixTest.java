@@ -129,13 +129,18 @@ class JsonRpcMatrixTest {
     private static final List<String> FOR_OPERATORS =
             List.of("holds.set", "holds.lift", "approval.decide", "budget.remove", "budget.set");
 
+    private static final List<String> ALSO_FOR_APPROVERS = List.of("approval.decide", "tools.reconcile", "runs.score");
+
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static SecuredNode node;
     private static List<CallerInTest> callers;
 
     record CallerInTest(Role role, String granted, String token) {
-        boolean may(Role asked, String namespace) {
-            return new Grant(role, granted).covers(asked, namespace);
+        boolean may(String method, String namespace) {
+            boolean hasRole = role == Role.APPROVER
+                    ? FOR_READERS.contains(method) || ALSO_FOR_APPROVERS.contains(method)
+                    : role.includes(asked(method));
+            return hasRole && List.of(Grant.EVERYWHERE, namespace).contains(granted);
         }
     }
 
@@ -179,12 +184,11 @@ class JsonRpcMatrixTest {
     @ParameterizedTest
     @MethodSource("methods")
     void aMethodIsServedToWhomTheTableSaysAndToNobodyElse(String method) throws Exception {
-        Role asked = asked(method);
         List<String> wrong = new ArrayList<>();
         for (CallerInTest caller : callers) {
             for (String namespace : List.of(OWN, FOREIGN)) {
                 String answer = post(caller.token(), namespace, method).body();
-                if (answer.contains("does not grant") == caller.may(asked, namespace)) {
+                if (answer.contains("does not grant") == caller.may(method, namespace)) {
                     wrong.add(caller.role() + " of " + caller.granted() + " in " + namespace + ": " + answer);
                 }
             }
