@@ -19,6 +19,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.statehouse.node.config.NodeOidc;
 import io.statehouse.node.config.Setting;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -48,7 +49,7 @@ public final class MockIssuer implements AutoCloseable {
 
     public MockIssuer() {
         try {
-            server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+            server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
             keys.add(new RSAKeyGenerator(2048).keyID("first").generate());
         } catch (IOException | JOSEException e) {
             throw new IllegalStateException(e);
