@@ -63,7 +63,7 @@ def parse_arguments(text: str) -> Any:
 
 
 def definitions(tools: Sequence[Tool], handoffs: Sequence[Handoff[Any, Any]]) -> list[Json]:
-    """Returns what the model is told about its tools."""
+    """Returns the tool definitions of a model request."""
     described: list[Json] = [
         {"name": tool.name, "description": tool.description, "parameters": tool.params_json_schema}
         if isinstance(tool, FunctionTool)

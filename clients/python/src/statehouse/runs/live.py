@@ -241,7 +241,7 @@ class LiveRerun(Rerun):
                 self._matcher.now[at] = replace(self._matcher.now[at], result=mask(content))
 
     def _missing_result(self, call_id: str) -> ToolResult:
-        """Returns what the model is told about a call that a pause has left without a result."""
+        """Returns the substitute result of a call that a pause interrupted."""
         step = self._matches.get(call_id)
         if recorded := self._log.events.get(f"{step}/result"):
             return replace(recorded.result, native=None)
