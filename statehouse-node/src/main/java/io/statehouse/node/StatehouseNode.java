@@ -37,6 +37,7 @@ import io.statehouse.node.limit.NodeLimiters;
 import io.statehouse.node.limit.WaitDeadlines;
 import io.statehouse.node.metrics.NodeMetrics;
 import io.statehouse.node.oidc.OidcProvider;
+import io.statehouse.node.oidc.SignInService;
 import io.statehouse.node.security.ApiTls;
 import io.statehouse.node.security.TokenPolicy;
 import io.statehouse.node.service.AdvertisedAddresses;
@@ -179,6 +180,7 @@ public final class StatehouseNode implements AutoCloseable {
                 new BackupService(state, core),
                 new ArchiveService(core, config.archive(), Clock.systemUTC()),
                 new TokenService(state, core),
+                provider == null ? null : new SignInService(provider, log),
                 new Services.AgentLayer(engine, threads.waiters()),
                 health);
     }

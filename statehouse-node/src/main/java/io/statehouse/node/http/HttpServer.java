@@ -51,6 +51,7 @@ public final class HttpServer implements AutoCloseable {
     private static final int ACCEPT_QUEUE_MAX = 64;
     private static final Duration IDLE_MAX = Duration.ofSeconds(30);
     private static final Set<String> OWN_PAGES = Set.of("/healthz", "/readyz", "/health", "/metrics");
+    private static final String SIGN_IN = "/statehouse.v1.SignInService/";
     private static final String LEADER_HEADER = "statehouse-leader";
     private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -178,7 +179,8 @@ public final class HttpServer implements AutoCloseable {
                 dashboard.handle(request, response, callback);
             } else if (config.agents().isDashboardReadOnly()
                     && BrowserOriginPolicy.isFromOwnPage(request)
-                    && !connect.isRead(path)) {
+                    && !connect.isRead(path)
+                    && !(path.startsWith(SIGN_IN) && connect.handles(path))) {
                 RpcPage.refuseUnread(
                         response,
                         callback,

@@ -14,12 +14,12 @@ import com.nimbusds.jwt.SignedJWT;
 import io.statehouse.node.caller.Person;
 import io.statehouse.node.config.NodeOidc;
 import io.statehouse.node.decision.WaiterThreads;
+import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.statemachine.Sha256;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
 import java.text.ParseException;
 import java.time.Duration;
@@ -81,9 +81,8 @@ public final class OidcProvider implements AutoCloseable {
         return config;
     }
 
-    /** Returns a client that trusts the provider's CA and follows no redirects. */
-    public HttpClient http() {
-        return client.http();
+    ProviderClient client() {
+        return client;
     }
 
     /** Starts a download of the provider's keys if one is due. Called by a timer. */
@@ -149,6 +148,20 @@ public final class OidcProvider implements AutoCloseable {
             throw SignInRefusals.invalid(
                     "it expired at " + Instant.ofEpochMilli(person.expiresMillis()) + "; sign in again");
         }
+    }
+
+    /** Returns the error for a person without a mapped group. */
+    public ServiceException noAccess(Person person) {
+        return new ServiceException(
+                ErrorKind.PERMISSION_DENIED,
+                person.name() + " has no access: oidc.grants maps none of the "
+                        + person.groups().size() + " groups in the claim "
+                        + config.groupsClaim() + "; ask an administrator for access",
+                Map.of());
+    }
+
+    Duration remainingLife(Person person) {
+        return Duration.ofMillis(Math.max(0, person.expiresMillis() - clock.millis()));
     }
 
     private Verified check(String text, Duration wait) {

@@ -26,7 +26,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Downloads the provider's discovery document and signing keys. */
+/** The HTTP client for the provider, which downloads its discovery document and signing keys. */
 final class ProviderClient implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -42,6 +42,8 @@ final class ProviderClient implements AutoCloseable {
      */
     record Published(String issuer, Map<String, Object> discovery, JWKSet keys) {}
 
+    record Response(int status, String body) {}
+
     ProviderClient(NodeOidc config) {
         issuer = withoutSlash(config.issuer());
         HttpClient.Builder builder =
@@ -49,8 +51,9 @@ final class ProviderClient implements AutoCloseable {
         http = (config.authorities().isEmpty() ? builder : builder.sslContext(trusting(config.authorities()))).build();
     }
 
-    HttpClient http() {
-        return http;
+    /** Throws unless the provider serves its discovery document now. */
+    void probe() throws IOException {
+        var unused = get(URI.create(issuer + NodeOidc.DISCOVERY));
     }
 
     /** Blocks for at most twice {@link #TIMEOUT}. */
@@ -85,23 +88,33 @@ final class ProviderClient implements AutoCloseable {
     }
 
     private Map<String, Object> get(URI url) throws IOException {
+        Response response = send(HttpRequest.newBuilder(url));
+        if (response.status() != HttpURLConnection.HTTP_OK) {
+            throw new IOException(url + " returned HTTP status " + response.status());
+        }
+        try {
+            return JSONObjectUtils.parse(response.body());
+        } catch (ParseException e) {
+            throw new IOException(url + " did not return a JSON object", e);
+        }
+    }
+
+    /** Blocks for at most {@link #TIMEOUT}, and follows no redirects. */
+    Response send(HttpRequest.Builder builder) throws IOException {
+        HttpRequest request = builder.header("Accept", "application/json").build();
+        URI url = request.uri();
         var body = new ByteArrayOutputStream();
         // A request's own timeout ends with the response headers.
         var response = http.sendAsync(
-                HttpRequest.newBuilder(url).header("Accept", "application/json").build(),
+                request,
                 HttpResponse.BodyHandlers.ofByteArrayConsumer(part ->
                         part.filter(bytes -> body.size() <= BODY_BYTES_MAX).ifPresent(body::writeBytes)));
         try {
             int status = response.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).statusCode();
-            if (status != HttpURLConnection.HTTP_OK) {
-                throw new IOException(url + " returned HTTP status " + status);
-            }
             if (body.size() > BODY_BYTES_MAX) {
                 throw new IOException(url + " returned more than " + BODY_BYTES_MAX + " bytes");
             }
-            return JSONObjectUtils.parse(body.toString(StandardCharsets.UTF_8));
-        } catch (ParseException e) {
-            throw new IOException(url + " did not return a JSON object", e);
+            return new Response(status, body.toString(StandardCharsets.UTF_8));
         } catch (ExecutionException e) {
             String remedy = e.getCause() instanceof SSLException ? "; for a private CA, set oidc.ca" : "";
             throw new IOException("cannot read " + url + ": " + e.getCause() + remedy, e);

@@ -1,4 +1,4 @@
-/** Verification of the JWTs of an OpenID Connect provider. */
+/** Sign-in through an OpenID Connect provider, and verification of its JWTs. */
 @NullMarked
 package io.statehouse.node.oidc;
 

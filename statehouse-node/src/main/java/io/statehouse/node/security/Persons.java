@@ -7,7 +7,6 @@ import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.oidc.OidcProvider;
 import java.time.Duration;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Authenticates callers that present a JWT, and audits the refusals. */
@@ -35,12 +34,7 @@ record Persons(OidcProvider provider, AuditLog audit) {
         Authority authority = authority(person, jwt, arrival);
         if (person.grants().isEmpty()) {
             audit.denied(authority.audited(), arrival, "no mapped group", AccessPolicy.About.NOTHING);
-            throw new ServiceException(
-                    ErrorKind.PERMISSION_DENIED,
-                    person.name() + " has no access: oidc.grants maps none of the "
-                            + person.groups().size() + " groups in the claim "
-                            + provider.config().groupsClaim() + "; ask an administrator for access",
-                    Map.of());
+            throw provider.noAccess(person);
         }
         return authority;
     }

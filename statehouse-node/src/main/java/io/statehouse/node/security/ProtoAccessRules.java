@@ -15,6 +15,7 @@ import io.statehouse.proto.v1.DiffRequest;
 import io.statehouse.proto.v1.EraseRequest;
 import io.statehouse.proto.v1.GetActivityRequest;
 import io.statehouse.proto.v1.GetCallerRequest;
+import io.statehouse.proto.v1.GetSignInRequest;
 import io.statehouse.proto.v1.GetStateRequest;
 import io.statehouse.proto.v1.ListMembersRequest;
 import io.statehouse.proto.v1.McpRequest;
@@ -51,6 +52,7 @@ public final class ProtoAccessRules {
             CreateTokenRequest.getDescriptor().getFile(),
             GetActivityRequest.getDescriptor().getFile(),
             GetCallerRequest.getDescriptor().getFile(),
+            GetSignInRequest.getDescriptor().getFile(),
             ListMembersRequest.getDescriptor().getFile(),
             McpRequest.getDescriptor().getFile(),
             BackupRequest.getDescriptor().getFile(),

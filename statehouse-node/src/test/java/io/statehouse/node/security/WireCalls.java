@@ -41,6 +41,7 @@ import io.statehouse.proto.v1.QuotaServiceGrpc;
 import io.statehouse.proto.v1.ReadStreamServiceGrpc;
 import io.statehouse.proto.v1.RevertRequest;
 import io.statehouse.proto.v1.RevokeTokenRequest;
+import io.statehouse.proto.v1.SignInServiceGrpc;
 import io.statehouse.proto.v1.StatehouseServiceGrpc;
 import io.statehouse.proto.v1.StreamedAnswer;
 import io.statehouse.proto.v1.StreamedCommit;
@@ -75,6 +76,7 @@ final class WireCalls {
             TimelineServiceGrpc.getServiceDescriptor(),
             ActivityServiceGrpc.getServiceDescriptor(),
             CallerServiceGrpc.getServiceDescriptor(),
+            SignInServiceGrpc.getServiceDescriptor(),
             McpServiceGrpc.getServiceDescriptor(),
             MemberServiceGrpc.getServiceDescriptor(),
             ServerReflectionGrpc.getServiceDescriptor());

@@ -33,6 +33,7 @@ import io.statehouse.proto.v1.McpServiceGrpc;
 import io.statehouse.proto.v1.MemberServiceGrpc;
 import io.statehouse.proto.v1.QuotaServiceGrpc;
 import io.statehouse.proto.v1.ReadStreamServiceGrpc;
+import io.statehouse.proto.v1.SignInServiceGrpc;
 import io.statehouse.proto.v1.StatehouseServiceGrpc;
 import io.statehouse.proto.v1.TimelineServiceGrpc;
 import io.statehouse.proto.v1.VersionResponse;
@@ -81,6 +82,7 @@ public record Endpoints(
                 ActivityServiceGrpc.bindService(
                         new ActivityEndpoint(calls, new ActivityService(state, guard), past.provenance())),
                 CallerServiceGrpc.bindService(new CallerEndpoint(calls, dependencies.policy(), log)),
+                SignInServiceGrpc.bindService(new SignInEndpoint(calls, services.signIn(), agents.waiters())),
                 McpServiceGrpc.bindService(new McpEndpoint(calls, mcp(log), state, agents.waiters())),
                 MemberServiceGrpc.bindService(
                         new MemberEndpoint(calls, cluster, services.cluster(), services.health(), forwarding.peers())),

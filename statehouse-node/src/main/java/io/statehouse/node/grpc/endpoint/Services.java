@@ -13,11 +13,13 @@ import io.statehouse.node.history.HistoryService;
 import io.statehouse.node.history.ProvenanceService;
 import io.statehouse.node.history.RevertService;
 import io.statehouse.node.history.VersionService;
+import io.statehouse.node.oidc.SignInService;
 import io.statehouse.node.service.NodeHealth;
 import io.statehouse.node.service.StateService;
 import io.statehouse.node.staging.TransactionService;
 import io.statehouse.node.timeline.MergeService;
 import io.statehouse.node.timeline.TimelineService;
+import org.jspecify.annotations.Nullable;
 
 /** The services behind the endpoints. */
 public record Services(
@@ -29,6 +31,7 @@ public record Services(
         BackupService backups,
         ArchiveService archive,
         TokenService tokens,
+        @Nullable SignInService signIn,
         AgentLayer agents,
         NodeHealth health) {
     /** The agent engine, and the threads on which its calls may block. */
