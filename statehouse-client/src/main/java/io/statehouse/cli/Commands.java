@@ -14,6 +14,8 @@ import io.statehouse.cli.cluster.ArchiveCommand;
 import io.statehouse.cli.cluster.BackupCommand;
 import io.statehouse.cli.cluster.ClusterCommand;
 import io.statehouse.cli.cluster.HealthCommand;
+import io.statehouse.cli.cluster.LoginCommand;
+import io.statehouse.cli.cluster.LogoutCommand;
 import io.statehouse.cli.cluster.QuotaCommand;
 import io.statehouse.cli.cluster.RetentionCommand;
 import io.statehouse.cli.cluster.TokenCommand;
@@ -103,6 +105,8 @@ public final class Commands {
         ALL.put("tool", ToolCommand::new);
         ALL.put("notify", NotifyCommand::new);
         ALL.put("mcp", McpCommand::new);
+        ALL.put("login", LoginCommand::new);
+        ALL.put("logout", LogoutCommand::new);
         ALL.put("token", TokenCommand::new);
         ALL.put("txn", TxnCommand::new);
         ALL.put("cluster", ClusterCommand::new);

@@ -140,6 +140,11 @@ public final class AccessClient {
         return found.hasToken() ? token(found.getToken()) : null;
     }
 
+    /** {@return the client that signs a person in through the cluster's identity provider} */
+    public SignInClient signIn() {
+        return new SignInClient(caller);
+    }
+
     /**
      * The metadata of a token, without its secret.
      *

@@ -72,6 +72,7 @@ final class Laws {
             "history",
             "data",
             "command",
+            "credentials",
             "input",
             "output");
 

@@ -78,7 +78,7 @@ public final class BenchCommand extends CliCommand {
         try {
             for (int i = 0; i < clients; i++) {
                 // A callback only wakes a waiting thread.
-                connected.add(StatehouseClient.connect(session.clientOptions(), Runnable::run));
+                connected.add(StatehouseClient.connect(session.signedInOptions(), Runnable::run));
             }
             // Fail the command if the cluster is unreachable, instead of reporting errors as a result.
             connected.get(0).health();

@@ -1,5 +1,6 @@
 package io.statehouse.cli.command;
 
+import io.statehouse.cli.credentials.Credentials;
 import io.statehouse.cli.input.Moment;
 import io.statehouse.cli.input.OptionValues;
 import io.statehouse.cli.input.UsageError;
@@ -8,7 +9,10 @@ import io.statehouse.client.ClientOptions;
 import io.statehouse.client.Read;
 import io.statehouse.client.StatehouseClient;
 import io.statehouse.client.Timeline;
+import io.statehouse.proto.file.FileProblem;
+import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +27,8 @@ public final class CommandContext implements AutoCloseable {
     /** The view of the connection on the selected timeline. */
     private @Nullable StatehouseClient client;
 
+    private @Nullable Credentials credentials;
+    private @Nullable Path savedToken;
     private boolean isLongRunning;
     private @Nullable Output output;
 
@@ -76,6 +82,26 @@ public final class CommandContext implements AutoCloseable {
         return clientOptions;
     }
 
+    /** Returns the client options with the saved sign-in, unless the command was given a token. */
+    public ClientOptions signedInOptions() {
+        ClientOptions given = clientOptions();
+        if (savedToken == null && given.access().token() == null) {
+            try {
+                savedToken = credentials().tokenFile();
+            } catch (IOException e) {
+                throw new UsageError("cannot read the saved sign-ins: " + FileProblem.of(e), e);
+            }
+        }
+        return savedToken == null ? given : given.access(given.access().tokenOf(savedToken));
+    }
+
+    public Credentials credentials() {
+        if (credentials == null) {
+            credentials = new Credentials(process.environment(), clientOptions(), output()::remark);
+        }
+        return credentials;
+    }
+
     /** The nodes of {@code --address}, each {@code host:port}. */
     public List<String> endpoints() {
         return clientOptions().endpoints().stream()
@@ -112,7 +138,7 @@ public final class CommandContext implements AutoCloseable {
     }
 
     public StatehouseClient client() {
-        return client == null ? connect(clientOptions().memberDiscovery(isLongRunning)) : client;
+        return client == null ? connect(signedInOptions().memberDiscovery(isLongRunning)) : client;
     }
 
     /** Calls a read-only agent method that is not part of the typed contract, and returns its JSON result. */
@@ -171,6 +197,9 @@ public final class CommandContext implements AutoCloseable {
 
     @Override
     public void close() {
+        if (credentials != null) {
+            credentials.close();
+        }
         if (connection != null) {
             connection.close();
         }

@@ -92,7 +92,9 @@ public final class ErrorText {
                 refused.details().containsKey("budget")
                         ? "see statehousectl budget show " + named(refused, "budget", "BUDGET")
                         : "see statehousectl quota get " + named(refused, "namespace", "NAMESPACE");
-            case UNAUTHENTICATED -> "see --token-file and $STATEHOUSE_TOKEN_FILE";
+            case UNAUTHENTICATED ->
+                (session.credentials().isOffered() ? "run statehousectl login, or " : "")
+                        + "see --token-file and $STATEHOUSE_TOKEN_FILE";
             case STORAGE_FULL -> "free space on the nodes' disks";
             case UNSUPPORTED -> afterUnsupported(session);
             case INVALID_REQUEST,

@@ -117,7 +117,7 @@ public final class GlobalOptions {
             paramLabel = "FILE",
             scope = ScopeType.INHERIT,
             description =
-                    "Authenticate with the token in this file. Default: $STATEHOUSE_TOKEN or $STATEHOUSE_TOKEN_FILE, else none.")
+                    "Authenticate with the token in this file. Default: $STATEHOUSE_TOKEN or $STATEHOUSE_TOKEN_FILE, else the saved login.")
     @Nullable
     Path tokenFile;
 

@@ -73,10 +73,15 @@ public final class Output {
     /** Prints an informational message to stderr, unless in quiet mode. */
     public void remark(String text) {
         if (!isQuiet) {
-            out.flush();
-            err.print(Printable.of(text) + "\n");
-            err.flush();
+            prompt(text);
         }
+    }
+
+    /** Prints an instruction to stderr, even in quiet mode. */
+    public void prompt(String text) {
+        out.flush();
+        err.print(Printable.of(text) + "\n");
+        err.flush();
     }
 
     public void flush() {
