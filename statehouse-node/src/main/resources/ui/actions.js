@@ -4,7 +4,8 @@ import { parseResponse } from "./json.js";
 import { signal } from "./signal.js";
 import { caller } from "./token.js";
 
-const ROLES = ["ACCESS_ROLE_READER", "ACCESS_ROLE_WRITER", "ACCESS_ROLE_OPERATOR", "ACCESS_ROLE_ADMIN"];
+/** The roles that meet each requirement. Neither writer nor approver includes the other. */
+const ROLES = { WRITER: /WRITER|OPERATOR|ADMIN/, APPROVER: /APPROVER|OPERATOR|ADMIN/, WRITER_OR_APPROVER: /WRITER|APPROVER|OPERATOR|ADMIN/, OPERATOR: /OPERATOR|ADMIN/ };
 
 /** Whether the node's `http.dashboard.readonly` setting is on. */
 export const isReadOnly = document.querySelector('meta[name="read-only"]')?.getAttribute("content") !== "false";
@@ -18,20 +19,30 @@ export function setActorName(name) {
     localStorage.setItem("name", name);
 }
 
+/** @type {() => { role: string, namespace: string, tools?: string[] }[]} */
+const grants = () => caller.value?.token?.grants ?? [];
+
 /**
- * Whether the caller has at least a role in a namespace.
+ * Whether the caller has a role in a namespace, or one that includes it.
  *
- * @param {"WRITER" | "OPERATOR"} role
+ * @param {keyof typeof ROLES} role
  * @param {string} ns
+ * @param {string} [tool] the tool that the action concerns; a grant may be limited to some
  */
-export const hasRole = (role, ns) =>
+export const hasRole = (role, ns, tool) =>
     caller.value?.asksForTokens === false ||
-    (caller.value?.token?.grants ?? []).some((/** @type {any} */ grant) => [ns, "*"].includes(grant.namespace) && ROLES.indexOf(grant.role) >= ROLES.indexOf(`ACCESS_ROLE_${role}`));
+    grants().some(grant => [ns, "*"].includes(grant.namespace) && ROLES[role].test(grant.role) && (tool === undefined || !grant.tools?.length || grant.tools.includes(tool)));
 
-/** Whether to offer an action that requires a role. */
-export const mayAct = (/** @type {"WRITER" | "OPERATOR"} */ role, /** @type {string} */ ns) => !isReadOnly && hasRole(role, ns);
+/**
+ * Whether to offer an action that requires a role.
+ *
+ * @type {typeof hasRole}
+ */
+export const mayAct = (role, ns, tool) => !isReadOnly && hasRole(role, ns, tool);
 
-/** With authentication, the node records the token's name. */
+export const isOnlyApprover = () => grants().length > 0 && grants().every(grant => grant.role === "ACCESS_ROLE_APPROVER");
+
+/** With authentication, the node records the name of the token or the person. */
 const by = () => (caller.value?.asksForTokens ? undefined : actorName.value.trim() || "dashboard");
 
 /**

@@ -2,7 +2,7 @@
 import { parseResponse, stringifyPlain } from "./json.js";
 import { namespaceOf, route } from "./router.js";
 import { signal } from "./signal.js";
-import { token } from "./token.js";
+import { PROMPT_KEY, forgetTokens, session, signInProblem, token } from "./token.js";
 
 /** Relative to ui/files/HASH/, so that requests keep the path prefix of a reverse proxy. */
 const PACKAGE = new URL("../../../statehouse.v1.", import.meta.url).href;
@@ -21,6 +21,7 @@ export const CALLS = /** @type {const} */ ({
     caller: "CallerService/GetCaller",
     createTimeline: "TimelineService/CreateTimeline",
     diff: "HistoryService/Diff",
+    endSignIn: "SignInService/EndSignIn",
     examine: "ClusterService/ExamineNode",
     execute: "AgentService/Execute",
     explain: "HistoryService/Explain",
@@ -28,8 +29,10 @@ export const CALLS = /** @type {const} */ ({
     members: "MemberService/ListMembers",
     namespaces: "StatehouseService/ListNamespaces",
     part: "LargeValueService/GetPart",
+    redeemSignIn: "SignInService/RedeemSignIn",
     replay: "StatehouseService/Replay",
     scan: "StatehouseService/ScanPrefix",
+    startSignIn: "SignInService/StartSignIn",
     state: "StatehouseService/GetState",
     states: "StatehouseService/GetStates",
     timelines: "TimelineService/ListTimelines",
@@ -93,13 +96,30 @@ function serialize(name, request) {
 }
 
 /** The server-side deadline of a unary call. */
-const TIMEOUT_MS = 5_000;
+export const TIMEOUT_MS = 5_000;
 
 /** A live node responds, or sends a progress mark on a watch, within this time. */
 const SILENCE_MS = 3 * TIMEOUT_MS;
 
 export const randomHex = (/** @type {number} */ bytes) =>
     Array.from(crypto.getRandomValues(new Uint8Array(bytes)), byte => byte.toString(16).padStart(2, "0")).join("");
+
+/** Loads with a person's first request, so an upgrade cannot remove the file before it is needed. */
+const currentBearer = async () => (await import("./renewal.js")).currentBearer();
+
+/** Signs out in all tabs, and revokes a person's refresh token. */
+export function signOut() {
+    const ended = session.peek();
+    forgetTokens();
+    if (ended) {
+        localStorage.setItem(PROMPT_KEY, "");
+    }
+    if (ended?.refreshToken) {
+        call("endSignIn", { refresh: { token: ended.refreshToken } }, undefined, "").catch(e => {
+            signInProblem.value = `You are signed out here, but the sign-in was not revoked: ${e.message}`;
+        });
+    }
+}
 
 /**
  * @param {Call} name
@@ -108,7 +128,8 @@ export const randomHex = (/** @type {number} */ bytes) =>
  * @param {AbortSignal} [signal]
  * @param {string} [bearer] overrides this tab's token
  */
-async function send(name, type, body, signal, bearer = token.value) {
+async function send(name, type, body, signal, bearer) {
+    bearer ??= session.peek() ? await currentBearer() : token.peek();
     const trace = randomHex(16);
     /** @type {Record<string, string>} */
     const headers = { "Content-Type": type, traceparent: `00-${trace}-${randomHex(8)}-00` };
@@ -119,7 +140,8 @@ async function send(name, type, body, signal, bearer = token.value) {
         headers.Authorization = `Bearer ${bearer}`;
     }
     if (type === "application/json") {
-        headers["Connect-Timeout-Ms"] = String(TIMEOUT_MS);
+        // Sign-in calls also wait for the identity provider.
+        headers["Connect-Timeout-Ms"] = String(name.endsWith("SignIn") ? SILENCE_MS : TIMEOUT_MS);
     }
     // A dead machine does not reset the connection, so time out. Replays are exempt: they may scan for long before the first event.
     const silence = new AbortController();
@@ -127,7 +149,7 @@ async function send(name, type, body, signal, bearer = token.value) {
     try {
         const response = await fetch(PACKAGE + CALLS[name], { method: "POST", headers, body, signal: AbortSignal.any([silence.signal, signal ?? silence.signal]), cache: "no-store" });
         unreachableSince.value = 0;
-        return { response, trace };
+        return { response, trace, bearer };
     } catch (e) {
         if (signal?.aborted) {
             throw e;
@@ -279,13 +301,16 @@ export async function* stream(name, request, signal) {
     const body = new Uint8Array(ENVELOPE_BYTES + message.length);
     new DataView(body.buffer).setUint32(1, message.length);
     body.set(message, ENVELOPE_BYTES);
-    const { response, trace } = await send(name, "application/connect+json", body, signal);
+    const { response, trace, bearer } = await send(name, "application/connect+json", body, signal);
     if (!response.ok || !response.body) {
         throw new ApiError(`HTTP ${response.status}`, (await response.text()).slice(0, 300), {}, trace);
     }
     for await (const { flags, text } of envelopes(response.body, name === "watch", signal)) {
         const parsed = parseResponse(text);
         if (flags & END) {
+            if (parsed.error?.code === "unauthenticated" && session.peek() && bearer !== (await currentBearer())) {
+                throw new ApiError("RENEWED", "the sign-in was renewed during this request");
+            }
             if (parsed.error) {
                 throw toApiError(parsed.error, trace);
             }

@@ -6,7 +6,7 @@ import { useRequest } from "./hooks.js";
 import { Conversation } from "./pages/conversation.js";
 import { Home } from "./pages/home.js";
 import { route, setQuery } from "./router.js";
-import { aheadMs, caller, hasAskedTabs, namespacesOf, token } from "./token.js";
+import { aheadMs, caller, hasAskedTabs, issuer, namespacesOf, session, token } from "./token.js";
 import { html, render, useLayoutEffect, useState } from "./vendor/preact.js";
 
 /** @type {Record<string, () => Promise<any>>} */
@@ -50,7 +50,8 @@ async function loadCaller(signal) {
 }
 
 function App() {
-    const who = useRequest("caller", loadCaller);
+    // A renewed token may have other grants.
+    const who = useRequest(`caller ${session.value?.expiresAt}`, loadCaller);
     const [shown, setShown] = useState({ name: "", Page: /** @type {any} */ (Home) });
     const mustSignIn = isSignedOut.value && hasAskedTabs.value;
     const asked = mustSignIn ? "signin" : Object.hasOwn(PAGES, route.value.page) ? route.value.page : "";
@@ -80,6 +81,10 @@ function App() {
     return who.problem && !who.data && !mustSignIn
         ? html`<${Layout} title="Statehouse"><${ErrorState} response=${who} /><//>`
         : html`<${shown.Page} key=${route.value.page} query=${route.value.query} />`;
+}
+
+if (issuer && route.value.page === "signin" && route.value.query.state) {
+    await (await import("./oidc.js")).finishSignIn(route.value.query);
 }
 
 render(html`<${App} />`, document.body);

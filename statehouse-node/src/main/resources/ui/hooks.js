@@ -19,7 +19,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from "./vendor/preact.js
  */
 
 /** Transient errors, which are retried. */
-export const TEMPORARY = new Set(["UNREACHABLE", "OVERLOADED", "NOT_READY", "NOT_LEADER"]);
+export const TEMPORARY = new Set(["UNREACHABLE", "OVERLOADED", "NOT_READY", "NOT_LEADER", "RENEWED"]);
 
 /** Permanent errors, which are not retried. */
 export const REFUSED = /DENIED|UNAUTHENTICATED|INVALID|LIMIT/;

@@ -2,7 +2,7 @@
 import { signal } from "./signal.js";
 
 /** This file is at ui/files/HASH/, under any path prefix of a reverse proxy. */
-const ROOT = new URL("../../", import.meta.url).pathname;
+export const ROOT = new URL("../../", import.meta.url).pathname;
 
 /** @typedef {{ page: string, query: Record<string, string> }} Route */
 

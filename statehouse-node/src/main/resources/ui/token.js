@@ -2,8 +2,18 @@
 import { signal } from "./signal.js";
 
 /** Includes the dashboard's path: clusters behind one reverse proxy share an origin, and must not share tokens. */
-const KEY = `statehouse.token:${new URL("../../", import.meta.url).pathname}`;
-const TAB_REPLY_MS = 120;
+export const KEY = `statehouse.token:${new URL("../../", import.meta.url).pathname}`;
+const SESSION_KEY = `${KEY}:session`;
+export const TAB_REPLY_MS = 120;
+
+/** Present in local storage if the provider must ask who signs in next. */
+export const PROMPT_KEY = `${KEY}:prompt`;
+
+/** The OpenID Connect issuer; empty if the node offers no sign-in. */
+export const issuer = decodeURIComponent(document.querySelector('meta[name="issuer"]')?.getAttribute("content") ?? "");
+
+/** Returns the person that a recorded name denotes, or an empty string. With sign-in, nodes reserve the prefix. */
+export const personOf = (/** @type {string} */ name = "") => (issuer && name.startsWith("oidc:") ? name.slice("oidc:".length) : "");
 
 /** The link to a local node's dashboard has the token in its fragment. It is removed from the address bar at once. */
 const linked = /^#token=(\w+)$/.exec(location.hash)?.[1];
@@ -12,8 +22,19 @@ if (linked && location.hostname === "127.0.0.1") {
     history.replaceState(null, "", location.pathname + location.search);
 }
 
-/** Empty if the caller has none. */
+/** Empty if the caller has none. Pages reload when it changes, so it keeps a person's first ID token. */
 export const token = signal(sessionStorage.getItem(KEY) ?? "");
+
+/** @typedef {{ idToken: string, refreshToken: string, renewAt: number, expiresAt: number }} Session */
+
+/** The current tokens of a person who signed in. */
+export const session = signal(/** @type {Session | null} */ (JSON.parse(sessionStorage.getItem(SESSION_KEY) ?? "null")));
+
+/** Why the last sign-in or renewal failed. */
+export const signInProblem = signal("");
+
+/** @type {(response: any, sentAt: number) => Session} */
+export const sessionOf = ({ idToken, refreshToken, expiresInMs }, sentAt) => ({ idToken, refreshToken, renewAt: sentAt + 0.75 * expiresInMs, expiresAt: sentAt + Number(expiresInMs) });
 
 /** The GetCallerResponse for this token. */
 export const caller = signal(/** @type {any} */ (null));
@@ -36,17 +57,29 @@ const tabs = new BroadcastChannel(KEY);
 
 tabs.addEventListener("message", ({ data }) => {
     if (data.kind === "who" && token.value) {
-        tabs.postMessage({ kind: "me", token: token.value });
-    } else if (data.kind === "me" && !token.value) {
-        keep(data.token);
+        share();
+    } else if (data.kind === "me" && (!token.value || data.session?.expiresAt > (session.value?.expiresAt ?? Infinity))) {
+        keep(data.token, data.session);
     } else if (data.kind === "out") {
         keep("");
     }
 });
 
-/** @param {string} text */
-function keep(text) {
+const share = () => tabs.postMessage({ kind: "me", token: token.value, session: session.value });
+
+/**
+ * @param {string} text
+ * @param {Session | null} [tokens]
+ */
+function keep(text, tokens = null) {
     token.value = text;
+    session.value = tokens;
+    signInProblem.value = "";
+    if (tokens) {
+        sessionStorage.setItem(SESSION_KEY, JSON.stringify(tokens));
+    } else {
+        sessionStorage.removeItem(SESSION_KEY);
+    }
     if (text) {
         sessionStorage.setItem(KEY, text);
     } else {
@@ -57,7 +90,8 @@ function keep(text) {
 /** Whether other tabs have had time to share their token. A new tab waits for them before it shows the sign-in form. */
 export const hasAskedTabs = signal(token.value !== "");
 
-if (!hasAskedTabs.value) {
+// Another tab may have renewed the session while this one showed another site.
+if (!hasAskedTabs.value || session.value) {
     tabs.postMessage({ kind: "who" });
     setTimeout(() => {
         hasAskedTabs.value = true;
@@ -67,7 +101,21 @@ if (!hasAskedTabs.value) {
 /** @param {string} text */
 export const signIn = text => keep(text.trim());
 
-export function signOut() {
+/** @param {Session} tokens */
+export function signInPerson(tokens) {
+    localStorage.removeItem(PROMPT_KEY);
+    keep(tokens.idToken, tokens);
+    share();
+}
+
+/** @param {Session} tokens */
+export function keepRenewed(tokens) {
+    keep(token.value, tokens);
+    share();
+}
+
+/** Discards the tokens in all tabs. */
+export function forgetTokens() {
     keep("");
     tabs.postMessage({ kind: "out" });
 }

@@ -1,7 +1,7 @@
 /** Shared logic of the forms that change state. */
-import { actorName, setActorName } from "../actions.js";
+import { actorName, hasRole, setActorName } from "../actions.js";
 import { printable } from "../json.js";
-import { caller } from "../token.js";
+import { caller, personOf } from "../token.js";
 import { html, useRef, useState } from "../vendor/preact.js";
 
 /** After these errors, the request may or may not have been applied. */
@@ -37,6 +37,18 @@ export function ActionError({ error, lostRace }) {
     const isInDoubt = IN_DOUBT.test(error.kind ?? "FAULT");
     return html`<p class="bad" role="alert">${isInDoubt ? `The outcome is unknown: ${printable(error.message)}. Check the state before you try again.` : lostRace || printable(error.message)}</p>`;
 }
+
+/**
+ * A name that the node recorded. Of a session's events only scores qualify: a writer can put any name in the others.
+ *
+ * @param {{ name: string }} props
+ */
+export const Actor = ({ name }) =>
+    html`<b>${printable(personOf(name) || name)}</b>${personOf(name) && html`${" "}<span class="chip plus" title="Signed in through the identity provider">verified</span>`}`;
+
+/** Tells an approver whose grant is limited to other tools why there are no buttons. */
+export const OtherTool = (/** @type {{ ns: string, tool: string }} */ { ns, tool }) =>
+    hasRole("APPROVER", ns) && html`<p class="soft">Your approver role does not cover ${printable(tool)}.</p>`;
 
 /** Asks for a name if there is no token to identify the caller. */
 export const NameField = () =>

@@ -8,7 +8,7 @@ import { shellIn } from "../shell.js";
 import { duration } from "../time.js";
 import { aheadMs, caller } from "../token.js";
 import { html, useState } from "../vendor/preact.js";
-import { ActionError, NameField, useAction } from "./action.js";
+import { ActionError, Actor, NameField, OtherTool, useAction } from "./action.js";
 import { Arguments } from "./arguments.js";
 import { Ago } from "./controls.js";
 import { CopyButton } from "./copy.js";
@@ -26,11 +26,11 @@ const At = ({ at }) => html`<time datetime=${at}>at ${new Date(at).toISOString()
 
 /** @param {{ withdrawal: any }} props */
 const Withdrawal = ({ withdrawal: { at, reason, approved_by: approver } }) =>
-    html`<p role="status">${approver ? html`Approved by <b>${printable(approver)}</b>, then withdrawn` : "Withdrawn"} <${At} at=${at} />: ${printable(reason)}</p>`;
+    html`<p role="status">${approver ? html`Approved by <${Actor} name=${approver} />, then withdrawn` : "Withdrawn"} <${At} at=${at} />: ${printable(reason)}</p>`;
 
 /** @param {{ decision: any }} props */
 const Decision = ({ decision: { decision, by, token, at, reason } }) =>
-    html`<p role="status">${decision === "approved" ? "Approved" : "Rejected"} by <b>${printable(by)}</b>${token && token !== by ? ` (token ${printable(token)})` : ""} <${At} at=${at} />${reason && `: ${printable(reason)}`}</p>`;
+    html`<p role="status">${decision === "approved" ? "Approved" : "Rejected"} by <${Actor} name=${by} />${token && token !== by ? ` (token ${printable(token)})` : ""} <${At} at=${at} />${reason && `: ${printable(reason)}`}</p>`;
 
 /**
  * The commands that decide, for a read-only dashboard. The digest binds them to the arguments shown.
@@ -94,8 +94,9 @@ export function Approval({ ns, id, known, isListed = false, isInline = false, ma
         ${!isAllShown && html`<div class="form"><button class="button" onClick=${() => setExpanded(true)}>Show all arguments</button></div>`}
         ${withdrawal ? html`<${Withdrawal} withdrawal=${withdrawal} />` : decision && html`<${Decision} decision=${decision} />`}
         <${ActionError} error=${action.error} lostRace=${action.error?.kind === "FENCED" && decision ? `Your decision was not recorded, because this request was ${withdrawal ? "withdrawn" : "already decided"}.` : ""} />
-        ${buttons && mayAct("OPERATOR", ns) && html`<p class="soft">${approval.run ? "If you reject, your reason is sent to the model, which may repeat it to the user." : "Your reason goes to the agent, and may be sent to the model."}</p>
+        ${buttons && mayAct("APPROVER", ns, approval.action) && html`<p class="soft">${approval.run ? "If you reject, your reason is sent to the model, which may repeat it to the user." : "Your reason goes to the agent, and may be sent to the model."}</p>
             <div class="form"><input class="field" value=${reason} placeholder="Reason (optional)" aria-label="Reason" maxlength="1000" onInput=${(/** @type {any} */ event) => setReason(event.currentTarget.value)} /><${NameField} /><span class="buttons">${buttons}</span></div>`}
-        ${status === "pending" && isAllShown && isReadOnly && hasRole("OPERATOR", ns) && html`<${Commands} ns=${ns} approval=${approval} />`}
+        ${status === "pending" && isAllShown && isReadOnly && hasRole("APPROVER", ns, approval.action) && html`<${Commands} ns=${ns} approval=${approval} />`}
+        ${status === "pending" && !hasRole("APPROVER", ns, approval.action) && html`<${OtherTool} ns=${ns} tool=${approval.action} />`}
     </article>`;
 }

@@ -1,13 +1,14 @@
 /** The layout of every page: navigation, cluster health, the equivalent shell command and keyboard help. */
-import { isLeaderless, unreachableSince } from "../api.js";
+import { isLeaderless, signOut, unreachableSince } from "../api.js";
 import { bound, useCall, useKeys } from "../hooks.js";
+import { printable } from "../json.js";
 import { isReachable } from "../links.js";
 import { isHealthy, leaderOf, membership } from "../members.js";
 import { switchTheme, switchZone, theme, zone } from "../preferences.js";
 import { href, route, setQuery } from "../router.js";
 import { ON_TIMELINES, shell, timelines, wordsOf } from "../shell.js";
 import { dateTime, plural } from "../time.js";
-import { caller, signOut, token } from "../token.js";
+import { caller, personOf, token } from "../token.js";
 import { html, useEffect, useState } from "../vendor/preact.js";
 import { Dialog, Icon } from "./controls.js";
 import { CopyButton, CopyFallback, copy } from "./copy.js";
@@ -103,6 +104,7 @@ function Help({ close = () => {} }) {
 export function Layout({ title, head, tools, words, link, children }) {
     const [isHelpOpen, setHelpOpen] = useState(false);
     const ns = route.value.query.ns;
+    const person = token.value && printable(personOf(caller.value?.token?.name));
     // The home page covers all namespaces, so it is never on a timeline.
     const home = href("", { ns, timeline: undefined });
     const address = link ? location.origin + link : "";
@@ -126,7 +128,8 @@ export function Layout({ title, head, tools, words, link, children }) {
             <button class="icon" onClick=${switchTheme} aria-label="Switch theme"><svg viewBox="0 0 16 16" aria-hidden="true"><circle cx="8" cy="8" r="5" /><path class="full" d="M8 3a5 5 0 0 1 0 10z" /></svg></button>
             <button class="icon" onClick=${() => setHelpOpen(true)} aria-label="Keyboard shortcuts">?</button>
             ${caller.value?.asksForTokens === false && html`<a class="icon" href=${href("cluster", { ns })} aria-label="Authentication is off" title="Authentication is off: anyone who can reach this port has full access"><${Icon} d="M4 7.5h8v5.5H4zM5.7 7.5V5a2.3 2.3 0 0 1 4.5-.7" /></a>`}
-            ${token.value && html`<button class="icon" onClick=${signOut} title=${`Signed in as ${caller.value?.token?.name ?? "unknown"}`}>Sign out</button>`}
+            ${person && html`<span class="person soft cut" title=${person}>${person}</span>`}
+            ${token.value && html`<button class="icon" onClick=${signOut} title=${`Signed in as ${person || (caller.value?.token?.name ?? "unknown")}`}>Sign out</button>`}
         </header>
         <${Banners} />
         ${(head || address) &&

@@ -1,4 +1,5 @@
 /** The links to all pages, in groups. */
+import { isOnlyApprover } from "../actions.js";
 import { href, route } from "../router.js";
 import { html } from "../vendor/preact.js";
 
@@ -51,6 +52,8 @@ export function Navigation() {
     const current = PARENTS.get(shown) ?? shown;
     const link = (/** @type {string[]} */ [page, title, description]) =>
         html`<a href=${href(page, { ns: query.ns, timeline: MAIN_ONLY.has(page) ? undefined : query.timeline })} data-description=${description} aria-current=${page === current ? "page" : undefined}>${title}</a>`;
+    // An approver can act on nothing in the other groups.
+    const groups = isOnlyApprover() ? { Review: GROUPS.Review } : GROUPS;
     return html`<nav aria-label="Pages" onKeyDown=${closeOnEscape}>${link(["", "Home"])}${link(["approvals", "Approvals"])}
-        ${Object.entries(GROUPS).map(([title, pages]) => html`<details name="pages"><summary>${title}</summary><div class="menu">${pages.map(link)}</div></details>`)}</nav>`;
+        ${Object.entries(groups).map(([title, pages]) => html`<details name="pages"><summary>${title}</summary><div class="menu">${pages.map(link)}</div></details>`)}</nav>`;
 }

@@ -5,7 +5,7 @@ import { useRequest } from "../hooks.js";
 import { printable } from "../json.js";
 import { href } from "../router.js";
 import { html, useState } from "../vendor/preact.js";
-import { ActionError, NameField, useAction } from "./action.js";
+import { ActionError, Actor, NameField, useAction } from "./action.js";
 import { Ago } from "./controls.js";
 
 const LIVE_MS = 3_000;
@@ -16,12 +16,12 @@ export const STATUS_CHIPS = { running: "accent", ready: "accent", paused: "past"
 
 export const runKey = (/** @type {string} */ ns, /** @type {any} */ run) => JSON.stringify([ns, run.session_id, run.id]);
 
-const byAndReason = (/** @type {any} */ { by, reason }) => printable((by ? ` by ${by}` : "") + (reason ? `: ${reason}` : ""));
+const byAndReason = (/** @type {any} */ { by, reason }) => [by && [" by ", html`<${Actor} name=${by} />`], reason && printable(`: ${reason}`)];
 
 /** Explains a run's status. Only a stalled run has `since`. */
 function explain(/** @type {any} */ { status, agent, crashes, since, hold, cancellation, error }) {
     if (hold || cancellation) {
-        return hold ? `Waits for the hold on ${printable(hold.scope)}.` : `Cancelled${byAndReason(cancellation)}`;
+        return hold ? `Waits for the hold on ${printable(hold.scope)}.` : ["Cancelled", byAndReason(cancellation)];
     }
     if (status === "parked" || status === "abandoned") {
         return status === "parked" ? `Its workers crashed ${crashes} times. Fix the cause, then retry.` : "Its worker is gone, and no other has taken it over.";

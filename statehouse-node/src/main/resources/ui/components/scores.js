@@ -2,7 +2,7 @@
 import { scoreRun } from "../actions.js";
 import { printable, stringifyPlain } from "../json.js";
 import { html, useState } from "../vendor/preact.js";
-import { ActionError, NameField, useAction } from "./action.js";
+import { ActionError, Actor, NameField, useAction } from "./action.js";
 
 /** The score that the buttons write: 1 for good and 0 for bad. */
 const THUMBS = "thumbs";
@@ -16,7 +16,7 @@ export function ScoreChip({ score: { name, value } }) {
 
 /** @param {{ scores: import("../conversations/turns.js").Score[] }} props */
 export const Scores = ({ scores }) =>
-    scores.map(score => html`<p class="score"><${ScoreChip} score=${score} />${score.author && html` by <b>${printable(score.author)}</b>`}${score.comment && `: ${printable(score.comment)}`}</p>`);
+    scores.map(score => html`<p class="score"><${ScoreChip} score=${score} />${score.author && html` by <${Actor} name=${score.author} />`}${score.comment && `: ${printable(score.comment)}`}</p>`);
 
 /** @param {{ ns: string, id: string, run: string, onScored: () => void }} props id = the session */
 export function ScoreButtons({ ns, id, run, onScored }) {

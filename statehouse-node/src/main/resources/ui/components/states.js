@@ -1,8 +1,8 @@
 /** Loading, empty and error states. */
-import { ApiError, isSignedOut, unreachableSince } from "../api.js";
+import { ApiError, isSignedOut, signOut, unreachableSince } from "../api.js";
 import { now } from "../hooks.js";
 import { setQuery } from "../router.js";
-import { caller, signOut, token } from "../token.js";
+import { caller, issuer, personOf, token } from "../token.js";
 import { html } from "../vendor/preact.js";
 import { CopyButton } from "./copy.js";
 
@@ -22,7 +22,7 @@ export const Empty = ({ children }) => html`<div class="empty">${children}</div>
 /** @param {any} token a TokenInfo */
 export const grantsOf = token =>
     token.grants
-        .map((/** @type {any} */ grant) => `${role(grant.role)} in ${grant.namespace === "*" ? "all namespaces" : grant.namespace}`)
+        .map((/** @type {any} */ grant) => `${role(grant.role)}${grant.tools?.length ? ` of ${grant.tools.join(", ")}` : ""} in ${grant.namespace === "*" ? "all namespaces" : grant.namespace}`)
         .join(", ");
 
 const role = (/** @type {string} */ name) => name.replace("ACCESS_ROLE_", "").toLowerCase();
@@ -36,8 +36,11 @@ function sentence(problem) {
     const own = caller.value?.token;
     switch (kind) {
         case "PERMISSION_DENIED":
-            return `This requires ${details.role?.toLowerCase() ?? "additional"} access to ${details.namespace ?? "some namespace"}; your token ${
-                own ? `${own.name} is ${grantsOf(own)}` : "does not grant it"
+            if (issuer && !details.role) {
+                return message;
+            }
+            return `This requires ${details.role?.toLowerCase() ?? "additional"} access to ${details.namespace ?? "some namespace"}; ${
+                own ? `${personOf(own.name) || `your token ${own.name}`} is ${grantsOf(own)}` : "your token does not grant it"
             }.`;
         case "COMPACTED":
             return `History before commit ${Number(details.oldest_commit_ts).toLocaleString("en")} was erased by retention.`;
@@ -45,7 +48,7 @@ function sentence(problem) {
             return `This commit does not exist yet; the latest commit is ${Number(details.latest_commit_ts).toLocaleString("en")}.`;
         case "NOT_READY":
         case "NOT_LEADER":
-            return "The cluster has no leader, and this request requires one.";
+            return message.includes("identity provider") ? message : "The cluster has no leader, and this request requires one.";
         case "UNREACHABLE":
             return "This node is not responding.";
         default:
@@ -73,7 +76,7 @@ export function ErrorState({ response }) {
             ${kind === "FUTURE_POINT" && html`<button class="button" onClick=${() => setQuery({ at: undefined, from: undefined })}>Go to now</button>`}
             ${details.field === "timeline" && html`<button class="button" onClick=${() => setQuery({ timeline: undefined })}>Go to main</button>`}
             ${(kind === "PERMISSION_DENIED" || kind === "UNAUTHENTICATED") &&
-            html`<button class="button" onClick=${signInAgain}>Sign in with another token</button>`}
+            html`<button class="button" onClick=${signInAgain}>${issuer ? "Sign in as someone else" : "Sign in with another token"}</button>`}
             ${retryAt > 0 && html`<span class="faint number">retrying in ${left} s</span>`}
             ${!EXPLAINED.has(kind) && html`<button class="button" onClick=${retry}>Retry now</button>`}
             ${trace && !EXPLAINED.has(kind) && html`<span class="faint mono cut">${kind} · trace ${trace}</span><${CopyButton} text=${`${kind}: ${problem.message} (trace ${trace})`} />`}

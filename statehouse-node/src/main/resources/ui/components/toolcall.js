@@ -6,7 +6,7 @@ import { parsePlain, printable } from "../json.js";
 import { href } from "../router.js";
 import { shellIn } from "../shell.js";
 import { html, useState } from "../vendor/preact.js";
-import { ActionError, NameField, useAction } from "./action.js";
+import { ActionError, Actor, NameField, OtherTool, useAction } from "./action.js";
 import { Ago } from "./controls.js";
 import { CopyButton } from "./copy.js";
 import { ErrorState, Loading } from "./states.js";
@@ -51,12 +51,13 @@ export function ToolCall({ ns, name, known, isListed = false, isInline = false }
         <header><b class="mono">${printable(tool)}</b><span class=${`chip ${chip}`}>${label}</span></header>
         <p class="soft"><span class="mono">${printable(name)}</span>, attempt ${String(attempt)} by ${printable(holder)}${claimedAt && html`, <${Ago} ms=${Date.parse(claimedAt)} />`}${session && !isInline && html` in <a class="link" href=${href("conversation", { ns, id: session })}>${printable(session)}</a>`}</p>
         ${error && html`<p>${printable(error.replace(/^outcome unknown: /, ""))}</p>`}
-        ${settledBy && !isUnknown && html`<p role="status">Settled by <b>${printable(settledBy)}</b></p>`}
+        ${settledBy && !isUnknown && html`<p role="status">Settled by <${Actor} name=${settledBy} /></p>`}
         ${isUnknown && html`<p class="soft">Check the external system, then record what happened. If it did not happen, the agent may run the call again.</p>`}
         <${ActionError} error=${action.error} lostRace=${action.error?.kind === "RULE_BROKEN" ? "Your outcome was not recorded, because this attempt was already settled." : ""} />
-        ${isUnknown && mayAct("WRITER", ns) && html`<div class="form"><input class="field" value=${text} placeholder="Result or error" aria-label="Result or error (optional)" onInput=${(/** @type {any} */ event) => setText(event.currentTarget.value)} /><${NameField} />
+        ${isUnknown && mayAct("WRITER_OR_APPROVER", ns, tool) && html`<div class="form"><input class="field" value=${text} placeholder="Result or error" aria-label="Result or error (optional)" onInput=${(/** @type {any} */ event) => setText(event.currentTarget.value)} /><${NameField} />
             <span class="buttons"><button class="button" disabled=${isBusy} onClick=${() => action.run(() => settle(ns, call, { outcome: "succeeded", output: outputOf(text.trim()) }))}>It happened</button>
             <button class="button" disabled=${isBusy} onClick=${() => action.run(() => settle(ns, call, { outcome: "failed", error: text.trim() || "an operator confirmed that the call did not happen" }))}>It did not happen</button></span></div>`}
-        ${isUnknown && isReadOnly && hasRole("WRITER", ns) && html`<div class="form"><${CopyButton} text=${command("succeeded")}>It happened: copy command<//><${CopyButton} text=${command("failed")}>It did not: copy command<//></div>`}
+        ${isUnknown && isReadOnly && hasRole("WRITER_OR_APPROVER", ns, tool) && html`<div class="form"><${CopyButton} text=${command("succeeded")}>It happened: copy command<//><${CopyButton} text=${command("failed")}>It did not: copy command<//></div>`}
+        ${isUnknown && !hasRole("WRITER_OR_APPROVER", ns, tool) && html`<${OtherTool} ns=${ns} tool=${tool} />`}
     </article>`;
 }

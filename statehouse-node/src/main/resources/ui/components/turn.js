@@ -50,6 +50,6 @@ export function TurnEnd({ ns, id, turn: { run, steps, scores }, isScorable, isPa
     const total = spans.reduce((most, { start, length }) => Math.max(most, start + length), 0);
     return html`<li class="turn-end form">
         ${total > 0 && html`<button class="button" aria-expanded=${isOpen} onClick=${() => setOpen(!isOpen)}>Timing</button><span class="soft number">${duration(total)}${isPartial && " for the steps shown"}</span>`}
-        <${Traces} steps=${steps} /><span class="grow" />${isScorable && mayAct("WRITER", ns) && html`<${ScoreButtons} ...${{ ns, id, run, onScored }} />`}
+        <${Traces} steps=${steps} /><span class="grow" />${isScorable && mayAct("WRITER_OR_APPROVER", ns) && html`<${ScoreButtons} ...${{ ns, id, run, onScored }} />`}
         <${Scores} scores=${scores} />${isOpen && html`<ul class="card waterfall" aria-label="Timing of the steps">${spans.map(span => html`<${Span} span=${span} total=${total} />`)}</ul>`}</li>`;
 }

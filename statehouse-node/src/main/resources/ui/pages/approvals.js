@@ -1,4 +1,5 @@
 /** The queue of approval requests, or a single request. */
+import { isOnlyApprover } from "../actions.js";
 import { query as agentQuery } from "../api.js";
 import { useStableList } from "../components/action.js";
 import { Approval } from "../components/approval.js";
@@ -33,7 +34,7 @@ const listed = (ns, status, after, signal) =>
     }, after);
 
 /** @param {{ ns: string }} props */
-const First = ({ ns }) => html`<${Empty}><p>No pending approvals in ${printable(ns)}. This command requests one, as an agent would:</p>
+const First = ({ ns }) => isOnlyApprover() ? html`<${Empty}><p>No pending approvals in ${printable(ns)}.</p><//>` : html`<${Empty}><p>No pending approvals in ${printable(ns)}. This command requests one, as an agent would:</p>
     <${CodeBlock} text=${shell("approval request", ["buy", '{"item": "S-40", "pieces": 200}'], { id: "order-7" })} /><//>`;
 
 /** @param {{ ns: string, status: string, after: string | undefined }} props */

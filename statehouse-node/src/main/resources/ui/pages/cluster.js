@@ -1,4 +1,5 @@
 /** Cluster health, with remedies. */
+import { Actor } from "../components/action.js";
 import { CopyButton } from "../components/copy.js";
 import { Layout } from "../components/layout.js";
 import { Loaded, grantsOf } from "../components/states.js";
@@ -100,7 +101,7 @@ function Caller() {
         return html`<p class="soft">Authentication is off: anyone who can reach this port has full access. Start the nodes with <code class="mono">--auth</code> to require tokens.</p>`;
     }
     const ends = Number(token?.expiresTimeMs);
-    return token && html`<p class="soft">You are signed in as <b>${token.name}</b>: ${grantsOf(token)}${ends > 0 && `, for another ${duration(ends - Date.now())}`}.</p>`;
+    return token && html`<p class="soft">You are signed in as <${Actor} name=${token.name} />: ${grantsOf(token)}${ends > 0 && `, for another ${duration(ends - Date.now())}`}.</p>`;
 }
 
 export function Cluster() {

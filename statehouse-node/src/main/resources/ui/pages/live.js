@@ -71,6 +71,9 @@ async function follow({ request, showsSystem, until, next }, signal, add, onStat
                 return;
             }
             const problem = e instanceof ApiError ? e : new ApiError("FAULT", String(e));
+            if (problem.kind === "RENEWED") {
+                continue;
+            }
             const { resume_ts: resume, oldest_commit_ts: oldest, retry_after_ms: wait } = problem.details;
             const isLast = REFUSED.test(problem.kind);
             const further = until ? undefined : (resume ?? oldest);

@@ -54,6 +54,7 @@ final class Browser implements AutoCloseable {
                         "--disable-gpu",
                         "--disable-dev-shm-usage",
                         "--no-first-run",
+                        "--disable-popup-blocking",
                         "--remote-debugging-port=0",
                         "--user-data-dir=" + profile,
                         "about:blank")
@@ -168,6 +169,10 @@ final class Browser implements AutoCloseable {
                 ? ""
                 : String.valueOf(send("Page.addScriptToEvaluateOnNewDocument", Map.of("source", script))
                         .get("identifier"));
+    }
+
+    void clearCookies() {
+        send("Network.clearBrowserCookies", Map.of());
     }
 
     /** Turns the browser's network on or off. */

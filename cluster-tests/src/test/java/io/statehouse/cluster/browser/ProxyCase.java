@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.statehouse.client.Json;
-import io.statehouse.cluster.Await;
 import io.statehouse.cluster.Certificates;
 import io.statehouse.cluster.Distribution;
 import io.statehouse.cluster.Ports;
 import io.statehouse.cluster.ProcessCluster;
 import io.statehouse.cluster.ProjectRoot;
-import io.statehouse.cluster.Shell;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
@@ -28,53 +26,35 @@ class ProxyCase {
     private Path directory;
     private Certificates certificates;
     private ProcessCluster cluster;
-    private Process nginx;
+    private Nginx nginx;
     private int tlsPort;
     private int plainPort;
 
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
-        assumeTrue(Shell.succeeds("sh", "-c", "command -v nginx"), "nginx is not installed");
         directory = temporary;
         certificates = Certificates.in(directory).node("proxy");
         cluster = ProcessCluster.start("proxy");
         tlsPort = Ports.freeRun(2);
         plainPort = tlsPort + 1;
-        Path configuration = Files.writeString(directory.resolve("nginx.conf"), configuration());
-        nginx = new ProcessBuilder("nginx", "-p", directory.toString(), "-e", "stderr", "-c", configuration.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("nginx.log").toFile())
-                .start();
-        Await.until(
-                "nginx listens",
-                Browser.TIMEOUT,
-                () -> Files.exists(directory.resolve("nginx.pid")) || !nginx.isAlive());
-        assertThat(nginx.isAlive())
-                .as(Files.readString(directory.resolve("nginx.log")))
-                .isTrue();
+        nginx = new Nginx(directory, configuration());
     }
 
     /** The browser gets a plaintext port, because it does not trust the test's CA. */
     private String configuration() throws Exception {
         var node = cluster.nodes().getFirst();
-        String server = Files.readString(ProjectRoot.find().resolve("docs/operations.md"))
+        return Files.readString(ProjectRoot.find().resolve("docs/operations.md"))
                 .replaceFirst("(?s).*```nginx\n(.*?)```.*", "$1")
                 .replace("listen 443", "listen 127.0.0.1:" + plainPort + "; listen 127.0.0.1:" + tlsPort)
                 .replace("/etc/nginx/", directory + "/")
                 .replace("127.0.0.1:50051", node.api())
                 .replace("127.0.0.1:3030", "127.0.0.1:" + node.httpPort());
-        var http = new StringBuilder("access_log off;");
-        for (String kind : new String[] {"client_body", "proxy", "fastcgi", "uwsgi", "scgi"}) {
-            http.append(kind).append("_temp_path temp;");
-        }
-        return "daemon off; master_process off; pid nginx.pid; error_log stderr; events {} http {" + http + server
-                + "}";
     }
 
     @AfterAll
-    void stop() throws InterruptedException {
+    void stop() {
         if (nginx != null) {
-            nginx.destroyForcibly().waitFor();
+            nginx.close();
         }
         if (cluster != null) {
             cluster.close();

@@ -1,6 +1,7 @@
 package io.statehouse.node.http;
 
 import io.statehouse.node.config.NodeConfig;
+import io.statehouse.node.config.NodeOidc;
 import io.statehouse.node.connect.Gzip;
 import io.statehouse.node.local.LocalDirectory;
 import io.statehouse.statemachine.Sha256;
@@ -96,6 +97,7 @@ final class DashboardFiles {
             "links.js",
             "members.js",
             "names.js",
+            "oidc.js",
             "pages/agent.js",
             "pages/agents.js",
             "pages/approvals.js",
@@ -119,6 +121,7 @@ final class DashboardFiles {
             "paging.js",
             "preferences.js",
             "printable.js",
+            "renewal.js",
             "review/filters.js",
             "review/reruns.js",
             "review/series.js",
@@ -143,6 +146,7 @@ final class DashboardFiles {
     private static final String ROOT = "/ui";
     private static final String FILES = "/ui/files/";
     private static final String HASH = "@HASH@";
+    private static final String ISSUER = "@ISSUER@";
     private static final String READ_ONLY = "@READ_ONLY@";
     private static final String TOKEN_FILE = "@TOKEN_FILE@";
     private static final String TRACE_URL = "@TRACE_URL@";
@@ -173,8 +177,10 @@ final class DashboardFiles {
         byte[] sum = Sha256.of(contents.values().toArray(new byte[0][]));
         String hash = HexFormat.of().formatHex(sum, 0, HASH_BYTES);
         contents.forEach((name, bytes) -> files.put(FILES + hash + "/" + name, File.of(name, IMMUTABLE, bytes)));
+        NodeOidc oidc = config.security().oidc();
         String page = new String(read("index.html"), StandardCharsets.UTF_8)
                 .replace(HASH, hash)
+                .replace(ISSUER, oidc == null ? "" : percentEncoded(oidc.issuer()))
                 .replace(READ_ONLY, Boolean.toString(config.agents().isDashboardReadOnly()))
                 .replace(TRACE_URL, percentEncoded(config.agents().traceUrl()))
                 .replace(TOKEN_FILE, tokenFile(config));

@@ -271,7 +271,7 @@ class DashboardFilesTest {
             }
         }
         assertThat(calls).isGreaterThan(10);
-        assertThat(writes).containsExactly("CreateTimeline", "Execute");
+        assertThat(writes).containsExactly("CreateTimeline", "EndSignIn", "Execute", "RedeemSignIn", "StartSignIn");
     }
 
     @Test
@@ -312,6 +312,12 @@ class DashboardFilesTest {
             }
             assertThat(post(readOnly, "/statehouse.v1.AgentService/Query", "Origin", own))
                     .isEqualTo(200);
+            assertThat(post(readOnly, "/statehouse.v1.SignInService/StartSignIn", "Origin", own))
+                    .as("sign-in calls are admitted")
+                    .isEqualTo(400);
+            assertThat(post(readOnly, "/statehouse.v1.SignInService/Other", "Origin", own))
+                    .as("an unknown path is not")
+                    .isIn(403, 404);
             assertThat(post(readOnly, EXECUTE, "User-Agent", "a program")).isEqualTo(200);
         }
     }
