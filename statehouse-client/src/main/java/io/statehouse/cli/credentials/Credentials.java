@@ -47,11 +47,11 @@ public final class Credentials implements AutoCloseable {
 
     /** Runs the device flow, saves its tokens and returns the person's name. */
     public String signIn(BiConsumer<String, String> prompt) throws IOException, InterruptedException {
-        LoginFiles saved = requireFiles();
         String fingerprint = fingerprint();
         if (fingerprint.isEmpty()) {
             throw new UsageError("this cluster has no sign-in (oidc.issuer); if it requires a token, use --token-file");
         }
+        LoginFiles saved = requireFiles();
         SignInClient.Tokens tokens = provider().withDeviceCode(prompt);
         saved.locked(() -> {
             // Otherwise the person would depend on which of the addresses a command lists.
@@ -67,7 +67,10 @@ public final class Credentials implements AutoCloseable {
 
     /** Deletes the sign-ins for any of the addresses, even if the cluster is down, and returns their names. */
     public List<String> signOut() throws IOException {
-        LoginFiles saved = requireFiles();
+        LoginFiles saved = files;
+        if (saved == null || overlapping(saved).isEmpty()) {
+            return List.of();
+        }
         List<Login> ended = new ArrayList<>();
         saved.locked(() -> {
             for (Login login : overlapping(saved)) {
