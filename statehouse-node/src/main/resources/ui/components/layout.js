@@ -128,8 +128,8 @@ export function Layout({ title, head, tools, words, link, children }) {
             <button class="icon" onClick=${switchTheme} aria-label="Switch theme"><svg viewBox="0 0 16 16" aria-hidden="true"><circle cx="8" cy="8" r="5" /><path class="full" d="M8 3a5 5 0 0 1 0 10z" /></svg></button>
             <button class="icon" onClick=${() => setHelpOpen(true)} aria-label="Keyboard shortcuts">?</button>
             ${caller.value?.asksForTokens === false && html`<a class="icon" href=${href("cluster", { ns })} aria-label="Authentication is off" title="Authentication is off: anyone who can reach this port has full access"><${Icon} d="M4 7.5h8v5.5H4zM5.7 7.5V5a2.3 2.3 0 0 1 4.5-.7" /></a>`}
-            ${person && html`<span class="person soft cut" title=${person}>${person}</span>`}
-            ${token.value && html`<button class="icon" onClick=${signOut} title=${`Signed in as ${person || (caller.value?.token?.name ?? "unknown")}`}>Sign out</button>`}
+            ${token.value && html`<span class="account">${person && html`<span class="person soft cut" title=${person}>${person}</span>`}
+                <button class="icon" onClick=${signOut} title=${`Signed in as ${person || (caller.value?.token?.name ?? "unknown")}`}>Sign out</button></span>`}
         </header>
         <${Banners} />
         ${(head || address) &&

@@ -111,7 +111,7 @@ class DashboardSignInCase extends BrowserCase {
         browser.await("by sre@example.org");
         assertThat(textsOf("main button")).doesNotContain("Cancel…", "Hold", "Lift");
         browser.click("nav a", "Home");
-        browser.await("close_account");
+        browser.await("pending approval");
         checkView("approver home");
     }
 
@@ -208,7 +208,7 @@ class DashboardSignInCase extends BrowserCase {
         signIn();
         browser.eval("Boolean(window.other = open(location.href))");
         try {
-            browser.awaitTrue("[window, other].every(tab => tab.document.querySelector('.health ~ .person'))");
+            browser.awaitTrue("[window, other].every(tab => tab.document.querySelector('.health ~ * .person'))");
 
             // A hidden tab does not poll, so each is made to load a page.
             browser.eval("""
