@@ -210,6 +210,8 @@ class DashboardSignInCase extends BrowserCase {
         try {
             browser.awaitTrue("[window, other].every(tab => tab.document.querySelector('.health ~ * .person'))");
 
+            // Makes the renewals overlap, although a hidden tab's timers run late.
+            provider.tokenLatency = Duration.ofSeconds(3);
             // A hidden tab does not poll, so each is made to load a page.
             browser.eval("""
                 [window, other].map(tab => {

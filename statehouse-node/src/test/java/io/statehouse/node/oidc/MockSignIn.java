@@ -21,6 +21,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,7 @@ public final class MockSignIn {
 
     public volatile String group = "support";
     public volatile Duration life = Duration.ofHours(1);
+    public volatile Duration tokenLatency = Duration.ZERO;
     public volatile @Nullable String forgedState;
     public volatile String lastRedirect = "";
 
@@ -99,6 +101,7 @@ public final class MockSignIn {
 
     private void token(HttpExchange exchange) throws IOException {
         Map<String, String> form = parameters(exchange);
+        LockSupport.parkNanos(tokenLatency.toNanos());
         Map<String, String> start = codes.getOrDefault(form.getOrDefault("code", ""), Map.of());
         boolean isValid = switch (form.getOrDefault("grant_type", "")) {
             case "authorization_code" ->
