@@ -44,7 +44,7 @@ class FailureMessagesTest {
                 "dump a -o /no/such/folder/file | the directory /no/such/folder does not exist",
                 "put a k @/ | / is a directory",
                 "import / | / is a directory, not a file",
-                "sessions --label wrong --timeout soon | --timeout is 'soon'; use seconds",
+                "sessions --label a=b --timeout soon | --timeout is 'soon'; use seconds",
                 "session export /dev/null/x --all --timeout soon | --timeout is 'soon'; use seconds",
                 "session import /no/such --timeout soon | --timeout is 'soon'; use seconds",
                 "get a k --address 127.0.0.1:1 --timeout 3 | connection refused",
