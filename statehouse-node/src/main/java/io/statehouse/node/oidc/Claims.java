@@ -27,8 +27,8 @@ record Claims(NodeOidc config, JWTClaimsSet claims) {
             throw SignInRefusals.invalid("its issuer is " + claims.getIssuer() + ", not " + issuer + " (oidc.issuer)");
         }
         if (config.audiences().stream().noneMatch(claims.getAudience()::contains)) {
-            throw SignInRefusals.invalid(
-                    "its audience " + claims.getAudience() + " is not in oidc.client.id or oidc.audience");
+            throw SignInRefusals.invalid("its audience " + claims.getAudience()
+                    + " is not in oidc.client.id or oidc.audience; send the ID token that was issued for Statehouse");
         }
         if (claims.getExpirationTime() == null) {
             throw SignInRefusals.invalid("it has no expiry (exp)");

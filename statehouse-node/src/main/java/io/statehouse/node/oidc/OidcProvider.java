@@ -14,7 +14,6 @@ import com.nimbusds.jwt.SignedJWT;
 import io.statehouse.node.caller.Person;
 import io.statehouse.node.config.NodeOidc;
 import io.statehouse.node.decision.WaiterThreads;
-import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.statemachine.Sha256;
@@ -152,12 +151,7 @@ public final class OidcProvider implements AutoCloseable {
 
     /** Returns the error for a person without a mapped group. */
     public ServiceException noAccess(Person person) {
-        return new ServiceException(
-                ErrorKind.PERMISSION_DENIED,
-                person.name() + " has no access: oidc.grants maps none of the "
-                        + person.groups().size() + " groups in the claim "
-                        + config.groupsClaim() + "; ask an administrator for access",
-                Map.of());
+        return SignInRefusals.noAccess(person, config.groupsClaim());
     }
 
     Duration remainingLife(Person person) {

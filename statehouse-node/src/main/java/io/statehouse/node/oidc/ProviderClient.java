@@ -5,6 +5,7 @@ import com.nimbusds.jose.util.JSONObjectUtils;
 import io.statehouse.node.config.NodeOidc;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -116,6 +117,10 @@ final class ProviderClient implements AutoCloseable {
             }
             return new Response(status, body.toString(StandardCharsets.UTF_8));
         } catch (ExecutionException e) {
+            if (e.getCause() instanceof ConnectException) {
+                // The JDK's client gives this exception no message.
+                throw new IOException("the node cannot connect to " + url, e);
+            }
             String remedy = e.getCause() instanceof SSLException ? "; for a private CA, set oidc.ca" : "";
             throw new IOException("cannot read " + url + ": " + e.getCause() + remedy, e);
         } catch (TimeoutException e) {

@@ -1,13 +1,19 @@
 package io.statehouse.node.oidc;
 
+import io.statehouse.node.caller.Person;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The errors for callers that present a JWT. */
 final class SignInRefusals {
+    private static final int GROUPS_SHOWN_MAX = 5;
+    private static final int GROUP_CHARS_MAX = 64;
+
     private SignInRefusals() {}
 
     static ServiceException invalid(String reason) {
@@ -19,5 +25,26 @@ final class SignInRefusals {
                 failure == null
                         ? "this node is loading the identity provider's keys"
                         : "the identity provider is unavailable: " + failure);
+    }
+
+    /** Lists the groups, because the provider may spell them differently from oidc.grants: as paths or as ids. */
+    static ServiceException noAccess(Person person, String claim) {
+        String reason = person.groups().isEmpty()
+                ? "the provider sent no groups in the claim '" + claim + "' (oidc.groups.claim)"
+                : "oidc.grants maps none of their groups (" + abridged(person.groups()) + ")";
+        return new ServiceException(
+                ErrorKind.PERMISSION_DENIED,
+                person.name() + " has no access: " + reason + "; ask an administrator for access",
+                Map.of());
+    }
+
+    private static String abridged(List<String> groups) {
+        String shown = groups.stream()
+                .limit(GROUPS_SHOWN_MAX)
+                .map(group -> group.length() > GROUP_CHARS_MAX ? group.substring(0, GROUP_CHARS_MAX) + "..." : group)
+                .collect(Collectors.joining(", "));
+        return groups.size() > GROUPS_SHOWN_MAX
+                ? shown + " and " + (groups.size() - GROUPS_SHOWN_MAX) + " more"
+                : shown;
     }
 }

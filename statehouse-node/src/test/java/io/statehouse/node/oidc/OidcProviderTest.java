@@ -61,6 +61,29 @@ class OidcProviderTest {
     }
 
     @Test
+    void personWithoutAccessSeesTheGroupsThatTheProviderSent() {
+        String[] many = IntStream.range(0, 200).mapToObj(i -> "g" + i).toArray(String[]::new);
+
+        assertThat(noAccess("/desk", "sales")).hasMessageContaining("(/desk, sales)");
+        assertThat(noAccess()).hasMessageContainingAll("no groups", "oidc.groups.claim");
+        assertThat(noAccess(many)).hasMessageContaining("g4 and 195 more)");
+        assertThat(noAccess("g".repeat(5_000)).getMessage()).hasSizeLessThan(300);
+    }
+
+    @Test
+    void tokenForAnotherAudienceGetsARemedy() {
+        assertRefused(issuer.sign(dana().audience("account")), "send the ID token");
+    }
+
+    @Test
+    void stoppedProviderIsExplained() {
+        String token = issuer.token(DANA, "desk");
+        issuer.close();
+
+        assertFails(token, ErrorKind.NOT_READY, "the node cannot connect to " + issuer.issuer());
+    }
+
+    @Test
     void invalidClaimsAreRefused() {
         assertRefused(issuer.sign(dana().expirationTime(Date.from(start.minusSeconds(1)))), "expired");
         assertRefused(issuer.sign(dana().expirationTime(null)), "no expiry");
@@ -194,6 +217,10 @@ class OidcProviderTest {
 
     private void assertRefused(String token, String reason) {
         assertFails(token, ErrorKind.UNAUTHENTICATED, reason);
+    }
+
+    private ServiceException noAccess(String... groups) {
+        return provider.noAccess(provider.verify(issuer.token(DANA, groups)));
     }
 
     private void assertFails(String token, ErrorKind kind, String reason) {
