@@ -251,11 +251,17 @@ public final class AgentEngine {
         dependencies.guard().checkNamespace(call.namespace());
         boolean isApprover =
                 AgentMethod.isOpenToApprovers(call.method()) && policy.permits(caller, Role.APPROVER, call.namespace());
+        Method method = methods.get(call.method());
         if (!isApprover) {
+            if (method != null
+                    && method.role() == Role.OPERATOR
+                    && policy.permits(caller, Role.APPROVER, call.namespace())) {
+                // Otherwise the refusal would send an approver to ask for the writer role, which is not enough.
+                policy.require(caller, Role.OPERATOR, call.namespace());
+            }
             policy.require(caller, Method.roleOf(mayWrite), call.namespace());
         }
         dependencies.guard().check(call.txnId());
-        Method method = methods.get(call.method());
         if (method == null) {
             throw Refusals.invalid("method", whyUnknown(call.method()));
         }

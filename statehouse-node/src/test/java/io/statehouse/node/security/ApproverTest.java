@@ -71,6 +71,14 @@ class ApproverTest {
     }
 
     @Test
+    void refusalNamesTheRoleThatWouldSuffice() {
+        ShopCaller desk = caller("desk", REFUNDS);
+
+        assertThatThrownBy(() -> desk.call("holds.set", "{}")).hasMessageContaining("does not grant operator in shop");
+        assertThatThrownBy(() -> desk.call("runs.cancel", "{}")).hasMessageContaining("does not grant writer in shop");
+    }
+
+    @Test
     void toolsCannotLimitAnotherRole() {
         assertThatThrownBy(() -> caller(
                         "ops",
