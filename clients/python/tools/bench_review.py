@@ -1,7 +1,8 @@
 """Times the requests of the overview and of the search, over many runs of many users on one node.
 
 Each run has a session of its own, two model calls and a tool call, and is recorded in two commits. The node dates them, so
-they all fall on the last day of the week. Requests use HTTP, like the dashboard's; rendering is not included.
+it is restarted for each of seven days, with libfaketime for the earlier ones. Requests use HTTP, like the dashboard's;
+rendering is not included.
 """
 
 import argparse
@@ -13,6 +14,7 @@ import sys
 import time
 from contextlib import closing
 from decimal import Decimal
+from pathlib import Path
 from typing import Any
 
 from statehouse import AsyncClient
@@ -23,6 +25,7 @@ Json = dict[str, Any]
 NAMESPACE = "review"
 WRITERS = 64
 AGENTS = 5
+DAYS = 7
 PAGE_RUNS = 50
 TIMEOUT_SECONDS = 120
 REQUESTS: dict[str, tuple[str, Json]] = {
@@ -59,8 +62,21 @@ async def record(db: AsyncClient, number: int, user: int, worker: int) -> None:
     await db.execute("runs.release", {**run, "session_id": session_id, "status": "completed", "record": rest})
 
 
-async def load(addresses: str, runs: int, users: int) -> None:
-    numbers = iter(range(runs))
+def clock(days_ago: int) -> dict[str, str]:
+    """Returns the environment that sets a node's wall clock back."""
+    library = next(Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"), None)
+    if library is None:
+        sys.exit("this benchmark needs Linux and libfaketime: apt-get install faketime")
+    return {
+        "LD_PRELOAD": str(library) if days_ago else "",
+        "FAKETIME": f"-{days_ago}d",
+        "FAKETIME_DONT_FAKE_MONOTONIC": "1",
+        "FAKETIME_FORCE_MONOTONIC_FIX": "0",
+    }
+
+
+async def load(addresses: str, runs: range, users: int) -> None:
+    numbers = iter(runs)
     async with AsyncClient(addresses, namespace=NAMESPACE, token="", tls=False, timeout=TIMEOUT_SECONDS) as db:
 
         async def write(worker: int) -> None:
@@ -89,8 +105,9 @@ def verify(name: str, result: Json, costs: list[Decimal], groups: int) -> None:
         found, expected = [run["cost_usd"] for run in result["runs"]], sorted(costs, reverse=True)[:PAGE_RUNS]
     else:
         found = [result["sums"]["cost_usd"], result["groups"][0]["sums"]["cost_usd"], result["group_count"]]
+        found.append(sum(day["sums"]["runs"] > 0 for day in result["days"]))
         top = max(sum(costs[group::groups], Decimal()) for group in range(groups))
-        expected = [sum(costs, Decimal()), top, Decimal(min(groups, len(costs)))]
+        expected = [sum(costs, Decimal()), top, Decimal(min(groups, len(costs))), Decimal(min(DAYS, len(costs)))]
     if found != expected or result["is_partial"]:
         raise RuntimeError(f"{name}: expected {expected}, and got {found} with is_partial={result['is_partial']}")
 
@@ -104,9 +121,14 @@ def main() -> None:
         parser.error("--runs, --users and --rounds must be positive")
     costs, users = [cost_of(number) for number in range(options.runs)], min(options.users, options.runs)
     # Replaces the flags with which test nodes trade speed for a quick start.
-    with Cluster(1, {"STATEHOUSE_JVM_OPTS": "-Xmx1g"}) as cluster:
+    environment = {"STATEHOUSE_JVM_OPTS": "-Xmx1g"} | clock(DAYS - 1)
+    with Cluster(1, environment) as cluster:
         began = time.monotonic()
-        asyncio.run(load(cluster.addresses, options.runs, users))
+        for day in range(DAYS):
+            environment.update(clock(DAYS - 1 - day))
+            cluster.restart(*cluster.nodes)
+            runs = range(options.runs * day // DAYS, options.runs * (day + 1) // DAYS)
+            asyncio.run(load(cluster.addresses, runs, users))
         print(f"recorded {options.runs:,} runs of {users:,} users in {time.monotonic() - began:.0f} s", flush=True)
         for name, (method, params) in REQUESTS.items():
             samples = [timed(cluster.nodes[0].http, method, params) for _ in range(options.rounds)]
