@@ -95,8 +95,14 @@ public final class FeatureLevel {
     /** Tokens with the approver role. */
     public static final int APPROVERS = 13;
 
+    /** The horizon, beyond which commits are hollowed. */
+    public static final int HORIZON = 14;
+
+    /** The policy that expires idle conversations. */
+    public static final int IDLE_EXPIRY = 14;
+
     /** The highest level that this release supports. */
-    public static final int LATEST = 13;
+    public static final int LATEST = 14;
 
     private FeatureLevel() {}
 }
