@@ -174,6 +174,7 @@ export interface Condition {
   exists?: boolean;
   unchangedSince?: Long;
   agentUnchangedSince?: Long;
+  sumAtMost?: SumBound;
   timeline: number;
 }
 
@@ -987,6 +988,11 @@ export interface StatehouseError {
   code: ErrorCode;
   message: string;
   details: Record<string, string>;
+}
+
+export interface SumBound {
+  fields: string[];
+  max: string;
 }
 
 export interface TextMatch {

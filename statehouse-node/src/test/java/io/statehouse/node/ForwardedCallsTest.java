@@ -169,6 +169,37 @@ class ForwardedCallsTest {
     }
 
     @Test
+    void aFollowerForwardsASumCondition() {
+        try (V1Client follower = new V1Client(cluster.followers().get(0).address(), "")) {
+            follower.stub().commit(put("sums", "{\"a\":1,\"b\":0.5}").build());
+
+            refused(
+                    Status.Code.ABORTED,
+                    ErrorCode.CONFLICT,
+                    () -> follower.stub().commit(putIfSumIsAtMost("1.4")));
+            refused(
+                    Status.Code.INVALID_ARGUMENT,
+                    ErrorCode.INVALID_REQUEST,
+                    () -> follower.stub().commit(putIfSumIsAtMost("1e9")));
+            assertThat(follower.stub().commit(putIfSumIsAtMost("1.5")).getCommitTs())
+                    .isPositive();
+        }
+    }
+
+    private CommitRequest putIfSumIsAtMost(String max) {
+        CommitRequest.Builder request = put("other", "1");
+        request.getTransactionBuilder()
+                .addConditionsBuilder()
+                .setAgentId(agent)
+                .setKey("sums")
+                .getSumAtMostBuilder()
+                .addFields("a")
+                .addFields("b")
+                .setMax(max);
+        return request.build();
+    }
+
+    @Test
     void aFollowerDoesWhatOnlyTheLeaderCan() {
         try (V1Client follower = new V1Client(cluster.followers().get(0).address(), "")) {
             CommitRequest request = put("k", "9007199254740993").build();

@@ -95,6 +95,9 @@ public final class FeatureLevel {
     /** Tokens with the approver role. */
     public static final int APPROVERS = 13;
 
+    /** Conditions on the sum of a value's fields, with which budgets take concurrent reservations. */
+    public static final int SUM_CONDITIONS = 14;
+
     /** The horizon, beyond which commits are hollowed. */
     public static final int HORIZON = 14;
 

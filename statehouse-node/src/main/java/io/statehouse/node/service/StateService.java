@@ -26,6 +26,7 @@ import io.statehouse.statemachine.NoTimelineException;
 import io.statehouse.statemachine.Role;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.apply.StateMachine;
+import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.command.Reply;
@@ -198,6 +199,11 @@ public final class StateService {
         guard.check(transaction);
         if (featureLevel() < FeatureLevel.LONE_SURROGATES) {
             LimitGuard.refuseLoneSurrogates(transaction);
+        }
+        // The log checks the feature level of a command, but cannot see the conditions in a bulk commit's parts.
+        if (transaction.isBulk()
+                && transaction.conditions().stream().anyMatch(CommitCondition.SumAtMost.class::isInstance)) {
+            throw Refusals.invalid("conditions", "a bulk commit cannot use sum_at_most");
         }
         rates.take(transaction);
         return protectedKeys.isEmpty()

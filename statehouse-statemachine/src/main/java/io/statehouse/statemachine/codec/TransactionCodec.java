@@ -100,6 +100,10 @@ public final class TransactionCodec {
             case CommitCondition.Absent absent -> stored.setExists(false);
             case CommitCondition.UnchangedSince since ->
                 stored.setUnchangedSince(since.commitTs().value());
+            case CommitCondition.SumAtMost bound ->
+                stored.setSumAtMost(LoggedCondition.SumBound.newBuilder()
+                        .addAllFields(bound.fields())
+                        .setMax(bound.max()));
             case CommitCondition.AgentUnchangedSince since ->
                 stored.setAgentUnchangedSince(since.commitTs().value());
         };
@@ -155,6 +159,11 @@ public final class TransactionCodec {
             case VERSION_EQUALS -> new CommitCondition.VersionEquals(key, stored.getVersionEquals());
             case EXISTS -> stored.getExists() ? new CommitCondition.Exists(key) : new CommitCondition.Absent(key);
             case UNCHANGED_SINCE -> new CommitCondition.UnchangedSince(key, new CommitTs(stored.getUnchangedSince()));
+            case SUM_AT_MOST ->
+                new CommitCondition.SumAtMost(
+                        key,
+                        stored.getSumAtMost().getFieldsList(),
+                        stored.getSumAtMost().getMax());
             case AGENT_UNCHANGED_SINCE ->
                 new CommitCondition.AgentUnchangedSince(key.agent(), new CommitTs(stored.getAgentUnchangedSince()));
             case REQUIREMENT_NOT_SET -> throw LogCodec.unknown("a condition");

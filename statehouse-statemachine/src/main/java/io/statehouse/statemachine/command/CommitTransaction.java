@@ -120,7 +120,14 @@ public record CommitTransaction(
 
     @Override
     public int featureLevel() {
-        return operations.stream().mapToInt(KeyOperation::featureLevel).max().orElse(FeatureLevel.FIRST);
+        int level = FeatureLevel.FIRST;
+        for (KeyOperation operation : operations) {
+            level = Math.max(level, operation.featureLevel());
+        }
+        for (CommitCondition condition : conditions) {
+            level = Math.max(level, condition.featureLevel());
+        }
+        return level;
     }
 
     /** Also requires the timelines level for merges and keys outside main, which earlier releases treat as invalid. */
@@ -144,7 +151,7 @@ public record CommitTransaction(
             bytes += Sizes.PART + Sizes.of(operation.key()) + operation.valueBytes();
         }
         for (CommitCondition condition : conditions) {
-            bytes += Sizes.PART + Sizes.of(condition.key());
+            bytes += condition.bytes();
         }
         for (RecordedRead read : readSet) {
             bytes += Sizes.PART + Sizes.of(read.key());

@@ -1,5 +1,6 @@
 package io.statehouse.statemachine.decide;
 
+import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.command.CommitCondition;
@@ -34,16 +35,22 @@ public final class Decider {
         if (broken != null) {
             return Decision.refused(broken);
         }
-        Reply conflict = firstConflict(commit.conditions(), point, heads);
-        if (conflict != null) {
-            return Decision.refused(conflict);
+        edits.begin();
+        Reply unmet = firstUnmet(commit.conditions(), point, heads);
+        if (unmet != null) {
+            return Decision.refused(unmet);
         }
         return new EventBuilder(limits, edits, point, heads).accept(commit.operations());
     }
 
-    private static @Nullable Reply firstConflict(List<CommitCondition> conditions, CommitPoint point, KeyHeads heads) {
+    private @Nullable Reply firstUnmet(List<CommitCondition> conditions, CommitPoint point, KeyHeads heads) {
         for (int index = 0; index < conditions.size(); index++) {
-            KeyHeads.Change conflicting = conflictingChange(conditions.get(index), point.wallMillis(), heads);
+            KeyHeads.Change conflicting;
+            try {
+                conflicting = conflictingChange(conditions.get(index), point.wallMillis(), heads);
+            } catch (Edits.TooLargeException e) {
+                return e.reply();
+            }
             if (conflicting != null) {
                 return new Reply.Conflict(conflicting.key(), index, conflicting.version(), conflicting.commitTs());
             }
@@ -52,8 +59,8 @@ public final class Decider {
     }
 
     /** Returns the version that violates a condition, or null if the condition holds. */
-    private static KeyHeads.@Nullable Change conflictingChange(
-            CommitCondition condition, long wallMillis, KeyHeads heads) {
+    private KeyHeads.@Nullable Change conflictingChange(CommitCondition condition, long wallMillis, KeyHeads heads)
+            throws Edits.TooLargeException {
         return switch (condition) {
             case CommitCondition.VersionEquals wanted -> {
                 KeyHead head = heads.headOf(wanted.key());
@@ -70,6 +77,14 @@ public final class Decider {
             case CommitCondition.UnchangedSince since -> {
                 KeyHead head = heads.headOf(since.key());
                 yield unless(!head.commitTs().isAfter(since.commitTs()), since.key(), head);
+            }
+            case CommitCondition.SumAtMost bound -> {
+                KeyHead head = heads.headOf(bound.key());
+                // Refuses before the read if earlier transactions have used up the entry's budget.
+                edits.charge(0);
+                JsonBytes value = head.hasValue(wallMillis) ? heads.valueOf(bound.key()) : null;
+                edits.spend(value == null ? 0 : value.length());
+                yield unless(SumBounds.holds(bound, value, limits), bound.key(), head);
             }
             case CommitCondition.AgentUnchangedSince since -> heads.firstChangeAfter(since.commitTs(), since.agent());
         };

@@ -37,7 +37,6 @@ final class EventBuilder {
     }
 
     Decision accept(List<KeyOperation> operations) {
-        edits.begin();
         List<Long> versions = new ArrayList<>(operations.size());
         for (int index = 0; index < operations.size(); index++) {
             try {

@@ -55,6 +55,7 @@ public final class Fingerprints {
     private static final byte COMMAND_AS_LOGGED = 20;
 
     private static final byte ERASE = 21;
+    private static final byte SUM_AT_MOST = 22;
 
     private Fingerprints() {}
 
@@ -111,6 +112,11 @@ public final class Fingerprints {
                 case CommitCondition.Absent absent -> add(out, ABSENT, key);
                 case CommitCondition.UnchangedSince since ->
                     add(out, UNCHANGED_SINCE, key).putLong(since.commitTs().value());
+                case CommitCondition.SumAtMost bound -> {
+                    KeyCodec.write(add(out, SUM_AT_MOST, key), bound.max())
+                            .putLong(bound.fields().size());
+                    bound.fields().forEach(field -> KeyCodec.write(out, field));
+                }
                 case CommitCondition.AgentUnchangedSince since ->
                     add(out, AGENT_UNCHANGED_SINCE, key)
                             .putLong(since.commitTs().value());

@@ -4,6 +4,7 @@ import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.command.Command;
+import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.command.Reply;
@@ -97,6 +98,30 @@ final class NaiveMaking {
     JsonBytes valueOf(Key key) {
         Made now = last(key);
         return now == null || (now.expires() != 0 && now.expires() <= nowMillis) ? null : now.value();
+    }
+
+    static boolean isWithin(CommitCondition.SumAtMost bound, @Nullable JsonBytes value, Limits limits) {
+        BigDecimal left = new BigDecimal(bound.max());
+        try {
+            if (value != null) {
+                if (value.isInParts()
+                        || !(JsonParser.parse(value.utf8(), limits.jsonDepthMax())
+                                instanceof JsonNode.JsonObject object)) {
+                    return false;
+                }
+                for (String field : bound.fields()) {
+                    JsonNode found = object.members().get(field);
+                    if (found instanceof JsonNode.JsonNumber number) {
+                        left = left.subtract(new BigDecimal(number.text()));
+                    } else if (found != null) {
+                        return false;
+                    }
+                }
+            }
+        } catch (JsonSyntaxException e) {
+            return false;
+        }
+        return left.signum() >= 0;
     }
 
     boolean isSkipped(KeyOperation operation) {

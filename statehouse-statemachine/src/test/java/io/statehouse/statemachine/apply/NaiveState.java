@@ -263,6 +263,8 @@ public final class NaiveState {
             case CommitCondition.Absent absent -> !hasValue;
             case CommitCondition.UnchangedSince since ->
                 history.isEmpty() || !history.getLast().commitTs().isAfter(since.commitTs());
+            case CommitCondition.SumAtMost bound ->
+                NaiveMaking.isWithin(bound, hasValue ? history.getLast().value() : null, limits);
             case CommitCondition.AgentUnchangedSince since -> throw new IllegalArgumentException("not about one key");
         };
     }

@@ -357,7 +357,10 @@ public final class RandomLog {
         Key key = key();
         return switch (random.nextInt(5)) {
             case 0 -> new CommitCondition.VersionEquals(key, random.nextInt(3));
-            case 1 -> new CommitCondition.Exists(key);
+            case 1 ->
+                made.size() % 2 == 0
+                        ? new CommitCondition.Exists(key)
+                        : new CommitCondition.SumAtMost(key, List.of("", "x"), "100.1");
             case 2 -> new CommitCondition.Absent(key);
             case 3 ->
                 new CommitCondition.AgentUnchangedSince(key.agent(), new CommitTs(random.nextInt(made.size() + 1)));

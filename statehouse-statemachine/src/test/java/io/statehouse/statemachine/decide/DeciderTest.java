@@ -105,6 +105,31 @@ class DeciderTest {
     }
 
     @Test
+    void aSumIsComparedExactlyAndMissingFieldsAreZero() {
+        List<String> fields = List.of("n", "missing", "n");
+
+        assertThat(conflict(WRITTEN, new CommitCondition.SumAtMost(TASK, fields, "2.0")))
+                .isNull();
+        assertThat(conflict(WRITTEN, new CommitCondition.SumAtMost(TASK, fields, "1.99999999999999999999")))
+                .isEqualTo(new Reply.Conflict(TASK, 0, 6, new CommitTs(7)));
+        assertThat(conflict(DELETED, new CommitCondition.SumAtMost(TASK, fields, "0")))
+                .isNull();
+        assertThat(conflict(DELETED, new CommitCondition.SumAtMost(TASK, fields, "-1")))
+                .isNotNull();
+        assertThat(checks(List.of(new CommitCondition.SumAtMost(TASK, fields, "0")), List.of())
+                        .neededLevel())
+                .isEqualTo(FeatureLevel.SUM_CONDITIONS);
+    }
+
+    @Test
+    void aSumConditionFailsOnAValueThatCannotBeAdded() {
+        var bound = new CommitCondition.SumAtMost(TASK, List.of("n"), "5");
+
+        assertThat(List.of("1", "[]", "{\"n\":\"1\"}", "{\"n\":null}", "{\"n\":{}}", "{\"n\":-1e999999999}"))
+                .noneMatch(value -> SumBounds.holds(bound, json(value), LIMITS));
+    }
+
+    @Test
     void aChangeOfAnyKeyOfAnAgentIsAConflictThatNamesIt() {
         Agent ada = TASK.agent();
 

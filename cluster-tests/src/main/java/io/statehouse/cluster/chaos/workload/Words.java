@@ -93,6 +93,8 @@ final class Words {
             case CommitCondition.UnchangedSince since ->
                 io.statehouse.client.Condition.unchangedSince(
                         key, since.commitTs().value());
+            case CommitCondition.SumAtMost bound ->
+                throw new IllegalArgumentException("the client cannot send " + bound);
             case CommitCondition.AgentUnchangedSince since ->
                 throw new IllegalArgumentException("the client cannot ask for " + since);
         };

@@ -95,6 +95,8 @@ public final class CallText {
             case CommitCondition.Exists exists -> of(exists.key()) + " exists";
             case CommitCondition.Absent absent -> of(absent.key()) + " is absent";
             case CommitCondition.UnchangedSince since -> of(since.key()) + " unchanged since " + since.commitTs();
+            case CommitCondition.SumAtMost bound ->
+                of(bound.key()) + " has " + bound.fields() + " of at most " + bound.max();
             case CommitCondition.AgentUnchangedSince since ->
                 since.agent().id() + " unchanged since " + since.commitTs();
         };

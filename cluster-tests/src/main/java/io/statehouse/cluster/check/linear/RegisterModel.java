@@ -101,6 +101,7 @@ final class RegisterModel implements Model<RegisterState, RegisterOperation> {
             case CommitCondition.Absent absent -> of(state.value() == null);
             case CommitCondition.UnchangedSince since ->
                 unchanged(since.commitTs().value(), state);
+            case CommitCondition.SumAtMost bound -> throw new IllegalArgumentException("no workload uses " + bound);
             // A single register has no information about its agent's other keys.
             case CommitCondition.AgentUnchangedSince since -> Truth.MAYBE;
         };

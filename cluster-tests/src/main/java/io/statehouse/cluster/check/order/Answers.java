@@ -85,6 +85,7 @@ final class Answers {
             case CommitCondition.Absent absent -> held.value() == null;
             case CommitCondition.UnchangedSince since ->
                 held.commitTs() <= since.commitTs().value();
+            case CommitCondition.SumAtMost bound -> throw new IllegalArgumentException("no workload uses " + bound);
             case CommitCondition.AgentUnchangedSince since ->
                 throw new IllegalArgumentException("no workload asks for " + since);
         };

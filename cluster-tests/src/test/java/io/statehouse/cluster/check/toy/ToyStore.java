@@ -130,6 +130,7 @@ final class ToyStore {
                 case CommitCondition.Absent absent -> cell.value() == null;
                 case CommitCondition.UnchangedSince since ->
                     cell.commitTs() <= since.commitTs().value();
+                case CommitCondition.SumAtMost bound -> throw new IllegalArgumentException("no caller uses " + bound);
                 case CommitCondition.AgentUnchangedSince since ->
                     throw new IllegalArgumentException("no caller asks for " + since);
             };

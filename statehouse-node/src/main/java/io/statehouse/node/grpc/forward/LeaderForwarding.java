@@ -24,6 +24,7 @@ import io.statehouse.proto.v1.PutIfAbsent;
 import io.statehouse.proto.v1.ResolveTransactionRequest;
 import io.statehouse.proto.v1.ResolveTransactionResponse;
 import io.statehouse.proto.v1.StatehouseServiceGrpc;
+import io.statehouse.proto.v1.SumBound;
 import io.statehouse.proto.v1.TouchKey;
 import io.statehouse.proto.v1.Transaction;
 import io.statehouse.proto.v1.TransactionOperation;
@@ -189,6 +190,11 @@ public final class LeaderForwarding implements PeerCalls, AutoCloseable {
             case CommitCondition.Absent absent -> message.setExists(false).build();
             case CommitCondition.UnchangedSince since ->
                 message.setUnchangedSince(since.commitTs().value()).build();
+            case CommitCondition.SumAtMost bound ->
+                message.setSumAtMost(SumBound.newBuilder()
+                                .addAllFields(bound.fields())
+                                .setMax(bound.max()))
+                        .build();
             case CommitCondition.AgentUnchangedSince since ->
                 message.setAgentUnchangedSince(since.commitTs().value()).build();
         };

@@ -14,6 +14,7 @@ import io.statehouse.proto.v1.Point;
 import io.statehouse.proto.v1.PutIfAbsent;
 import io.statehouse.proto.v1.ReadOptions;
 import io.statehouse.proto.v1.ReplayRequest;
+import io.statehouse.proto.v1.SumBound;
 import io.statehouse.proto.v1.Transaction;
 import io.statehouse.proto.v1.TransactionOperation;
 import io.statehouse.proto.v1.WatchRequest;
@@ -171,6 +172,7 @@ public final class ApiMapper {
             case VERSION_EQUALS -> new CommitCondition.VersionEquals(key, unsigned(condition.getVersionEquals()));
             case EXISTS -> condition.getExists() ? new CommitCondition.Exists(key) : new CommitCondition.Absent(key);
             case UNCHANGED_SINCE -> new CommitCondition.UnchangedSince(key, commitTs(condition.getUnchangedSince()));
+            case SUM_AT_MOST -> sumAtMost(key, condition.getSumAtMost());
             case AGENT_UNCHANGED_SINCE -> {
                 if (!key.name().isEmpty()) {
                     throw Refusals.invalid("conditions", "agent_unchanged_since cannot be combined with a key");
@@ -180,6 +182,14 @@ public final class ApiMapper {
             }
             case REQUIREMENT_NOT_SET -> throw Refusals.invalid("conditions", "a condition has no requirement");
         };
+    }
+
+    private static CommitCondition sumAtMost(Key key, SumBound bound) {
+        try {
+            return new CommitCondition.SumAtMost(key, bound.getFieldsList(), bound.getMax());
+        } catch (IllegalArgumentException e) {
+            throw Refusals.invalid("conditions", String.valueOf(e.getMessage()));
+        }
     }
 
     private static RecordedRead readRecord(io.statehouse.proto.v1.ReadRecord read) {
