@@ -73,7 +73,7 @@ public final class BudgetMethods {
             List<BudgetDetail> periods = Arrays.stream(BudgetPeriod.values())
                     .map(period -> Account.find(call, view, new Budget(subject, period), day))
                     .filter(Objects::nonNull)
-                    .map(account -> detail(call, view, account))
+                    .map(account -> detail(call, view, Balance.read(call, view, account)))
                     .toList();
             if (periods.isEmpty()) {
                 throw MethodCall.notFound("budget", subject);
@@ -82,13 +82,13 @@ public final class BudgetMethods {
         });
     }
 
-    private static BudgetDetail detail(MethodCall call, StateView view, Account account) {
-        List<ReservationInfo> reservations = account.reservations().stream()
+    private static BudgetDetail detail(MethodCall call, StateView view, Balance balance) {
+        List<ReservationInfo> reservations = balance.reservations().values().stream()
                 .limit(RESERVATIONS_SHOWN_MAX)
                 .map(id -> Reservation.find(call, view, id))
                 .filter(Objects::nonNull)
                 .toList();
-        return new BudgetDetail(account.describe(), reservations);
+        return new BudgetDetail(balance.describe(), reservations);
     }
 
     private static BudgetPage list(MethodCall call, ListBudgets request) {
@@ -99,7 +99,7 @@ public final class BudgetMethods {
             List<BudgetInfo> budgets = page.items().stream()
                     .map(key -> Account.find(call, view, Budget.ofKey(key), day))
                     .filter(Objects::nonNull)
-                    .map(Account::describe)
+                    .map(account -> Balance.read(call, view, account).describe())
                     .toList();
             return new BudgetPage(budgets, page.next());
         });

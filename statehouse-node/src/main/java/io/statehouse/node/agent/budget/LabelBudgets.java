@@ -9,6 +9,7 @@ import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonNode.JsonArray;
 import io.statehouse.statemachine.json.JsonNode.JsonObject;
 import io.statehouse.statemachine.json.JsonNode.JsonString;
+import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.ListPage;
 import io.statehouse.statemachine.view.PageRequest;
 import io.statehouse.statemachine.view.StateView;
@@ -52,10 +53,14 @@ public final class LabelBudgets {
             int end = page.items().isEmpty() ? -1 : page.items().getFirst().indexOf('/', GATES.length());
             if (end >= 0) {
                 var at = new Account.Place(subject, page.items().getFirst().substring(GATES.length(), end));
-                if (view.find(at.gate(keyspace)) != null) {
+                StoredEntry gate = view.find(at.gate(keyspace));
+                if (gate != null) {
+                    int count = Places.count(gate);
+                    // Serial reservations lower the count after a peak, but leave no gaps.
                     List<Key> places = IntStream.iterate(1, number -> number + 1)
+                            .takeWhile(number -> number <= count || view.find(at.place(keyspace, number)) != null)
                             .mapToObj(number -> at.place(keyspace, number))
-                            .takeWhile(place -> view.find(place) != null)
+                            .filter(place -> view.find(place) != null)
                             .toList();
                     accounts.add(new AccountKeys(places, at.spent(keyspace), at.gate(keyspace)));
                 }

@@ -10,7 +10,6 @@ import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.json.JsonNode;
-import io.statehouse.statemachine.json.JsonWriter;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.StateView;
 import java.time.Duration;
@@ -40,6 +39,15 @@ record Reservation(String id, DocumentBuilder document, long version, List<HeldP
      * @param version the version of its key; 0 if the key is free or belongs to another reservation
      */
     record HeldPlace(Account.Place at, int number, long version) {}
+
+    /** Returns the entry for a place in a reservation's document. */
+    static JsonNode heldPlace(Account.Place at, int number) {
+        return DocumentBuilder.empty()
+                .with("budget", at.subject())
+                .with("span", at.span())
+                .with("place", number)
+                .toNode();
+    }
 
     static Key key(MethodCall call, String id) {
         return call.agent(ReservedKeys.SPENDING).key(PREFIX + id);
@@ -124,6 +132,9 @@ record Reservation(String id, DocumentBuilder document, long version, List<HeldP
         conditions.add(new CommitCondition.VersionEquals(key(call, id), version));
         boolean isMore = !isHeld || spent.above(reserved()) != null;
         UnitAmounts due = spent.plus(prepaid(document).negated());
+        boolean areCountersKept = Counters.areKept(call);
+        // Only a recount subtracts an expired reservation.
+        UnitAmounts freed = areCountersKept && isHeld ? reserved().less(prepaid(document)) : UnitAmounts.NOTHING;
         for (HeldPlace place : places) {
             if (isHeld) {
                 Key key = place.at.place(call, place.number);
@@ -131,20 +142,14 @@ record Reservation(String id, DocumentBuilder document, long version, List<HeldP
                 conditions.add(new CommitCondition.VersionEquals(key, place.version));
                 conditions.add(new CommitCondition.Exists(key));
             }
-            if (!due.isZero()) {
-                operations.add(add(place.at.spent(call), due));
-                if (isMore) {
-                    // An empty patch gives the gate a new version.
-                    operations.add(new KeyOperation.Edit(
-                            place.at.gate(call),
-                            KeyOperation.Change.MERGE_PATCH,
-                            DocumentBuilder.empty().toJson()));
-                }
+            operations.addAll(new Counters(due, freed.negated(), 0).addTo(place.at.spent(call)));
+            if (!areCountersKept && isMore && !due.isZero()) {
+                // An empty patch gives the gate a new version, so serial reservations in flight check the budget again.
+                operations.add(new KeyOperation.Edit(
+                        place.at.gate(call),
+                        KeyOperation.Change.MERGE_PATCH,
+                        DocumentBuilder.empty().toJson()));
             }
         }
-    }
-
-    static KeyOperation add(Key key, UnitAmounts spent) {
-        return new KeyOperation.Edit(key, KeyOperation.Change.ADD, JsonWriter.write(spent.toNode()));
     }
 }

@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reserves from all budgets that apply to a call, and settles its actual cost.
  *
- * <p>The version of a budget's gate serializes its reservations, so together they never exceed a limit. Only a call that
- * spends more than it reserved can, and it is charged in full.
+ * <p>Each budget's {@link Admission} keeps its reservations within the limits. Only a call that spends more than it reserved
+ * can exceed one, and it is charged in full.
  */
 public final class ReservationMethods {
     private static final Duration TTL_DEFAULT = Duration.ofMinutes(10);
@@ -50,6 +50,7 @@ public final class ReservationMethods {
     private static final int DAYS_MAX = 8;
 
     private final Turns turns = new Turns("other reservations from the same budget");
+    private final Places places = new Places();
     private final RunCommits runs;
 
     public ReservationMethods(RunCommits runs) {
@@ -104,23 +105,29 @@ public final class ReservationMethods {
     private ChangedReservation reserve(MethodCall call, Reserve request) {
         ValidatedRequest wanted = ValidatedRequest.of(call, request);
         RunRecording recording = new RunRecording(runs, call, request.record());
+        if (Counters.areKept(call)) {
+            return reserve(call, wanted, recording);
+        }
+        // Serial reservations on one budget would conflict with each other.
         List<String> bounding = call.query(
                 ReadPoint.HERE,
                 view -> wanted.budgets(call, view).stream()
-                        .filter(budget -> Account.source(call, view, budget) != null)
+                        .filter(budget -> Account.isSet(call, view, budget))
                         .map(budget -> call.namespace() + "/" + budget.key())
                         .toList());
         return turns.inTurn(
                 bounding, call.endOfWait(LeaseContract.DURATION_MAX_MS), () -> reserve(call, wanted, recording));
     }
 
-    private static ChangedReservation reserve(MethodCall call, ValidatedRequest wanted, RunRecording recording) {
+    private ChangedReservation reserve(MethodCall call, ValidatedRequest wanted, RunRecording recording) {
         for (int day = 0; day < DAYS_MAX; day++) {
-            Optional<ChangedReservation> reserved = recording.commit(
-                    view -> decide(call, wanted, recording, view),
-                    (done, recorded) -> Optional.of(changed(done, recorded)));
-            if (reserved.isPresent()) {
-                return reserved.get();
+            try (Places.Search search = places.search()) {
+                Optional<ChangedReservation> reserved = recording.commit(
+                        view -> decide(call, wanted, recording, search, view),
+                        (done, recorded) -> Optional.of(changed(done, recorded)));
+                if (reserved.isPresent()) {
+                    return reserved.get();
+                }
             }
             LogDay.begin(call);
         }
@@ -129,7 +136,8 @@ public final class ReservationMethods {
 
     /** Decides on a reservation; the result is empty if the current day must be started first. */
     private static Decisions.Step<Optional<ChangedReservation>> decide(
-            MethodCall call, ValidatedRequest wanted, RunRecording recording, StateView view) {
+            MethodCall call, ValidatedRequest wanted, RunRecording recording, Places.Search search, StateView view) {
+        search.restart();
         CommitCondition notHeld = wanted.scopes.requireFree(call, view);
         LogDay day = LogDay.find(call, view);
         if (day == null) {
@@ -154,16 +162,18 @@ public final class ReservationMethods {
         UnitAmounts prepaid = Reservation.prepaid(wanted.document);
         if (!prepaid.isZero()) {
             reservation.with(Reservation.PREPAID, true);
-            accounts.forEach(
-                    account -> operations.add(Reservation.add(account.at().spent(call), prepaid)));
         }
+        boolean isConcurrent = Counters.areKept(call);
         for (Account account : accounts) {
-            account.requireRoom(wanted.spend);
-            held.add(account.heldPlace());
-            conditions.addAll(account.unchanged());
+            Admission admission = isConcurrent
+                    ? Admission.concurrent(call, view, account, wanted.spend, prepaid, search)
+                    : Admission.serial(call, view, account, wanted.spend, prepaid);
+            held.add(Reservation.heldPlace(account.at(), admission.place()));
+            conditions.addAll(account.sameLimits());
+            conditions.addAll(admission.conditions());
             operations.add(new KeyOperation.Put(
-                    account.at().place(call, account.freePlace()), reservation.toJson(), wanted.ttlMillis));
-            operations.add(account.passGate(call));
+                    account.at().place(call, admission.place()), reservation.toJson(), wanted.ttlMillis));
+            operations.addAll(admission.operations());
         }
         wanted.document.with("day", day.name()).with("held", DocumentBuilder.list(held));
         operations.addAll(Charge.estimate(prepaid).addTo(UsageSums.key(call, wanted.document)));

@@ -84,10 +84,15 @@ record UnitAmounts(Map<Unit, BigDecimal> amounts) {
 
     /** Reads stored amounts or sums. */
     static UnitAmounts parse(JsonNode node) {
+        return parse(node, "");
+    }
+
+    /** Reads stored amounts whose names have a prefix. */
+    static UnitAmounts parse(JsonNode node, String prefix) {
         Map<Unit, BigDecimal> amounts = new EnumMap<>(Unit.class);
         if (node instanceof JsonObject object) {
             for (Unit unit : Unit.values()) {
-                if (object.members().get(unit.word()) instanceof JsonNumber number) {
+                if (object.members().get(prefix + unit.word()) instanceof JsonNumber number) {
                     amounts.put(unit, new BigDecimal(number.text()));
                 }
             }

@@ -98,18 +98,24 @@ class BudgetTest {
     }
 
     @Test
-    void placesThatWereHeldInAPeakAreNotReadAfterIt() {
+    void aReservationThatFitsDoesNotReadTheOpenOnes() {
         set("agent:buyer", "\"money\":10");
-        for (JsonNode reservation : List.of(reserve("\"money\":1"), reserve("\"money\":1"))) {
-            rpc.call("budget.release", "{\"id\":\"" + id(reservation) + "\"}");
-        }
-        JsonNode last = reserve("\"money\":1");
-        // Nobody reserves like that: whoever reads the second place counts it.
-        rpc.put("@spending", "held/total/agent:buyer/2", "{\"reservation\":\"none\",\"reserved\":{\"money\":1}}");
+        reserve("\"money\":1");
+        // This place is not in the counters, so only a read of the places finds it.
+        rpc.put("@spending", "held/total/agent:buyer/2", "{\"reservation\":\"none\",\"reserved\":{\"money\":9}}");
 
-        assertThat(amount("agent:buyer", "reserved", "money")).isEqualTo("1");
-        settle(last, ",\"money\":2");
-        assertThat(amount("agent:buyer", "reserved", "money")).isEqualTo("null");
+        reserve("\"money\":1");
+
+        assertThat(amount("agent:buyer", "reserved", "money")).isEqualTo("11");
+    }
+
+    @Test
+    void aSubjectThatContinuesAnotherWithASlashHasItsOwnReservations() {
+        set("agent:buyer", "\"money\":1");
+        set("agent:buyer/1", "\"money\":1");
+        rpc.call("budget.reserve", "{\"agent\":\"buyer/1\",\"money\":1}");
+
+        assertThat(amount("agent:buyer", "left", "money")).isEqualTo("1");
     }
 
     @Test
