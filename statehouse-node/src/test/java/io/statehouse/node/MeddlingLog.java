@@ -1,6 +1,7 @@
 package io.statehouse.node;
 
 import io.statehouse.raft.ClusterView;
+import io.statehouse.raft.LeaderTerm;
 import io.statehouse.raft.LogException;
 import io.statehouse.raft.MembershipChange;
 import io.statehouse.raft.ReplicatedLog;
@@ -25,6 +26,7 @@ final class MeddlingLog implements ReplicatedLog {
 
     private final AtomicInteger taken = new AtomicInteger(Integer.MAX_VALUE);
 
+    private volatile @Nullable LeaderTerm term;
     private volatile boolean isLeaderless;
     private volatile boolean isMember = true;
 
@@ -49,6 +51,26 @@ final class MeddlingLog implements ReplicatedLog {
     /** After so many more commands it takes no other: it does not lead any more. */
     void refuseAfter(int commands) {
         taken.set(commands);
+    }
+
+    /** Gives the log a term, whose proposals go to the function. */
+    void leadWith(Function<Command, CompletableFuture<Reply>> proposals) {
+        term = new LeaderTerm() {
+            @Override
+            public CompletableFuture<Void> awaitApplied() {
+                return CompletableFuture.completedFuture(null);
+            }
+
+            @Override
+            public CompletableFuture<Reply> propose(String caller, Command command) {
+                return proposals.apply(command);
+            }
+        };
+    }
+
+    @Override
+    public @Nullable LeaderTerm leaderTerm() {
+        return term;
     }
 
     void leaveTheCluster() {

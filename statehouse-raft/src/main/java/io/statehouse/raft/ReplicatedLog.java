@@ -51,6 +51,11 @@ public interface ReplicatedLog extends AutoCloseable {
      */
     CompletableFuture<Void> awaitReadable();
 
+    /** Returns the term in which this member leads; null if it does not, or if its read barrier costs nothing. */
+    default @Nullable LeaderTerm leaderTerm() {
+        return null;
+    }
+
     /**
      * Completes when this replica has applied the commit. The caller sets the timeout; canceling the future releases
      * the waiter.

@@ -12,7 +12,11 @@ import io.statehouse.node.service.PastViews;
 import io.statehouse.node.service.ReadPoint;
 import io.statehouse.node.service.StateService;
 import io.statehouse.node.service.ValueStarts;
+import io.statehouse.proto.agent.BudgetContract;
+import io.statehouse.proto.agent.GuardContract;
 import io.statehouse.proto.agent.RunContract;
+import io.statehouse.proto.agent.RunLifecycleContract;
+import io.statehouse.raft.LeaderTerm;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.CompactedException;
@@ -36,6 +40,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -57,6 +62,18 @@ public final class Decisions {
     public static final int TRIES_MAX = 64;
 
     private static final String PARAMS_LABEL = "statehouse.params";
+
+    /**
+     * The frequent methods whose first commit stands in for the read barrier; see {@link LeaderTerm}. Claims keep the barrier:
+     * without a majority it refuses them cleanly, whereas a claim with an unknown outcome may need a person.
+     */
+    private static final Set<String> WITHOUT_BARRIER = Set.of(
+            BudgetContract.RESERVE.name(),
+            BudgetContract.SETTLE.name(),
+            BudgetContract.RELEASE.name(),
+            RunContract.RECORD.name(),
+            GuardContract.FINISH.name(),
+            RunLifecycleContract.RELEASE.name());
 
     private static final int CHANGES_COMMITS_MAX = 2_000;
     private static final long CHANGES_BYTES_MAX = 16L << 20;
@@ -302,21 +319,63 @@ public final class Decisions {
 
     /** Decides and commits, retrying on conflict. All failures are thrown as {@link ServiceException}. */
     public <T> T commit(Request request, Decision<T> decision) {
+        LeaderTerm term = WITHOUT_BARRIER.contains(request.contents().method()) ? state.leaderTerm() : null;
+        Step.Proposed<T> proposed = term == null ? null : unconfirmedProposal(request, decision, term);
+        if (term == null || proposed == null) {
+            return commitAfterBarrier(request, decision);
+        }
+        Done done;
+        try {
+            CommitTransaction transaction = transaction(request, request.txnId(), proposed);
+            done = done(
+                    proposed,
+                    await(
+                            request.caller(),
+                            state.commitInTerm(request.caller(), transaction, request.source(), term),
+                            true));
+        } catch (ServiceException e) {
+            return switch (e.kind()) {
+                case CONFLICT, TXN_ID_REUSED, NOT_LEADER, NOT_READY -> commitAfterBarrier(request, decision);
+                case OUTCOME_UNKNOWN ->
+                    commitInDoubt(request, decision, Refusals.withTransactionId(request.txnId(), e));
+                default -> throw e;
+            };
+        }
+        return decision.answer().apply(done);
+    }
+
+    /** Decides without a read barrier. Returns null for a response or a refusal, which no commit would confirm. */
+    private <T> Step.@Nullable Proposed<T> unconfirmedProposal(Request request, Decision<T> decision, LeaderTerm term) {
+        try {
+            return find(request, ReadPoint.present(new ReadPoint.Freshness.Unconfirmed(term)), decision)
+                            instanceof Found.Decided<T>(Step.Proposed<T> proposed)
+                    ? proposed
+                    : null;
+        } catch (ServiceException e) {
+            return null;
+        }
+    }
+
+    /** Continues under the same id with the next leader. No refusal can say that nothing was applied. */
+    private <T> T commitInDoubt(Request request, Decision<T> decision, ServiceException unknown) {
+        if (!request.caller().mayForward()) {
+            throw unknown;
+        }
+        try {
+            return commitAfterBarrier(request, decision);
+        } catch (ServiceException e) {
+            throw e.kind() == ErrorKind.OUTCOME_UNKNOWN ? e : unknown;
+        }
+    }
+
+    private <T> T commitAfterBarrier(Request request, Decision<T> decision) {
         ServiceException last = null;
         int conflicts = 0;
         for (int tries = 0; tries < TRIES_MAX; tries++) {
             // Clients rely on this sequence of ids: they resolve each one when the outcome of a call is unknown.
             TxnId id =
                     conflicts == 0 ? request.txnId() : new TxnId(request.txnId().value() + "#" + conflicts);
-            Found<T> found = await(
-                    request.caller(),
-                    state.queryHistory(
-                            request.caller(),
-                            request.namespace(),
-                            ReadPoint.NOW,
-                            past -> find(past, request.under(id), decision)),
-                    false);
-            switch (found) {
+            switch (find(request.under(id), ReadPoint.NOW, decision)) {
                 case Found.Known<T> known -> {
                     return known.answer();
                 }
@@ -349,6 +408,13 @@ public final class Decisions {
         record Conflicted<T>(ServiceException why) implements Found<T> {}
 
         record Decided<T>(Step<T> step) implements Found<T> {}
+    }
+
+    private <T> Found<T> find(Request request, ReadPoint point, Decision<T> decision) {
+        return await(
+                request.caller(),
+                state.queryHistory(request.caller(), request.namespace(), point, past -> find(past, request, decision)),
+                false);
     }
 
     private <T> Found<T> find(PastViews past, Request request, Decision<T> decision) {
@@ -404,14 +470,18 @@ public final class Decisions {
     }
 
     private <T> CompletableFuture<Done> begin(Request request, TxnId id, Step.Proposed<T> proposed) {
+        return state.commitInTime(request.caller(), transaction(request, id, proposed), request.source())
+                .thenApply(committed -> done(proposed, committed));
+    }
+
+    private static CommitTransaction transaction(Request request, TxnId id, Step.Proposed<?> proposed) {
         CommitOrigin origin = new CommitOrigin(request.caller().authority().name(), "", request.labels());
-        CommitTransaction transaction =
-                new CommitTransaction(id, proposed.operations(), proposed.conditions(), proposed.readSet(), origin);
-        KeyOperation first = proposed.operations().get(0);
-        JsonBytes value = first instanceof KeyOperation.Put put ? put.value() : null;
-        return state.commitInTime(request.caller(), transaction, request.source())
-                .thenApply(committed ->
-                        new Done(committed.commitTs(), committed.wallMillis(), committed.versions(), value, null));
+        return new CommitTransaction(id, proposed.operations(), proposed.conditions(), proposed.readSet(), origin);
+    }
+
+    private static Done done(Step.Proposed<?> proposed, Reply.Committed committed) {
+        JsonBytes value = proposed.operations().get(0) instanceof KeyOperation.Put put ? put.value() : null;
+        return new Done(committed.commitTs(), committed.wallMillis(), committed.versions(), value, null);
     }
 
     /** Rethrows the error unless it is a conflict or a reused id, the only errors that are retried. */

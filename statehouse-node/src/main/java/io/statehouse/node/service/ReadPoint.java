@@ -1,5 +1,6 @@
 package io.statehouse.node.service;
 
+import io.statehouse.raft.LeaderTerm;
 import io.statehouse.statemachine.CommitTs;
 
 /** The consistency of a read and the point in time that it reads. */
@@ -24,6 +25,9 @@ public record ReadPoint(Freshness freshness, Moment moment) {
         record Linearizable() implements Freshness {}
 
         record AtLeast(CommitTs commitTs) implements Freshness {}
+
+        /** Every commit that the leader of a term knows. The reader must confirm the term before it reveals the result. */
+        record Unconfirmed(LeaderTerm term) implements Freshness {}
 
         /** No requirement; the read may be stale. */
         record Local() implements Freshness {}

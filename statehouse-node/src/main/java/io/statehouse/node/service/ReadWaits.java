@@ -33,6 +33,7 @@ final class ReadWaits {
                 yield CompletableFuture.completedFuture(null);
             }
             case ReadPoint.Freshness.Linearizable now -> readable(caller);
+            case ReadPoint.Freshness.Unconfirmed in -> bounded(in.term().awaitApplied(), caller.timeLeft());
             case ReadPoint.Freshness.AtLeast at -> bounded(log.awaitApplied(at.commitTs()), caller.timeLeft());
         };
     }

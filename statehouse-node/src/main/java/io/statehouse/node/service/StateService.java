@@ -16,6 +16,7 @@ import io.statehouse.node.metrics.NodeMetrics;
 import io.statehouse.node.reserved.LeaseKeys;
 import io.statehouse.node.reserved.StoredApproval;
 import io.statehouse.raft.ClusterView;
+import io.statehouse.raft.LeaderTerm;
 import io.statehouse.raft.Leadership;
 import io.statehouse.raft.LogException;
 import io.statehouse.raft.Member;
@@ -249,6 +250,18 @@ public final class StateService {
             CallContext caller, CommitTransaction transaction, CommitSource source) {
         guard.checkSendable(transaction);
         return deadlines.committedWithin(caller.timeLeft(), commit(caller, transaction, source, log::propose, caller));
+    }
+
+    /** See {@link ReplicatedLog#leaderTerm}. */
+    public @Nullable LeaderTerm leaderTerm() {
+        return log.leaderTerm();
+    }
+
+    /** Like {@link #commitInTime}, but only on this node and in one term, so it is neither forwarded nor retried. */
+    public CompletableFuture<Reply.Committed> commitInTerm(
+            CallContext caller, CommitTransaction transaction, CommitSource source, LeaderTerm term) {
+        guard.checkSendable(transaction);
+        return deadlines.committedWithin(caller.timeLeft(), commitHere(caller, transaction, source, term::propose));
     }
 
     private void requireRoom(CommitTransaction transaction) {

@@ -28,6 +28,16 @@ public final class BatchInFlight {
         return times;
     }
 
+    /** Returns whether all of its commands may be appended in a term. */
+    public boolean allows(long term) {
+        for (PendingCommand command : commands) {
+            if (command.term() != PendingCommand.ANY_TERM && command.term() != term) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Records that the entry may be applied from now on, even if its callers see a failure. */
     public void enterLog() {
         mayBeInLog = true;

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
  * @param bytes an upper bound on the command's size in a log entry, counted against batch and queue limits
  * @param arrivedNanos the arrival time, from {@link System#nanoTime}
  * @param isCompletedInline whether the apply thread may complete the reply
+ * @param term the only term in which it may be appended, or {@link #ANY_TERM}
  */
 public record PendingCommand(
         String caller,
@@ -21,15 +22,23 @@ public record PendingCommand(
         int bytes,
         CompletableFuture<Reply> reply,
         long arrivedNanos,
-        boolean isCompletedInline) {
+        boolean isCompletedInline,
+        long term) {
+    static final long ANY_TERM = -1;
+
     /** Creates a command that arrives now. */
     PendingCommand(String caller, Command command, int bytes, CompletableFuture<Reply> reply) {
-        this(caller, command, bytes, reply, System.nanoTime(), false);
+        this(caller, command, bytes, reply, System.nanoTime(), false, ANY_TERM);
     }
 
     /** Returns a copy that the apply thread may complete. Its callbacks must be short and must not call the log. */
     public PendingCommand completedInline() {
-        return new PendingCommand(caller, command, bytes, reply, arrivedNanos, true);
+        return new PendingCommand(caller, command, bytes, reply, arrivedNanos, true, term);
+    }
+
+    /** Returns a copy that may be appended only in the given term. */
+    public PendingCommand inTerm(long required) {
+        return new PendingCommand(caller, command, bytes, reply, arrivedNanos, isCompletedInline, required);
     }
 
     /** Gives each caller of a batch its own reply. */

@@ -7,6 +7,7 @@ import io.statehouse.raft.ClusterView;
 import io.statehouse.raft.ExitCode;
 import io.statehouse.raft.Halt;
 import io.statehouse.raft.HostNames;
+import io.statehouse.raft.LeaderTerm;
 import io.statehouse.raft.Leadership;
 import io.statehouse.raft.Listening;
 import io.statehouse.raft.LogException;
@@ -195,6 +196,15 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     @Override
+    public @Nullable LeaderTerm leaderTerm() {
+        var member = running;
+        var term = member == null
+                ? null
+                : new RatisTerm(member, member.division().getInfo().getCurrentTerm());
+        return term != null && term.isCurrent() ? term : null;
+    }
+
+    @Override
     public CompletableFuture<Void> awaitApplied(CommitTs at) {
         return orFailed(() -> running().replica().commits().await(at.value()));
     }
@@ -204,7 +214,7 @@ public final class RatisLog implements ReplicatedLog {
         return orFailed(() -> running().replica().scopes().await(scope, from));
     }
 
-    private static <T> CompletableFuture<T> orFailed(Supplier<CompletableFuture<T>> requested) {
+    static <T> CompletableFuture<T> orFailed(Supplier<CompletableFuture<T>> requested) {
         try {
             return requested.get();
         } catch (LogException e) {

@@ -68,8 +68,13 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     @Override
-    public TransactionContext preAppendTransaction(TransactionContext transaction) {
+    public TransactionContext preAppendTransaction(TransactionContext transaction) throws IOException {
         if (transaction.getStateMachineContext() instanceof BatchInFlight batch) {
+            // Ratis holds the server's lock, so this is the entry's term. It steps down after the exception, which
+            // occurs only if this member lost and regained leadership while the batch was being submitted.
+            if (!batch.allows(member.division().getInfo().getCurrentTerm())) {
+                throw new IOException("a command is based on a read of an earlier term");
+            }
             batch.enterLog();
         }
         return transaction;
