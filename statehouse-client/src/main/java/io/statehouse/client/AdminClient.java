@@ -8,10 +8,12 @@ import io.statehouse.proto.v1.ExamineNodeResponse;
 import io.statehouse.proto.v1.GetArchiveStatusRequest;
 import io.statehouse.proto.v1.GetCallerRequest;
 import io.statehouse.proto.v1.GetClusterStatusRequest;
+import io.statehouse.proto.v1.GetHorizonRequest;
 import io.statehouse.proto.v1.HistoryServiceGrpc;
 import io.statehouse.proto.v1.RemoveMember;
 import io.statehouse.proto.v1.ReplaceMember;
 import io.statehouse.proto.v1.ResetLogTimeRequest;
+import io.statehouse.proto.v1.SetHorizonRequest;
 import io.statehouse.proto.v1.SyncArchiveRequest;
 import io.statehouse.proto.v1.TakeArchiveBaseRequest;
 import io.statehouse.proto.v1.TakeSnapshotRequest;
@@ -35,9 +37,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AdminClient {
     private final CallSender caller;
+    private final UuidV7 ids;
 
-    AdminClient(CallSender caller) {
+    AdminClient(CallSender caller, UuidV7 ids) {
         this.caller = caller;
+        this.ids = ids;
     }
 
     /** {@return the cluster's status as seen by the leader or by any other member that responds} */
@@ -110,6 +114,34 @@ public final class AdminClient {
         var method = ClusterServiceGrpc.getResetLogTimeMethod();
         var response = caller.await(caller.change(method, ResetLogTimeRequest.getDefaultInstance(), false));
         return Duration.ofMillis(response.getAheadMs());
+    }
+
+    /** {@return the horizon and what it has removed} */
+    public Horizon horizon() {
+        var found = caller.await(
+                caller.call(ClusterServiceGrpc.getGetHorizonMethod(), GetHorizonRequest.getDefaultInstance(), null));
+        return new Horizon(
+                Duration.ofMillis(found.getAgeMs()),
+                found.getHollowCommits(),
+                found.getDroppedNames(),
+                found.getCaughtUp());
+    }
+
+    /**
+     * Sets the age beyond which a commit whose versions are all gone keeps only its hash and time. It affects only
+     * namespaces with a retention policy. Turning it off does not restore what was removed.
+     *
+     * @param age at least two days, or zero to turn the horizon off
+     * @throws StatehouseException.Refused if the age is out of range, or while any member runs a release without the horizon
+     * @throws StatehouseException.OutcomeUnknown if the request was sent and no node reported its outcome
+     */
+    public void setHorizon(Duration age) {
+        String id = ids.next();
+        var request = SetHorizonRequest.newBuilder()
+                .setAgeMs(age.toMillis())
+                .setTxnId(id)
+                .build();
+        caller.await(caller.write(ClusterServiceGrpc.getSetHorizonMethod(), request, id), id);
     }
 
     /**

@@ -346,7 +346,8 @@ final class ResponseMapper {
                 verdict.getReason(),
                 hex.formatHex(verdict.getChainHash().toByteArray()),
                 hex.formatHex(verdict.getDigest().toByteArray()),
-                verdict.getRewritten());
+                verdict.getRewritten(),
+                verdict.getHollow());
     }
 
     private static ClusterMember member(io.statehouse.proto.v1.ClusterMember member) {

@@ -127,7 +127,7 @@ public final class StatehouseClient implements AutoCloseable {
 
     /** {@return a client for cluster administration} */
     public AdminClient admin() {
-        return new AdminClient(caller);
+        return new AdminClient(caller, ids);
     }
 
     /** {@return a client for managing access tokens} */

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 /**
  * An injected bug, modeled on one found in real systems.
  *
- * @param id M1 to M25
+ * @param id M1 to M26
  * @param sentence a description of the bug
  */
 public record Mutation(String id, String sentence, List<Change> changes, Trap trap) {
@@ -28,6 +28,6 @@ public record Mutation(String id, String sentence, List<Change> changes, Trap tr
         return all().stream()
                 .filter(mutation -> mutation.id.equals(id))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no mutant '" + id + "'; there are M1 to M25"));
+                .orElseThrow(() -> new IllegalArgumentException("no mutant '" + id + "'; there are M1 to M26"));
     }
 }

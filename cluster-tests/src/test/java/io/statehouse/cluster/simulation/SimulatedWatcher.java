@@ -77,6 +77,11 @@ final class SimulatedWatcher {
     private void take(SimulatedReplica replica, CommittedTransaction commit) {
         require(!next.isAfter(commit.commitTs()), "commit " + commit.commitTs(), "came again");
         pass(commit.commitTs());
+        if (model.isHollow(next) && !replica.state().journal().record(next).isHollow()) {
+            // This replica is behind, and the model no longer has the events.
+            next = next.next();
+            return;
+        }
         List<KeyEvent> expected = expected(commit.commitTs());
         require(commit.events().size() == expected.size(), "the stream at " + next, commit.events());
         for (int i = 0; i < expected.size(); i++) {

@@ -47,6 +47,7 @@ final class Simulation {
     private static final int ASKED_ONE_IN = 8;
 
     private final long seed;
+    private final boolean hasHorizon;
     private final Random random;
     private final SimulatedLog log = new SimulatedLog();
     private final RandomLog source;
@@ -64,10 +65,11 @@ final class Simulation {
     private long term = 1;
     private int step;
 
-    private Simulation(long seed, Supplier<Disk> disks) {
+    private Simulation(long seed, Supplier<Disk> disks, boolean hasHorizon) {
+        this.hasHorizon = hasHorizon;
         this.seed = seed;
         this.random = new Random(seed);
-        this.source = new RandomLog(random).withErasures();
+        this.source = (hasHorizon ? new RandomLog(random).withHorizon() : new RandomLog(random)).withErasures();
         for (int i = 0; i < REPLICAS; i++) {
             replicas.add(new SimulatedReplica(disks.get()));
         }
@@ -82,7 +84,11 @@ final class Simulation {
      * @throws SimulationFailure when a replica disagrees with the model or with another replica
      */
     static Map<String, Integer> run(long seed, Supplier<Disk> disks) {
-        var simulation = new Simulation(seed, disks);
+        return run(seed, disks, false);
+    }
+
+    static Map<String, Integer> run(long seed, Supplier<Disk> disks, boolean hasHorizon) {
+        var simulation = new Simulation(seed, disks, hasHorizon);
         try {
             simulation.run();
             return simulation.events;
@@ -143,6 +149,9 @@ final class Simulation {
         List<Reply> replies = calm.execute(new LogPosition(term, log.end()), batch);
         List<Reply> expected = model.execute(batch);
         requireEqual(replies, expected, "replies at " + log.end());
+        if (hasHorizon) {
+            model.followHorizon(calm);
+        }
         repliesByIndex.put(log.end(), replies);
         log.append(term, LogCodec.encode(batch));
     }
@@ -260,7 +269,7 @@ final class Simulation {
                     RepeatedReplies.isRight(commands.get(i), first.get(i), replies.get(i)),
                     "a reply to an entry delivered again",
                     replies.get(i) + " after " + first.get(i));
-            if (replies.get(i) instanceof Reply.Committed committed) {
+            if (replies.get(i) instanceof Reply.Committed committed && !model.isHollow(committed.commitTs())) {
                 TxnId made = model.commits
                         .get((int) committed.commitTs().value() - 1)
                         .txnId();
@@ -324,6 +333,12 @@ final class Simulation {
 
     /** Told, so that a test can see that it happens often enough to prove something. */
     private void countWhatTimeDid() {
+        if (calm.horizon().hollowCommits() > 0) {
+            count("hollow");
+        }
+        if (calm.horizon().droppedNames() > 0) {
+            count("dropped");
+        }
         if (model.commits.stream()
                 .flatMap(commit -> commit.events().stream())
                 .anyMatch(event -> event instanceof KeyEvent.EntryDeleted deleted && deleted.isErasedPut())) {

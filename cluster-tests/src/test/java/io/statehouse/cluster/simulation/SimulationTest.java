@@ -46,6 +46,15 @@ class SimulationTest {
         assertThat(events.values()).allSatisfy(times -> assertThat(times).isGreaterThanOrEqualTo(SEEDS_IN_MEMORY / 4));
     }
 
+    @Test
+    void replicasAgreeWithTheModelUnderAHorizon() {
+        Map<String, Integer> events = new TreeMap<>();
+        for (long seed = firstSeed; seed < firstSeed + SEEDS_IN_MEMORY; seed++) {
+            events.putAll(Simulation.run(seed, MemoryDisk::new, true));
+        }
+        assertThat(events).containsKeys("hollow", "dropped", "install");
+    }
+
     @Tag("cluster")
     @Test
     void replicasAgreeWithTheModelOnMoreSeeds() {

@@ -23,6 +23,7 @@ import picocli.CommandLine.Parameters;
             ClusterCommand.Transfer.class,
             ClusterCommand.ResetTime.class,
             ClusterCommand.TakeSnapshot.class,
+            HorizonCommand.class,
             MemberCommands.Replace.class,
             MemberCommands.Add.class,
             MemberCommands.Remove.class

@@ -50,7 +50,8 @@ public final class VerifyCommand extends CliCommand {
                         + result.chainHash() + ", state " + result.digest()
                         + (result.rewritten() == 0
                                 ? ""
-                                : "; erasures rewrote " + Plural.of(result.rewritten(), "commit")));
+                                : "; erasures rewrote " + Plural.of(result.rewritten(), "commit"))
+                        + (result.hollow() == 0 ? "" : "; " + Plural.of(result.hollow(), "hollow commit")));
             } else {
                 output.failure(endpoint + " is not intact: commit_ts " + result.firstBadTs() + ": " + result.reason());
             }
@@ -77,6 +78,7 @@ public final class VerifyCommand extends CliCommand {
                 .text("reason", result.reason())
                 .text("chain_hash", result.chainHash())
                 .text("digest", result.digest())
-                .number("rewritten", result.rewritten());
+                .number("rewritten", result.rewritten())
+                .number("hollow", result.hollow());
     }
 }

@@ -14,14 +14,16 @@ import io.statehouse.statemachine.Role;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.command.Reply;
+import io.statehouse.statemachine.command.SetHorizon;
 import io.statehouse.statemachine.command.SetQuota;
 import io.statehouse.statemachine.command.SetRetention;
 import io.statehouse.statemachine.command.SettingCommand;
+import io.statehouse.statemachine.state.Horizon;
 import io.statehouse.statemachine.state.Retained;
 import io.statehouse.statemachine.state.Usage;
 import java.util.concurrent.CompletableFuture;
 
-/** Manages the retention policies and quotas of namespaces. */
+/** Manages the retention policies and quotas of namespaces, and the horizon that applies to all of them. */
 public final class NamespaceService {
     private final StateService state;
     private final ReplicatedLog log;
@@ -78,6 +80,28 @@ public final class NamespaceService {
                 .and("agents_max", set.quota().agentsMax())
                 .and("operations_per_second_max", set.quota().operationsPerSecondMax());
         return propose(caller, subject, new SetQuota(id, set.namespace(), set.quota()));
+    }
+
+    /** The horizon, and whether it has commits left to visit. */
+    public record HorizonProgress(Horizon horizon, boolean isDue) {}
+
+    public CompletableFuture<HorizonProgress> horizon(CallContext caller) {
+        return state.queryHistory(
+                caller,
+                Grant.EVERYWHERE,
+                ReadPoint.NOW,
+                past -> new HorizonProgress(
+                        past.machine().horizon(), past.machine().isHorizonDue()));
+    }
+
+    /** Sets the horizon. Idempotent per transaction id; a rejection fails the future. */
+    public CompletableFuture<Void> set(CallContext caller, SetHorizon set) {
+        policy.require(caller, Role.ADMIN, Grant.EVERYWHERE);
+        guard.check(set.txnId());
+        return propose(
+                caller,
+                Subject.of("age_ms", Long.toString(set.ageMillis())),
+                new SetHorizon(state.owners().administered(caller, set.txnId()), set.ageMillis()));
     }
 
     private CompletableFuture<Void> propose(CallContext caller, Subject subject, SettingCommand set) {

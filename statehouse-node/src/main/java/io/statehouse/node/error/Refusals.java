@@ -248,7 +248,8 @@ public final class Refusals {
                         "the transaction id is too old: by the client's clock it was created at "
                                 + Instant.ofEpochMilli(expired.madeAtMillis()) + ", and the oldest accepted time is "
                                 + Instant.ofEpochMilli(expired.oldestAcceptedMillis())
-                                + "; nothing was applied. If the id is new, correct the client's clock, or check the nodes'"
+                                + "; nothing was applied now, but an earlier attempt may have committed."
+                                + " If the id is new, correct the client's clock, or check the nodes'"
                                 + " clocks (statehousectl doctor)",
                         id);
         };

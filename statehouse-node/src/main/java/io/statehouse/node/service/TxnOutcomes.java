@@ -53,9 +53,19 @@ final class TxnOutcomes {
                             TransactionOutcome decided = TransactionOutcome.strongest(
                                     replies.stream().map(reply -> TransactionOutcome.of(id, reply.join())));
                             // This node may still have been catching up during the first lookup.
-                            return shown(caller, id, orIndexed(ids, decided));
+                            return shown(caller, id, requireKnown(id, orIndexed(ids, decided)));
                         },
                         caller.threads());
+    }
+
+    /** Fails for an id beyond the horizon, because the outcome "refused" would claim that it never committed. */
+    private TransactionOutcome requireKnown(TxnId id, TransactionOutcome outcome) {
+        if (outcome instanceof TransactionOutcome.Refused refused
+                && refused.why().kind() == ErrorKind.TXN_ID_EXPIRED
+                && log.query(machine -> machine.mayBeHollow(id))) {
+            throw refused.why();
+        }
+        return outcome;
     }
 
     private TransactionOutcome inLedger(List<TxnId> ids) {

@@ -62,9 +62,7 @@ record HistoryCheck(ArchivedMember member, ClusterArchive archive, Catalog catal
                 && member.replica()
                         .query(state -> mark.commit().isAfter(state.progress().commitTs())
                                 || !HexFormat.of()
-                                        .formatHex(state.journal()
-                                                .record(mark.commit())
-                                                .chainHash())
+                                        .formatHex(state.journal().chainHash(mark.commit()))
                                         .equals(hashes.chain()));
     }
 }

@@ -1,8 +1,10 @@
 package io.statehouse.statemachine.apply;
 
+import io.statehouse.statemachine.Allowance;
 import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.codec.HorizonCodec;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.command.Stamp;
 import io.statehouse.statemachine.decide.Decider;
@@ -14,11 +16,13 @@ import io.statehouse.statemachine.part.Parts;
 import io.statehouse.statemachine.quota.Quotas;
 import io.statehouse.statemachine.retention.DeletedTimelines;
 import io.statehouse.statemachine.retention.HistoryRetention;
+import io.statehouse.statemachine.retention.HorizonStep;
 import io.statehouse.statemachine.retention.InheritedDeadlines;
 import io.statehouse.statemachine.retention.KeyExpirations;
 import io.statehouse.statemachine.retention.RenewedDeadlines;
 import io.statehouse.statemachine.state.Applied;
 import io.statehouse.statemachine.state.CommitPoint;
+import io.statehouse.statemachine.state.Horizon;
 import io.statehouse.statemachine.storage.Store;
 import io.statehouse.statemachine.storage.WriteUnit;
 import io.statehouse.statemachine.timeline.TimelineChanges;
@@ -36,6 +40,7 @@ final class BackgroundSteps {
     private static final int RELEASED_BY_TICK_MAX = 8;
 
     private static final int TIMELINES_ENDED_BY_TICK_MAX = 64;
+    private static final int SWEEPS_BY_TICK_MAX = 1_000;
     /**
      * Log time is reset only if it is further ahead than this. Otherwise a clock correction during a reset would
      * restart the reset.
@@ -63,6 +68,7 @@ final class BackgroundSteps {
                 || Parts.isReleaseDue(store, logWallMillis)
                 || (now.quotas() > 0 && Quotas.isDue(store))
                 || DeletedTimelines.isDue(store)
+                || HorizonStep.isDue(store, logWallMillis)
                 || new Erasures(store).isAnyRunning()
                 || InheritedDeadlines.isDue(store)
                 || TimelineChanges.isEndDue(store, logWallMillis);
@@ -98,6 +104,7 @@ final class BackgroundSteps {
         if (writer.applied().featureLevel() >= FeatureLevel.ERASURE) {
             writer.eraser().tick();
         }
+        advanceHorizon();
         return new Reply.Done();
     }
 
@@ -119,6 +126,23 @@ final class BackgroundSteps {
             writer.commit(id, renewed, point);
         }
         return new Reply.Done();
+    }
+
+    /** Waits for erasures, because the rows of a key that is losing its name cover only part of its history. */
+    private void advanceHorizon() {
+        Horizon before = HorizonCodec.read(unit);
+        if (!before.isOn() || !writer.budget().horizon().hasRoom() || new Erasures(unit).isAnyRunning()) {
+            return;
+        }
+        // The horizon follows the sweep, which otherwise advances only with traffic.
+        Allowance sweeps = writer.budget().horizon().operations().share(SWEEPS_BY_TICK_MAX);
+        while (sweeps.hasRoom() && writer.sweepReplies()) {
+            sweeps.spend(1);
+        }
+        writer.advance(writer.applied().with(writer.horizon().run()));
+        if (!HorizonCodec.read(unit).equals(before)) {
+            heads.forgetAll();
+        }
     }
 
     private void deleteEndedTimelines() {

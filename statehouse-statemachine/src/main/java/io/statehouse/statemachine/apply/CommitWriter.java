@@ -25,6 +25,7 @@ import io.statehouse.statemachine.project.Projector;
 import io.statehouse.statemachine.quota.Quotas;
 import io.statehouse.statemachine.retention.Erasure;
 import io.statehouse.statemachine.retention.HistoryRetention;
+import io.statehouse.statemachine.retention.HorizonStep;
 import io.statehouse.statemachine.retention.JournalRewrites;
 import io.statehouse.statemachine.retention.KeyExpirations;
 import io.statehouse.statemachine.state.Applied;
@@ -150,6 +151,17 @@ final class CommitWriter implements ErasureContext.Committer {
 
     Eraser eraser(ErasureBudget work) {
         return new Eraser(new ErasureContext(unit, heads, rewrites, stamp.salt(), this), work);
+    }
+
+    /** Removes a few expired replies from the ledger, and returns whether the sweep advanced. */
+    boolean sweepReplies() {
+        Applied.LedgerSweep before = applied.ledgerSweep();
+        applied = applied.with(ledger.sweep(before, applied.commitTs(), applied.logWallMillis(), budget.sweep(), unit));
+        return !applied.ledgerSweep().equals(before);
+    }
+
+    HorizonStep horizon() {
+        return new HorizonStep(applied, unit, rewrites, budget.horizon());
     }
 
     HistoryRetention retention() {

@@ -4,6 +4,7 @@ import io.statehouse.statemachine.Allowance;
 import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.erasure.ErasureBudget;
 import io.statehouse.statemachine.retention.DeletedTimelines;
+import io.statehouse.statemachine.retention.HorizonStep;
 import io.statehouse.statemachine.retention.RetentionBudget;
 
 /**
@@ -24,7 +25,8 @@ record EntryBudget(
         Allowance releasedParts,
         Allowance sweep,
         DeletedTimelines.Budget timelineErasure,
-        ErasureBudget erasure) {
+        ErasureBudget erasure,
+        HorizonStep.Budget horizon) {
     private static final long EXPIRY_BYTES_MAX = 4L << 20;
     private static final long READ_BYTES_MAX = 32L << 20;
     private static final long RELEASED_PARTS_MAX = 4_096;
@@ -39,7 +41,8 @@ record EntryBudget(
                         Allowance.of(RELEASED_PARTS_MAX),
                         Allowance.of(READ_BYTES_MAX),
                         DeletedTimelines.Budget.ofEntry(),
-                        ErasureBudget.ofEntry())
+                        ErasureBudget.ofEntry(),
+                        HorizonStep.Budget.ofEntry())
                 : new EntryBudget(
                         RetentionBudget.ofEntry(),
                         Allowance.unlimited(),
@@ -47,6 +50,7 @@ record EntryBudget(
                         Allowance.unlimited(),
                         Allowance.unlimited(),
                         DeletedTimelines.Budget.unlimited(),
-                        ErasureBudget.ofEntry());
+                        ErasureBudget.ofEntry(),
+                        HorizonStep.Budget.ofEntry());
     }
 }

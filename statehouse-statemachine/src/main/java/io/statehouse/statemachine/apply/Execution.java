@@ -1,10 +1,10 @@
 package io.statehouse.statemachine.apply;
 
-import io.statehouse.statemachine.Allowance;
 import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.StateDigest;
+import io.statehouse.statemachine.codec.HorizonCodec;
 import io.statehouse.statemachine.command.BulkCommit;
 import io.statehouse.statemachine.command.CheckDigest;
 import io.statehouse.statemachine.command.ClientCommand;
@@ -22,6 +22,7 @@ import io.statehouse.statemachine.command.ResetLogTime;
 import io.statehouse.statemachine.command.ResolveTransaction;
 import io.statehouse.statemachine.command.RetainDue;
 import io.statehouse.statemachine.command.RevokeToken;
+import io.statehouse.statemachine.command.SetHorizon;
 import io.statehouse.statemachine.command.SetQuota;
 import io.statehouse.statemachine.command.SetRetention;
 import io.statehouse.statemachine.command.SettingCommand;
@@ -48,6 +49,7 @@ import io.statehouse.statemachine.state.Applied;
 import io.statehouse.statemachine.state.Applied.Trimming;
 import io.statehouse.statemachine.state.CommitPoint;
 import io.statehouse.statemachine.state.Fingerprint;
+import io.statehouse.statemachine.state.Horizon;
 import io.statehouse.statemachine.state.KeptReply;
 import io.statehouse.statemachine.state.LiveTimeline;
 import io.statehouse.statemachine.storage.Store;
@@ -113,9 +115,7 @@ final class Execution {
         List<Reply> replies = new ArrayList<>(commands.size());
         for (Command command : commands) {
             replies.add(execute(command));
-            Applied now = writer.applied();
-            Allowance bytes = writer.budget().sweep();
-            writer.advance(now.with(ledger.sweep(now.ledgerSweep(), now.commitTs(), now.logWallMillis(), bytes, unit)));
+            boolean unused = writer.sweepReplies();
         }
         return replies;
     }
@@ -197,12 +197,23 @@ final class Execution {
         return new Reply.RetentionSet();
     }
 
+    private Reply set(SetHorizon set) {
+        if (writer.applied().featureLevel() < set.featureLevel()) {
+            return new Reply.Invalid("horizon", "requires feature level " + set.featureLevel());
+        }
+        Horizon before = HorizonCodec.read(unit);
+        if (before.ageMillis() != set.ageMillis()) {
+            HorizonCodec.write(before.withAge(set.ageMillis()), unit);
+        }
+        return new Reply.RetentionSet();
+    }
+
     private Reply compare(CheckDigest check) {
         if (check.commitTs().isAfter(writer.applied().commitTs())) {
             throw new DivergedException(check.commitTs(), check.digest(), null);
         }
         StateDigest here = Journal.digestAt(check.commitTs(), unit);
-        if (!here.equals(check.digest())) {
+        if (here != null && !here.equals(check.digest())) {
             throw new DivergedException(check.commitTs(), check.digest(), here);
         }
         return new Reply.Done();
@@ -282,6 +293,7 @@ final class Execution {
             case DeleteTimeline delete -> take(new TimelineChanges(point, unit).delete(delete));
             case SetRetention set -> set(set);
             case SetQuota set -> set(set);
+            case SetHorizon set -> set(set);
             case Erase erase -> erase(erase);
             case CreateToken create ->
                 Tokens.create(create.token().madeAt(writer.applied().logWallMillis()), unit);

@@ -11,6 +11,7 @@ import io.statehouse.statemachine.StoreFailedException;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.codec.AppliedCodec;
+import io.statehouse.statemachine.codec.HorizonCodec;
 import io.statehouse.statemachine.codec.PartCodec;
 import io.statehouse.statemachine.command.BulkCommit;
 import io.statehouse.statemachine.command.ClientCommand;
@@ -28,15 +29,18 @@ import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.journal.Journal;
 import io.statehouse.statemachine.journal.Provenance;
 import io.statehouse.statemachine.ledger.Fingerprints;
+import io.statehouse.statemachine.ledger.HollowIds;
 import io.statehouse.statemachine.ledger.ReplyLedger;
 import io.statehouse.statemachine.part.Parts;
 import io.statehouse.statemachine.proof.Verification;
 import io.statehouse.statemachine.quota.Quotas;
 import io.statehouse.statemachine.rebuild.Backfill;
+import io.statehouse.statemachine.retention.HorizonStep;
 import io.statehouse.statemachine.retention.KeyExpirations;
 import io.statehouse.statemachine.retention.RenewedDeadlines;
 import io.statehouse.statemachine.state.Applied;
 import io.statehouse.statemachine.state.CommitPoint;
+import io.statehouse.statemachine.state.Horizon;
 import io.statehouse.statemachine.state.KeptReply;
 import io.statehouse.statemachine.state.LiveTimeline;
 import io.statehouse.statemachine.state.Retained;
@@ -303,6 +307,20 @@ public final class StateMachine implements AutoCloseable {
     /** Returns a namespace's timelines except main, ordered by name. */
     public List<LiveTimeline> timelines(String namespace) {
         return Timelines.all(store, namespace);
+    }
+
+    public Horizon horizon() {
+        return HorizonCodec.read(store);
+    }
+
+    /** Returns whether the horizon has commits left to visit at the current log time. */
+    public boolean isHorizonDue() {
+        return HorizonStep.isDue(store, logWallMillis());
+    }
+
+    /** Returns whether an id may have belonged to a hollow commit. */
+    public boolean mayBeHollow(TxnId id) {
+        return HollowIds.refusal(id, store) != null;
     }
 
     public Usage usage(String namespace) {

@@ -72,6 +72,11 @@ public final class JournalCodec {
         return row.build().toByteArray();
     }
 
+    /** Decodes a row that may be hollow, and so may not contain its commit_ts. */
+    public static CommittedTransaction decode(CommitTs at, byte[] bytes) {
+        return HollowCodec.isHollow(bytes) ? JournalRecord.ofHollow(at, bytes).commit() : decode(bytes);
+    }
+
     public static CommittedTransaction decode(byte[] bytes) {
         JournalRow row = row(bytes);
         CommittedEvent event = event(row);
@@ -141,6 +146,10 @@ public final class JournalCodec {
      * it is removed only with the last one.
      */
     public static byte[] erase(byte[] bytes, Set<CreatedVersion> gone) {
+        if (HollowCodec.isHollow(bytes)) {
+            // The entry that deferred this rewrite went on to hollow the commit.
+            return bytes;
+        }
         JournalRow row = row(bytes);
         JournalRow.Builder left = row.toBuilder().clearErased();
         Set<Integer> erased = Set.copyOf(row.getErasedList());
@@ -208,10 +217,13 @@ public final class JournalCodec {
 
     /** Reads a commit that must exist. */
     public static CommittedTransaction read(CommitTs at, Rows rows) {
-        return decode(rowOf(at, rows));
+        return decode(at, rowOf(at, rows));
     }
 
     static JournalRow row(byte[] bytes) {
+        if (HollowCodec.isHollow(bytes)) {
+            return HollowCodec.expand(CommitTs.ZERO, bytes);
+        }
         return Stored.parse(JournalRow.parser(), bytes, "a row of the journal");
     }
 

@@ -47,9 +47,19 @@ public final class JournalRecord {
         }
     }
 
+    /** Parses a row that may be hollow. Returns null if it is not valid. */
+    public static @Nullable JournalRecord read(CommitTs at, byte[] bytes) {
+        return HollowCodec.isHollow(bytes) ? ofHollow(at, bytes) : read(bytes);
+    }
+
+    static JournalRecord ofHollow(CommitTs at, byte[] bytes) {
+        JournalRow row = HollowCodec.expand(at, bytes);
+        return new JournalRecord(row, JournalCodec.event(row));
+    }
+
     /** Reads a commit that must exist; throws {@link StoreFailedException} if its row is missing or damaged. */
     public static JournalRecord of(CommitTs at, Rows rows) {
-        JournalRecord record = read(JournalCodec.rowOf(at, rows));
+        JournalRecord record = read(at, JournalCodec.rowOf(at, rows));
         if (record == null) {
             throw new StoreFailedException("cannot read commit " + at + " in the journal; this replica must stop");
         }
@@ -83,18 +93,25 @@ public final class JournalRecord {
         return new CommitTs(row.getVouchedBy());
     }
 
+    /** Whether only the time and {@link #originalEventHash} remain. There is then no digest, and usually no chain hash. */
+    public boolean isHollow() {
+        return row.getDigest().isEmpty();
+    }
+
     public boolean isRewritten() {
         return row.getVouchedBy() != 0;
     }
 
-    /** Returns the hash of the original event; empty unless that had a nonce and was rewritten. */
+    /** Returns the hash of the original event; empty unless that had a nonce and was rewritten or hollowed. */
     public byte[] originalEventHash() {
         return row.getEventHash().toByteArray();
     }
 
     /** Whether the commit was made before feature level 11. */
     public boolean isLegacy() {
-        return isRewritten() ? row.getEventHash().isEmpty() : event.getNonce().isEmpty();
+        return isRewritten() || isHollow()
+                ? row.getEventHash().isEmpty()
+                : event.getNonce().isEmpty();
     }
 
     /** Returns this commit's vouchers for earlier commits. */

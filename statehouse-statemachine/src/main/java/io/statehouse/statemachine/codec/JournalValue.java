@@ -24,7 +24,8 @@ record JournalValue(JsonBytes value, long wallMillis, TxnId txnId) {
      */
     static @Nullable JournalValue find(CommitTs at, int number, Rows rows) {
         try {
-            return read(CodedInputStream.newInstance(JournalCodec.rowOf(at, rows)), number);
+            byte[] row = JournalCodec.rowOf(at, rows);
+            return HollowCodec.isHollow(row) ? null : read(CodedInputStream.newInstance(row), number);
         } catch (IOException e) {
             throw new StoreFailedException("cannot read a value in the journal; this replica must stop", e);
         }

@@ -19,6 +19,7 @@ import io.statehouse.proto.storage.v1.LoggedResetLogTime;
 import io.statehouse.proto.storage.v1.LoggedResolve;
 import io.statehouse.proto.storage.v1.LoggedRetainDue;
 import io.statehouse.proto.storage.v1.LoggedRevokeToken;
+import io.statehouse.proto.storage.v1.LoggedSetHorizon;
 import io.statehouse.proto.storage.v1.LoggedSetQuota;
 import io.statehouse.proto.storage.v1.LoggedSetRetention;
 import io.statehouse.statemachine.CommitTs;
@@ -43,6 +44,7 @@ import io.statehouse.statemachine.command.ResetLogTime;
 import io.statehouse.statemachine.command.ResolveTransaction;
 import io.statehouse.statemachine.command.RetainDue;
 import io.statehouse.statemachine.command.RevokeToken;
+import io.statehouse.statemachine.command.SetHorizon;
 import io.statehouse.statemachine.command.SetQuota;
 import io.statehouse.statemachine.command.SetRetention;
 import io.statehouse.statemachine.command.SettingCommand;
@@ -139,6 +141,8 @@ public final class LogCodec {
                 stored.setSetQuota(LoggedSetQuota.newBuilder()
                         .setNamespace(set.namespace())
                         .setRules(QuotaCodec.toStored(set.quota())));
+            case SetHorizon set ->
+                stored.setSetHorizon(LoggedSetHorizon.newBuilder().setAgeMs(set.ageMillis()));
             case RaiseFeatureLevel raise ->
                 stored.setRaiseFeatureLevel(LoggedRaiseFeatureLevel.newBuilder().setLevel(raise.level()));
             case Erase erase -> stored.setErase(ErasureCodec.toStored(erase));
@@ -219,6 +223,7 @@ public final class LogCodec {
                         id,
                         stored.getSetQuota().getNamespace(),
                         QuotaCodec.toQuota(stored.getSetQuota().getRules()));
+            case SET_HORIZON -> new SetHorizon(id, stored.getSetHorizon().getAgeMs());
             case RECORD_CLEANUP -> new RecordCleanup(CleanupCodec.toProgress(stored.getRecordCleanup()));
             case RAISE_FEATURE_LEVEL -> toRaise(stored.getRaiseFeatureLevel().getLevel());
             case SET_RETENTION ->

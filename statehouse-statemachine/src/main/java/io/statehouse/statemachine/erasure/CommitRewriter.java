@@ -20,6 +20,7 @@ import io.statehouse.statemachine.event.KeyEvent;
 import io.statehouse.statemachine.event.Voucher;
 import io.statehouse.statemachine.journal.HashChain;
 import io.statehouse.statemachine.part.Parts;
+import io.statehouse.statemachine.retention.HorizonStep;
 import io.statehouse.statemachine.state.ErasureReceipt;
 import io.statehouse.statemachine.state.Fingerprint;
 import io.statehouse.statemachine.state.KeptReply;
@@ -165,6 +166,9 @@ final class CommitRewriter {
         eraseReply(commit, commit.txnId().common());
         eraseReply(commit, commit.txnId().ownedBy(commit.owner()));
         if (rewritten.add(at)) {
+            if (scope.withNames()) {
+                HorizonStep.revisit(scope.namespace(), at, unit);
+            }
             tally = tally.plusCommit(at, record.isLegacy(), request);
         }
     }

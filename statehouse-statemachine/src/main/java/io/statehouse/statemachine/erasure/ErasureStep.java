@@ -1,15 +1,19 @@
 package io.statehouse.statemachine.erasure;
 
+import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.codec.DroppedNames;
 import io.statehouse.statemachine.codec.ErasureCodec;
+import io.statehouse.statemachine.codec.HorizonCodec;
 import io.statehouse.statemachine.codec.JournalRecord;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.codec.PartCodec;
 import io.statehouse.statemachine.command.CommitOrigin;
 import io.statehouse.statemachine.command.ErasureScope;
+import io.statehouse.statemachine.command.ErasureTarget;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.event.KeyEvent;
 import io.statehouse.statemachine.event.Voucher;
@@ -158,10 +162,27 @@ final class ErasureStep {
             round = new ErasureWalk.Round(round.from(), round.to(), true);
         }
         if (isComplete && scope.withNames() && round.isFirst()) {
+            forgetDroppedNames(lane.agent());
             position = ErasureWalk.Position.startOf(ErasureWalk.Stage.READERS, position.timeline(), position.agent());
         } else if (isComplete) {
             nextLane();
         }
+    }
+
+    /** No commit may lead to these hashes any longer, so only a target that spells out the name finds them. */
+    private void forgetDroppedNames(Agent agent) {
+        if (!agent.timeline().equals(TimelineId.MAIN) || !HorizonCodec.wasEverSet(unit)) {
+            return;
+        }
+        for (ErasureTarget target : scope.targetsOf(agent.id())) {
+            budget.operations().spend(1);
+            switch (target.kind()) {
+                case AGENT -> DroppedNames.forget(agent, unit);
+                case KEY, LIST -> DroppedNames.forget(agent.key(target.name()), unit);
+                case NAMESPACE, PREFIX, PAST, VERSION -> {}
+            }
+        }
+        context.heads().forgetAll();
     }
 
     private void addDelete(KeyEvent event, List<KeyEvent> deletes) {

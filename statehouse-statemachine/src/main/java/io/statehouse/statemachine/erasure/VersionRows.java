@@ -3,6 +3,8 @@ package io.statehouse.statemachine.erasure;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.StateDigest;
+import io.statehouse.statemachine.TimelineId;
+import io.statehouse.statemachine.codec.DroppedNames;
 import io.statehouse.statemachine.codec.EntryCodec;
 import io.statehouse.statemachine.codec.HeadCodec;
 import io.statehouse.statemachine.codec.JournalValues;
@@ -66,6 +68,9 @@ final class VersionRows {
             unit.delete(Table.HEADS, key);
             unit.delete(Table.KEYS, key);
             Quotas.forgetKey(event.key(), unit);
+            if (event.key().agent().timeline().equals(TimelineId.MAIN)) {
+                DroppedNames.forget(event.key(), unit);
+            }
         }
     }
 

@@ -4,6 +4,7 @@ import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.StateDigest;
 import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.codec.HollowCodec;
 import io.statehouse.statemachine.codec.JournalCodec;
 import io.statehouse.statemachine.codec.JournalRecord;
 import io.statehouse.statemachine.codec.KeyCodec;
@@ -48,8 +49,13 @@ public final class Journal {
         return chain;
     }
 
-    public static StateDigest digestAt(CommitTs at, Rows rows) {
-        return at.equals(CommitTs.ZERO) ? StateDigest.EMPTY : JournalCodec.decodeDigest(JournalCodec.rowOf(at, rows));
+    /** Returns the digest as of a commit; null if the commit is hollow. */
+    public static @Nullable StateDigest digestAt(CommitTs at, Rows rows) {
+        if (at.equals(CommitTs.ZERO)) {
+            return StateDigest.EMPTY;
+        }
+        byte[] row = JournalCodec.rowOf(at, rows);
+        return HollowCodec.isHollow(row) ? null : JournalCodec.decodeDigest(row);
     }
 
     /**
@@ -150,7 +156,7 @@ public final class Journal {
             byte[] found = commits.row();
             byte[] row = found == null ? JournalCodec.rowOf(at, store) : found;
             CommittedTransaction inScope =
-                    commits.scope().cut(JournalCodec.decode(row).withoutPlaceholders());
+                    commits.scope().cut(JournalCodec.decode(at, row).withoutPlaceholders());
             if (inScope != null) {
                 events.add(inScope);
                 bytes += row.length;
@@ -175,6 +181,11 @@ public final class Journal {
     public @Nullable CommittedTransaction next(Agent agent, CommitTs after) {
         CommitTs at = JournalIndex.next(agent, after, store);
         return at == null ? null : find(at);
+    }
+
+    /** Returns the chain hash of an existing commit. */
+    public byte[] chainHash(CommitTs at) {
+        return HollowCodec.chainHashAt(at, store);
     }
 
     TxnId txnId(CommitTs at) {

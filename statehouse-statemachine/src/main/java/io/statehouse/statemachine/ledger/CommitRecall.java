@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Answers a retry whose reply has expired from the ledger by using the journal, which keeps every commit. */
+/** Answers a retry whose reply has expired from the ledger by using the journal, which keeps every id up to the horizon. */
 public final class CommitRecall {
     private CommitRecall() {}
 

@@ -264,9 +264,12 @@ public final class ReplyLedger {
         }
         boolean isJustMade = Math.abs(madeAt - now.logWallMillis()) <= FRESH_ID_MAX_MILLIS;
         boolean isBeforeReset = madeAt <= resetMillis + FRESH_ID_MAX_MILLIS;
-        Reply first = isJustMade && !isBeforeReset ? null : CommitRecall.recall(command, rows);
-        if (first == null) {
+        if (isJustMade && !isBeforeReset) {
             return null;
+        }
+        Reply first = CommitRecall.recall(command, rows);
+        if (first == null) {
+            return HollowIds.refusal(command.txnId(), rows);
         }
         boolean isDerivable = command instanceof CommitTransaction commit
                 ? commit.isDerivableFromEvents()

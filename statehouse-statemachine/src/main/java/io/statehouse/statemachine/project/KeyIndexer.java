@@ -34,7 +34,10 @@ public final class KeyIndexer {
             }
             byte[] key = KeyCodec.ofKey(event.key());
             CommitTs first = commit.commitTs();
-            if (!before.equals(KeyHead.NEVER)) {
+            if (before.version() > 0 && !before.hasValue() && unit.get(Table.HEADS, key) == null) {
+                // The horizon dropped the name. The projector lists a key only at version 1.
+                Projector.projectNewKey(event.key(), key, first, unit);
+            } else if (!before.equals(KeyHead.NEVER)) {
                 first = firstCommit(key, unit);
                 delete(KeyIndexCodec.rowsOf(key, first, before), unit);
             }

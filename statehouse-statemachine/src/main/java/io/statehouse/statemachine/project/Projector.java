@@ -101,7 +101,7 @@ public final class Projector {
         };
     }
 
-    private static void projectNewKey(Key key, byte[] row, CommitTs at, WriteUnit unit) {
+    static void projectNewKey(Key key, byte[] row, CommitTs at, WriteUnit unit) {
         unit.put(Table.KEYS, row, KeyCodec.ofNumber(at.value()));
         projectParents(key.agent(), at, unit);
     }

@@ -6,6 +6,7 @@ import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.StateDigest;
 import io.statehouse.statemachine.StoreFailedException;
 import io.statehouse.statemachine.TimelineId;
+import io.statehouse.statemachine.codec.DroppedNames;
 import io.statehouse.statemachine.codec.HeadCodec;
 import io.statehouse.statemachine.codec.JournalRecord;
 import io.statehouse.statemachine.codec.KeyCodec;
@@ -160,10 +161,14 @@ final class DerivedRows {
             byte[] found = rows.get(table, key);
             boolean isRight = isSame(table, key, found, value)
                     || (table == Table.HEADS && isLaterVersion(key, found, value))
-                    || (table == Table.KEYS && isLosingName.test(KeyCodec.keyAt(key, 0)));
+                    || (table == Table.KEYS && mayBeUnlisted(KeyCodec.keyAt(key, 0)));
             if (wrong == null && !isRight) {
                 wrong = "a row of table " + table.diskName() + (found == null ? " is missing" : " differs");
             }
+        }
+
+        private boolean mayBeUnlisted(Key key) {
+            return isLosingName.test(key) || DroppedNames.headOf(key, rows).version() > 0;
         }
 
         private boolean isSame(Table table, byte[] key, byte @Nullable [] found, byte[] made) {

@@ -3,11 +3,15 @@ package io.statehouse.statemachine.proof;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.Sha256;
 import io.statehouse.statemachine.StateDigest;
+import io.statehouse.statemachine.StoreFailedException;
+import io.statehouse.statemachine.codec.HollowCodec;
+import io.statehouse.statemachine.codec.HorizonCodec;
 import io.statehouse.statemachine.codec.JournalRecord;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.journal.HashChain;
 import io.statehouse.statemachine.journal.LogTimeResets;
 import io.statehouse.statemachine.state.Applied;
+import io.statehouse.statemachine.state.Horizon;
 import io.statehouse.statemachine.storage.Cursor;
 import io.statehouse.statemachine.storage.KeyRange;
 import io.statehouse.statemachine.storage.Rows;
@@ -22,12 +26,16 @@ final class JournalWalk {
 
     private final Rows rows;
     private final Applied target;
+    private final Horizon horizon;
     private final DerivedRows derived;
     private final RewrittenCommits rewritten;
     private CommitTs reached;
     private byte[] chain;
     private long wallMillis;
-    private StateDigest digest = StateDigest.EMPTY;
+    private long hollow;
+
+    /** Null after a hollow commit, which has none. */
+    private @Nullable StateDigest digest = StateDigest.EMPTY;
 
     /**
      * Creates a scan of the journal.
@@ -37,6 +45,7 @@ final class JournalWalk {
     JournalWalk(Rows rows, Applied target, CommitTs from) {
         this.rows = rows;
         this.target = target;
+        this.horizon = HorizonCodec.read(rows);
         this.derived = new DerivedRows(rows);
         this.rewritten = new RewrittenCommits(rows);
         this.reached = from;
@@ -53,13 +62,17 @@ final class JournalWalk {
             return null;
         }
         byte[] row = rows.get(Table.JOURNAL, KeyCodec.ofNumber(reached.value()));
-        JournalRecord record = row == null ? null : JournalRecord.read(row);
+        JournalRecord record = row == null ? null : JournalRecord.read(reached, row);
         if (record == null) {
             return new Mismatch(reached, "the commit before the first one to verify cannot be read");
         }
-        chain = record.chainHash();
+        try {
+            chain = HollowCodec.chainHashAt(reached, rows);
+        } catch (StoreFailedException e) {
+            return new Mismatch(reached, "the chain hash before the first commit to verify cannot be derived");
+        }
         wallMillis = record.commit().wallMillis();
-        digest = record.digest();
+        digest = record.isHollow() ? null : record.digest();
         return null;
     }
 
@@ -75,7 +88,7 @@ final class JournalWalk {
                     return new Mismatch(at, "the commit is missing in the journal");
                 }
                 byte[] row = cursor.value();
-                JournalRecord record = JournalRecord.read(row);
+                JournalRecord record = JournalRecord.read(at, row);
                 String wrong = verify(at, record);
                 if (record == null || wrong != null) {
                     return new Mismatch(at, String.valueOf(wrong));
@@ -108,8 +121,13 @@ final class JournalWalk {
             return "the wall time is earlier than that of the previous commit";
         }
         wallMillis = record.commit().wallMillis();
+        if (record.isHollow()) {
+            digest = null;
+            return null;
+        }
         DerivedRows.Findings findings = derived.compare(record);
-        StateDigest expected = digest.plus(HashChain.increment(findings.digest(), record.nonce()));
+        StateDigest expected =
+                digest == null ? record.digest() : digest.plus(HashChain.increment(findings.digest(), record.nonce()));
         digest = record.digest();
         // The rows of erased versions cannot be recomputed, so the stored digest of such a commit is trusted.
         if (findings.wrong() == null && !record.hasErased() && !record.isRewritten() && !expected.equals(digest)) {
@@ -120,6 +138,9 @@ final class JournalWalk {
 
     /** Advances the chain; returns why the commit does not continue it, or null. */
     private @Nullable String link(JournalRecord record) {
+        if (record.isHollow()) {
+            return linkHollow(record);
+        }
         if (record.isRewritten()) {
             String wrong = rewritten.check(record, chain);
             chain = record.chainHash();
@@ -129,6 +150,25 @@ final class JournalWalk {
         return Arrays.equals(chain, record.chainHash()) && record.originalEventHash().length == 0
                 ? null
                 : "the chain hash does not match the event and the previous hash";
+    }
+
+    private @Nullable String linkHollow(JournalRecord record) {
+        hollow++;
+        if (record.commit().commitTs().isAfter(horizon.newestHollow())) {
+            return "the commit is hollow although the horizon has not reached it";
+        }
+        if (hollow > horizon.hollowCommits()) {
+            return "the journal has more hollow commits than the " + horizon.hollowCommits() + " that the horizon made";
+        }
+        chain = Sha256.of(chain, record.originalEventHash());
+        return record.chainHash().length == 0 || Arrays.equals(chain, record.chainHash())
+                ? null
+                : "the chain hash does not follow from the hashes of the hollow commits";
+    }
+
+    /** Returns how many of the verified commits are hollow. */
+    long hollow() {
+        return hollow;
     }
 
     /** Returns how many of the verified commits an erasure has rewritten. */

@@ -56,9 +56,10 @@ public final class Verification implements AutoCloseable {
         }
         Mismatch fault = nextFault(rowsMax);
         byte[] digest = target.digest().toBytes();
-        Verdict verdict = areFilesVerified ? new Verdict(null, "", walk.chain(), digest, walk.rewritten()) : null;
+        Verdict verdict =
+                areFilesVerified ? new Verdict(null, "", walk.chain(), digest, walk.rewritten(), walk.hollow()) : null;
         if (fault != null) {
-            verdict = new Verdict(fault.at(), fault.reason(), walk.chain(), digest, walk.rewritten());
+            verdict = new Verdict(fault.at(), fault.reason(), walk.chain(), digest, walk.rewritten(), walk.hollow());
         }
         return new Progress(walk.reached(), target.commitTs(), verdict);
     }
@@ -130,9 +131,11 @@ public final class Verification implements AutoCloseable {
      * @param chainHash the chain hash of the last commit found intact
      * @param digest the stored digest
      * @param rewritten how many of the verified commits an erasure has rewritten
+     * @param hollow how many of them keep only their hash and time
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared; the two hashes are never modified
-    public record Verdict(@Nullable CommitTs firstBad, String reason, byte[] chainHash, byte[] digest, long rewritten) {
+    public record Verdict(
+            @Nullable CommitTs firstBad, String reason, byte[] chainHash, byte[] digest, long rewritten, long hollow) {
         public boolean isIntact() {
             return firstBad == null;
         }

@@ -2,6 +2,7 @@ package io.statehouse.statemachine.rebuild;
 
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.codec.AppliedCodec;
+import io.statehouse.statemachine.codec.HollowCodec;
 import io.statehouse.statemachine.codec.JournalCodec;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.codec.KeyIndexCodec;
@@ -94,7 +95,11 @@ public final class Backfill {
     /** Writes the rows of an index for all commits after the last indexed one. */
     private static void complete(TableWalk walk, CommitTs last, BiConsumer<byte[], WriteUnit> index) {
         KeyRange later = KeyRange.all().startingAfter(KeyCodec.ofNumber(last.value()));
-        walk.forEach(Table.JOURNAL, later, (row, unit) -> index.accept(row.value(), unit));
+        walk.forEach(Table.JOURNAL, later, (row, unit) -> {
+            if (!HollowCodec.isHollow(row.value())) {
+                index.accept(row.value(), unit);
+            }
+        });
     }
 
     /** Splits a row that lists several commits into one row per commit. */

@@ -8,6 +8,8 @@ import io.statehouse.statemachine.codec.AppliedCodec;
 import io.statehouse.statemachine.codec.EntryCodec;
 import io.statehouse.statemachine.codec.ErasureCodec;
 import io.statehouse.statemachine.codec.HoldCodec;
+import io.statehouse.statemachine.codec.HollowCodec;
+import io.statehouse.statemachine.codec.HorizonCodec;
 import io.statehouse.statemachine.codec.JournalCodec;
 import io.statehouse.statemachine.codec.JournalValues;
 import io.statehouse.statemachine.codec.KeyCodec;
@@ -51,12 +53,14 @@ public final class Rebuild {
 
     private final Rows original;
     private final Store made;
+    private final boolean hasHorizon;
     private final Predicate<Key> isLosingName;
     private StateDigest digest = StateDigest.EMPTY;
 
     private Rebuild(Rows original, Store made) {
         this.original = original;
         this.made = made;
+        this.hasHorizon = HorizonCodec.wasEverSet(original);
         this.isLosingName = new Erasures(original).losingNames();
     }
 
@@ -81,6 +85,7 @@ public final class Rebuild {
         }
         Backfill.indexKeys(made);
         copy(Table.META, HoldCodec.all(), ROWS_PER_UNIT);
+        copy(Table.META, HorizonCodec.all(), ROWS_PER_UNIT);
         copy(Table.META, ErasureCodec.all(), ROWS_PER_UNIT);
         copy(Table.READERS, PartCodec.allContents(), PARTS_PER_UNIT);
         copy(Table.READERS, PartCodec.allUploads(), ROWS_PER_UNIT);
@@ -102,7 +107,7 @@ public final class Rebuild {
     private void copy(Table table, KeyRange range, int rowsPerUnit) {
         new TableWalk(original, made, rowsPerUnit).forEach(table, range, (row, unit) -> {
             unit.put(table, row.key(), row.value());
-            if (table == Table.JOURNAL) {
+            if (table == Table.JOURNAL && !HollowCodec.isHollow(row.value())) {
                 project(JournalCodec.decode(row.value()), JournalCodec.hasNonce(row.value()), row.key(), unit);
             } else if (table == Table.READERS && PartCodec.allReleased().holds(row.key())) {
                 Parts.useReleased(row, unit);
@@ -117,10 +122,13 @@ public final class Rebuild {
         digest = Projector.project(commit, unit, digest, homeOf(commit));
         JournalIndex.index(commit, hasNonce, unit);
         for (KeyEvent event : commit.events()) {
-            // The events that first listed such a key and its agent may be placeholders already.
-            if (isLosingName.test(event.key())) {
+            // The events that first listed such a key and its agent may be placeholders or hollow already.
+            if (hasHorizon || isLosingName.test(event.key())) {
                 carryOver(Table.KEYS, KeyCodec.ofKey(event.key()), unit);
                 carryOver(Table.AGENTS, KeyCodec.ofAgent(event.key().agent()), unit);
+            }
+            if (hasHorizon) {
+                carryOver(Table.NAMESPACES, KeyCodec.ofNamespace(event.key().agent()), unit);
             }
         }
     }

@@ -10,6 +10,7 @@ import io.statehouse.statemachine.codec.AppliedCodec;
 import io.statehouse.statemachine.codec.EntryCodec;
 import io.statehouse.statemachine.codec.HeadCodec;
 import io.statehouse.statemachine.codec.HoldCodec;
+import io.statehouse.statemachine.codec.HollowCodec;
 import io.statehouse.statemachine.codec.JournalRecord;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.codec.LedgerCodec;
@@ -88,6 +89,11 @@ public final class Rewind {
         }
         if (new Erasures(store).isAnyRunning()) {
             throw new IllegalArgumentException("an erasure is running; it must finish before the store is rewound");
+        }
+        if (HollowCodec.isHollow(last)) {
+            throw new IllegalArgumentException(
+                    "commit " + to
+                            + " is beyond the horizon, so it can no longer be restored; choose a later commit or an older backup");
         }
         JournalRecord record = JournalRecord.read(last);
         if (record == null) {

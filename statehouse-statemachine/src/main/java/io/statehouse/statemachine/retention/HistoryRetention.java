@@ -138,8 +138,7 @@ public final class HistoryRetention {
     public Trimming tick() {
         List<Row> namespaces = unit.all(Table.RETENTION, KeyRange.all());
         if (isBounded) {
-            // One large row can use up the budget, so the namespaces take turns at being first.
-            Collections.rotate(namespaces, Long.hashCode(nowMillis * GOLDEN_RATIO));
+            rotate(namespaces, nowMillis);
             RetentionBudget tick = entry.share(OPERATIONS_BY_TICK_MAX);
             namespaces.forEach(row -> tick(row.key(), RetentionCodec.decode(row.value()), tick));
         } else {
@@ -149,6 +148,11 @@ public final class HistoryRetention {
             }
         }
         return erasure.finish();
+    }
+
+    /** One large row can use up the budget, so the namespaces take turns at being first. */
+    static void rotate(List<Row> namespaces, long nowMillis) {
+        Collections.rotate(namespaces, Long.hashCode(nowMillis * GOLDEN_RATIO));
     }
 
     private record Space(TimelineId timeline, String namespace) {}

@@ -20,6 +20,8 @@ import io.statehouse.statemachine.storage.Table;
 import io.statehouse.statemachine.storage.WriteUnit;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +40,9 @@ final class RetentionStep {
     private final Erasure erasure;
     private final Forks forks;
     private Retained retained;
+
+    /** The commits that lost a version or superseded one, and so may now be hollowed. */
+    private final Set<CommitTs> changed = new TreeSet<>();
 
     /** The floor that the latest erasures require. It is applied late because that may update a row for each fork. */
     private @Nullable CommitTs pendingFloor;
@@ -73,7 +78,7 @@ final class RetentionStep {
                 isComplete = process(pass, KeyCodec.commitTsOfListed(commits.key()), budget);
             }
         }
-        applyFloor(budget);
+        finish(budget);
     }
 
     /** Erases versions that were held for deleted timelines. */
@@ -87,7 +92,7 @@ final class RetentionStep {
             }
             budget.operations().spend(1);
         }
-        applyFloor(budget);
+        finish(budget);
     }
 
     /** Returns whether the mark has passed the commit. */
@@ -172,6 +177,8 @@ final class RetentionStep {
             }
             budget.values().spend((long) KEY_COPIES * row.key().length + erasure.erase(due.key(), row));
             requireFloor(due.before(), budget);
+            changed.add(made);
+            changed.add(due.before());
         }
         return true;
     }
@@ -205,6 +212,12 @@ final class RetentionStep {
         if (pendingFloor == null || floor.isAfter(pendingFloor)) {
             pendingFloor = floor;
         }
+    }
+
+    private void finish(RetentionBudget budget) {
+        applyFloor(budget);
+        HorizonMark.revisit(namespace, changed, unit);
+        changed.clear();
     }
 
     private void applyFloor(RetentionBudget budget) {

@@ -23,7 +23,10 @@ public record CommitRanges(List<Range> ranges) {
     }
 
     public CommitRanges plus(CommitTs commit) {
-        long at = commit.value();
+        return plus(commit.value());
+    }
+
+    CommitRanges plus(long at) {
         int next = 0;
         while (next < ranges.size() && ranges.get(next).last() < at) {
             next++;

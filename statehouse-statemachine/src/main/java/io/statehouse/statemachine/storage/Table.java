@@ -51,6 +51,7 @@ public enum Table {
      * namespace} → QuotaRow: a namespace's quota and usage. Rows that begin with the bytes 0, 1 and 2 are the key
      * index, the holds of timelines and the versions that retention has yet to remove from the journal; see their
      * codecs and {@code ErasureCodec}.
+     * Those that begin with 3 to 6 belong to {@code HorizonCodec}.
      */
     META;
 

@@ -3,6 +3,7 @@ package io.statehouse.statemachine.view;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.StoreFailedException;
+import io.statehouse.statemachine.codec.DroppedNames;
 import io.statehouse.statemachine.codec.JournalCodec;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.event.CreatedVersion;
@@ -47,7 +48,8 @@ public final class AgentChanges {
     KeyHeads.@Nullable Change first(CommitTs after, Agent agent) {
         Write write = firstWrite(after, agent);
         if (write == null) {
-            return null;
+            CommitTs deletion = DroppedNames.lastDeletion(agent, rows);
+            return deletion.isAfter(after) ? new KeyHeads.Change(agent.key(""), 0, deletion) : null;
         }
         CreatedVersion created = known.computeIfAbsent(write, this::readFirstVersion);
         return new KeyHeads.Change(agent.key(created.key().name()), created.version(), write.at());

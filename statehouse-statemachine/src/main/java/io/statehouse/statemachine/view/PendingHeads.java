@@ -8,8 +8,10 @@ import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.StoreFailedException;
 import io.statehouse.statemachine.TimelineId;
+import io.statehouse.statemachine.codec.DroppedNames;
 import io.statehouse.statemachine.codec.EntryCodec;
 import io.statehouse.statemachine.codec.HeadCodec;
+import io.statehouse.statemachine.codec.HorizonCodec;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.event.KeyEvent;
@@ -32,6 +34,9 @@ public final class PendingHeads implements KeyHeads {
     private final HeadCache cache;
     private final AgentChanges agentChanges;
     private int featureLevel;
+
+    /** Saves a lookup for each new key; null = not read yet. */
+    private @Nullable Boolean hasHorizon;
 
     public PendingHeads(Rows rows, HeadCache cache, int featureLevel) {
         this.rows = rows;
@@ -140,6 +145,7 @@ public final class PendingHeads implements KeyHeads {
     /** Drops all cached heads and values. Call it after rows changed other than by a commit. */
     public void forgetAll() {
         cache.clear();
+        hasHorizon = null;
         agentChanges.clear();
     }
 
@@ -157,7 +163,16 @@ public final class PendingHeads implements KeyHeads {
         if (own != null) {
             return HeadCodec.decode(own);
         }
-        return key.agent().timeline().equals(TimelineId.MAIN) ? KeyHead.NEVER : inherited(row, lineage(key.agent()));
+        KeyHead head =
+                key.agent().timeline().equals(TimelineId.MAIN) ? KeyHead.NEVER : inherited(row, lineage(key.agent()));
+        return head.equals(KeyHead.NEVER) && mayHaveDroppedNames() ? DroppedNames.headOf(key, rows) : head;
+    }
+
+    private boolean mayHaveDroppedNames() {
+        if (hasHorizon == null) {
+            hasHorizon = HorizonCodec.wasEverSet(rows);
+        }
+        return hasHorizon;
     }
 
     private KeyHead inherited(byte[] row, Lineage lineage) {

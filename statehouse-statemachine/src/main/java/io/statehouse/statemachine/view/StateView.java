@@ -5,6 +5,8 @@ import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.CompactedException;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.TimelineId;
+import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.codec.DroppedNames;
 import io.statehouse.statemachine.codec.EntryCodec;
 import io.statehouse.statemachine.codec.ErasureCodec;
 import io.statehouse.statemachine.codec.KeyCodec;
@@ -103,9 +105,19 @@ public final class StateView {
     public @Nullable StoredEntry find(Key key) {
         try (LineageVersions versions = versions(key.agent())) {
             StoredEntry newest = versions.newest(KeyCodec.ofKey(key));
+            StoredEntry entry = newest == null ? dropped(key) : shown(newest);
             requireKept(key.agent());
-            return newest == null ? null : shown(newest);
+            return entry;
         }
+    }
+
+    /** Returns the tombstone of a key whose name the horizon has dropped. It has no transaction id. */
+    private @Nullable StoredEntry dropped(Key key) {
+        KeyHead head = DroppedNames.headOf(key, store);
+        return head.equals(KeyHead.NEVER)
+                ? null
+                : new StoredEntry(
+                        null, head.version(), head.commitTs(), DroppedNames.wallMillis(key, store), new TxnId(""));
     }
 
     /**
@@ -136,11 +148,14 @@ public final class StateView {
         }
     }
 
-    /** Versions are consecutive from 1, so any version below the newest must have existed. */
+    /** Versions are consecutive from 1, so any version below the newest, or of a dropped key, must have existed. */
     private boolean isBelowNewest(Key key, long version) {
         try (LineageVersions versions = versions(key.agent())) {
             KeyHead newest = versions.newestHead(KeyCodec.ofKey(key));
-            return version >= 1 && newest != null && newest.version() > version;
+            return version >= 1
+                    && (newest == null
+                            ? DroppedNames.headOf(key, store).version() >= version
+                            : newest.version() > version);
         }
     }
 
@@ -224,7 +239,7 @@ public final class StateView {
         }
     }
 
-    /** Lists the namespace's agents that have ever been written to, in byte order. */
+    /** Lists the namespace's agents that have a commit that is not hollow, in byte order. */
     public ListPage<String> agents(TimelineId timeline, String namespace, PageRequest request) {
         Lineage lineage = Timelines.lineage(store, timeline, namespace);
         byte[] parent = KeyCodec.ofNamespace(timeline, namespace);

@@ -64,7 +64,7 @@ public final class ModelComparison {
         }
     }
 
-    private void compareView(StateView view) {
+    void compareView(StateView view) {
         CommitTs at = view.at();
         assertThat(view.wallMillis())
                 .isEqualTo(
@@ -228,6 +228,11 @@ public final class ModelComparison {
                 return;
             }
             StoredEntry entry = Objects.requireNonNull(view.find(key));
+            if (entry.txnId().value().isEmpty()) {
+                // The horizon dropped the key, and may have hollowed its last commits.
+                assertThat(event).isInstanceOf(KeyEvent.EntryErased.class);
+                return;
+            }
             assertThat(entry.version()).isEqualTo(event.version());
             assertThat(entry.value())
                     .isEqualTo(
@@ -350,11 +355,20 @@ public final class ModelComparison {
         List<String> names = new ArrayList<>();
         model.histories.forEach((key, history) -> {
             String name = key.agent().timeline().equals(timeline) ? nameOf.apply(key) : null;
-            if (name != null && !names.contains(name) && model.find(key, at) != null) {
+            if (name != null && !names.contains(name) && model.find(key, at) != null && isListed(key.agent(), at)) {
                 names.add(name);
             }
         });
         return names;
+    }
+
+    /** An agent is listed from its first commit that is not hollow. */
+    private boolean isListed(Agent agent, CommitTs at) {
+        return state.horizon().hollowCommits() == 0
+                || model.commits.stream()
+                        .limit(at.value())
+                        .anyMatch(commit -> commit.events().stream()
+                                .anyMatch(event -> event.key().agent().equals(madeOn(agent, commit.commitTs()))));
     }
 
     private static @Nullable StoredEntry version(List<StoredEntry> history, long version, CommitTs at) {

@@ -11,9 +11,11 @@ import io.statehouse.statemachine.command.ResolveTransaction;
 import io.statehouse.statemachine.command.RevokeToken;
 import io.statehouse.statemachine.command.SettingCommand;
 import io.statehouse.statemachine.event.CommittedTransaction;
+import io.statehouse.statemachine.state.CommitRanges;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Which transaction ids have a reply, and what a repetition is answered, as simply as possible. */
@@ -26,6 +28,9 @@ final class NaiveReplies {
     private final List<CommittedTransaction> commits;
     private long logMillis;
     private int level = FeatureLevel.FIRST;
+
+    /** The times of ids that the store refuses because of its horizon. */
+    CommitRanges refusedTimes = CommitRanges.NONE;
 
     NaiveReplies(Limits limits, List<CommittedTransaction> commits) {
         this.limits = limits;
@@ -103,8 +108,18 @@ final class NaiveReplies {
             return isOld ? new Reply.IdExpired(madeAt, oldestMillis()) : null;
         }
         Kept first = Math.abs(madeAt - logMillis) > 10_000 ? committed.get(id) : null;
+        Reply refusal = refusedTimes.ranges().stream()
+                .filter(times -> times.first() <= madeAt && madeAt <= times.last())
+                .map(times -> new Reply.IdExpired(madeAt, times.last() + 1))
+                .findFirst()
+                .orElse(null);
         if (first == null) {
-            return null;
+            return refusal;
+        }
+        CommittedTransaction made =
+                commits.get((int) ((Reply.Committed) first.reply()).commitTs().value() - 1);
+        if (NaiveHorizon.isHollow(made)) {
+            return Objects.requireNonNull(refusal, "a retry of a hollow commit would be applied again");
         }
         boolean isTold = command instanceof CommitTransaction commit
                 ? commit.isDerivableFromEvents()
@@ -115,8 +130,6 @@ final class NaiveReplies {
         if (command instanceof SettingCommand) {
             return new Reply.IdReused();
         }
-        CommittedTransaction made =
-                commits.get((int) ((Reply.Committed) first.reply()).commitTs().value() - 1);
         List<Long> versions = NaiveMaking.recalled(command, made.events());
         return versions == null
                 ? new Reply.IdReused()

@@ -25,6 +25,7 @@ import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.command.ResolveTransaction;
 import io.statehouse.statemachine.command.RetainDue;
 import io.statehouse.statemachine.command.RevokeToken;
+import io.statehouse.statemachine.command.SetHorizon;
 import io.statehouse.statemachine.command.SetQuota;
 import io.statehouse.statemachine.command.SetRetention;
 import io.statehouse.statemachine.command.SettingCommand;
@@ -78,6 +79,7 @@ public final class NaiveState {
     private final Map<TimelineId, Integer> deadlineScans = new HashMap<>();
 
     private boolean inheritsExpiry;
+    private final NaiveHorizon horizon = new NaiveHorizon(this);
 
     NaiveState(Limits limits) {
         this(limits, (timeline, namespace) -> CommitTs.ZERO);
@@ -98,11 +100,21 @@ public final class NaiveState {
         return batch.commands().stream().map(this::execute).toList();
     }
 
+    /** Follows the horizon of a store that has applied the same batch, in which a tick must be the last command. */
+    public void followHorizon(StateMachine state) {
+        horizon.follow(state);
+        replies.refusedTimes = state.horizon().idTimes();
+    }
+
+    public boolean isHollow(CommitTs at) {
+        return NaiveHorizon.isHollow(commits.get((int) at.value() - 1));
+    }
+
     @Nullable
     StoredEntry find(Key key, CommitTs at) {
         StoredEntry found = null;
         for (StoredEntry entry : histories.getOrDefault(key, List.of())) {
-            found = entry.commitTs().isAfter(at) ? found : entry;
+            found = entry.commitTs().isAfter(at) ? found : horizon.shown(key, entry);
         }
         if (found == null || found.expiresMillis() == 0 || found.expiresMillis() > wallMillis(at)) {
             return found;
@@ -156,6 +168,7 @@ public final class NaiveState {
             case BulkCommit bulk -> throw new IllegalArgumentException("the model takes the transaction itself");
             case SystemCommand system -> new Reply.Done();
             case SetRetention set -> valid(set, valid -> new Reply.RetentionSet());
+            case SetHorizon set -> valid(set, this::set);
             case SetQuota set -> valid(set, this::set);
             case CreateTimeline create -> valid(create, valid -> change(valid, timelines::create));
             case DeleteTimeline delete -> valid(delete, valid -> change(valid, timelines::delete));
@@ -211,6 +224,14 @@ public final class NaiveState {
         return erasure.erase(erase, logMillis);
     }
 
+    private Reply set(SetHorizon set) {
+        if (replies.level() < set.featureLevel()) {
+            return new Reply.Invalid("horizon", "requires feature level " + set.featureLevel());
+        }
+        horizon.ageMillis = set.ageMillis();
+        return new Reply.RetentionSet();
+    }
+
     private Reply set(SetQuota set) {
         quotas.set(set, timelines.living());
         return new Reply.RetentionSet();
@@ -230,8 +251,9 @@ public final class NaiveState {
                     return conflict;
                 }
             } else if (!holds(condition, history)) {
-                CommitTs at =
-                        history.isEmpty() ? CommitTs.ZERO : history.getLast().commitTs();
+                CommitTs at = history.isEmpty()
+                        ? CommitTs.ZERO
+                        : horizon.shown(condition.key(), history.getLast()).commitTs();
                 return new Reply.Conflict(condition.key(), index, history.size(), at);
             }
         }
@@ -250,7 +272,8 @@ public final class NaiveState {
                 }
             }
         }
-        return null;
+        CommitTs deletion = horizon.lastDeletion(condition.agent());
+        return deletion.isAfter(condition.commitTs()) ? new Reply.Conflict(condition.key(), index, 0, deletion) : null;
     }
 
     private boolean holds(CommitCondition condition, List<StoredEntry> history) {
@@ -262,7 +285,10 @@ public final class NaiveState {
             case CommitCondition.Exists exists -> hasValue;
             case CommitCondition.Absent absent -> !hasValue;
             case CommitCondition.UnchangedSince since ->
-                history.isEmpty() || !history.getLast().commitTs().isAfter(since.commitTs());
+                history.isEmpty()
+                        || !horizon.shown(since.key(), history.getLast())
+                                .commitTs()
+                                .isAfter(since.commitTs());
             case CommitCondition.SumAtMost bound ->
                 NaiveMaking.isWithin(bound, hasValue ? history.getLast().value() : null, limits);
             case CommitCondition.AgentUnchangedSince since -> throw new IllegalArgumentException("not about one key");
@@ -332,6 +358,15 @@ public final class NaiveState {
         return lifetime instanceof Lifetime.Lasting lasting ? logMillis + lasting.millis() : 0;
     }
 
+    /** A prefix delete lists these keys first, and then those that its own transaction has put. */
+    private List<Key> indexedKeys() {
+        return histories.entrySet().stream()
+                .filter(one -> replies.level() < FeatureLevel.LIVE_PREFIX_DELETES
+                        || !one.getValue().getLast().isTombstone())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
     private Reply apply(CommitTransaction commit) {
         NaiveMaking making = new NaiveMaking(key -> histories.getOrDefault(key, List.of()), logMillis, limits);
         List<Long> versions = new ArrayList<>();
@@ -345,7 +380,7 @@ public final class NaiveState {
                 case KeyOperation.PutIfAbsent put -> making.put(put.key(), put.value(), expires(put.lifetime()));
                 case KeyOperation.Touch touch ->
                     making.put(touch.key(), making.valueOf(touch.key()), expires(touch.lifetime()));
-                case KeyOperation.DeletePrefix all -> making.delete(all, histories.keySet());
+                case KeyOperation.DeletePrefix all -> making.delete(all, indexedKeys());
                 case KeyOperation.Put put -> making.put(put.key(), put.value(), expires(put.lifetime()));
                 case KeyOperation.Delete delete -> making.put(delete.key(), null, 0);
                 case KeyOperation.Append append -> making.append(append, expires(append.lifetime()));

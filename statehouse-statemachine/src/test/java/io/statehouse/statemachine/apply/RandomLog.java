@@ -33,6 +33,7 @@ import io.statehouse.statemachine.command.RecordedRead;
 import io.statehouse.statemachine.command.ResolveTransaction;
 import io.statehouse.statemachine.command.RetainDue;
 import io.statehouse.statemachine.command.RevokeToken;
+import io.statehouse.statemachine.command.SetHorizon;
 import io.statehouse.statemachine.command.SetQuota;
 import io.statehouse.statemachine.command.SetRetention;
 import io.statehouse.statemachine.command.Stamp;
@@ -88,6 +89,7 @@ public final class RandomLog {
 
     private @Nullable Command waiting;
     private boolean hasErasures;
+    private boolean hasHorizon;
 
     public RandomLog(Random random) {
         this(random, HOSTILE.getFirst());
@@ -107,6 +109,26 @@ public final class RandomLog {
         return this;
     }
 
+    /** Adds the horizon, with few keys and long pauses so that it finds work. A tick then ends its batch. */
+    public RandomLog withHorizon() {
+        hasHorizon = true;
+        return this;
+    }
+
+    private LoggedBatch horizonBatch() {
+        long age = 2 * LIMITS.txnIdRetention().toMillis();
+        clockMillis += random.nextInt((int) age);
+        return new LoggedBatch(
+                stamp(),
+                7,
+                batchId++,
+                List.of(
+                        new RaiseFeatureLevel(FeatureLevel.LATEST),
+                        new SetHorizon(freshId(), random.nextInt(8) == 0 ? random.nextInt(2) : age),
+                        new SetRetention(freshId(), hostile(2), new RetentionLimits(1, 0, 0)),
+                        new RetainDue()));
+    }
+
     public List<LoggedBatch> batches(int count, int commandsMax) {
         List<LoggedBatch> batches = new ArrayList<>();
         for (int index = 0; index < count; index++) {
@@ -116,6 +138,9 @@ public final class RandomLog {
     }
 
     public LoggedBatch batch(int commands) {
+        if (hasHorizon && random.nextInt(4) == 0) {
+            return horizonBatch();
+        }
         // A new leader's clock may be behind.
         clockMillis += random.nextInt(BATCH_MILLIS_MAX) - BATCH_MILLIS_MAX / 8;
         List<Command> batch = new ArrayList<>();
@@ -127,7 +152,7 @@ public final class RandomLog {
                 break;
             }
             batch.add(next);
-            if (isAlone(next)) {
+            if (isAlone(next) || (hasHorizon && next instanceof RetainDue)) {
                 break;
             }
         }
@@ -237,7 +262,8 @@ public final class RandomLog {
         return new SetQuota(
                 random.nextInt(5) == 0 && !made.isEmpty() ? anyMade().txnId() : freshId(),
                 random.nextInt(20) == 0 ? "" : hostile(4),
-                new Quota(rule(800), rule(4), rule(9)));
+                // The model counts agents by their keys, which it never drops.
+                new Quota(rule(800), hasHorizon ? 0 : rule(4), rule(9)));
     }
 
     private long rule(int max) {
@@ -393,7 +419,7 @@ public final class RandomLog {
     }
 
     private String hostile(int among) {
-        return HOSTILE.get(random.nextInt(among));
+        return HOSTILE.get(random.nextInt(hasHorizon ? Math.min(among, 2 + among / 10) : among));
     }
 
     private <T> List<T> list(int max, Supplier<T> item) {

@@ -119,7 +119,7 @@ public final class ScopeMethods {
                 return document;
             }
         }
-        if (versions.get(versions.size() - 1).version() > 1) {
+        if (!versions.isEmpty() && versions.getLast().version() > 1) {
             throw Refusals.limitExceeded("versionsReadMax", VERSIONS_READ_MAX, newest.version());
         }
         return Document.NONE;

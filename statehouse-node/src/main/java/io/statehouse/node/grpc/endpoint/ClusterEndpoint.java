@@ -3,6 +3,7 @@ package io.statehouse.node.grpc.endpoint;
 import io.grpc.stub.StreamObserver;
 import io.statehouse.node.admin.ArchiveService;
 import io.statehouse.node.admin.ClusterService;
+import io.statehouse.node.admin.NamespaceService;
 import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.grpc.call.Calls;
 import io.statehouse.node.grpc.forward.LeaderCalls;
@@ -18,11 +19,15 @@ import io.statehouse.proto.v1.GetArchiveStatusRequest;
 import io.statehouse.proto.v1.GetArchiveStatusResponse;
 import io.statehouse.proto.v1.GetClusterStatusRequest;
 import io.statehouse.proto.v1.GetClusterStatusResponse;
+import io.statehouse.proto.v1.GetHorizonRequest;
+import io.statehouse.proto.v1.GetHorizonResponse;
 import io.statehouse.proto.v1.MemberRole;
 import io.statehouse.proto.v1.NodeCertificate;
 import io.statehouse.proto.v1.NodeSetting;
 import io.statehouse.proto.v1.ResetLogTimeRequest;
 import io.statehouse.proto.v1.ResetLogTimeResponse;
+import io.statehouse.proto.v1.SetHorizonRequest;
+import io.statehouse.proto.v1.SetHorizonResponse;
 import io.statehouse.proto.v1.SyncArchiveRequest;
 import io.statehouse.proto.v1.SyncArchiveResponse;
 import io.statehouse.proto.v1.TakeArchiveBaseRequest;
@@ -33,10 +38,18 @@ import io.statehouse.proto.v1.TransferLeadershipRequest;
 import io.statehouse.proto.v1.TransferLeadershipResponse;
 import io.statehouse.raft.ClusterView;
 import io.statehouse.raft.Member;
+import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.command.SetHorizon;
 import java.util.TreeMap;
 
 /** Handles the cluster administration RPCs. */
-record ClusterEndpoint(Calls calls, LeaderCalls leader, ClusterService cluster, ArchiveService archive, String version)
+record ClusterEndpoint(
+        Calls calls,
+        LeaderCalls leader,
+        ClusterService cluster,
+        ArchiveService archive,
+        NamespaceService namespaces,
+        String version)
         implements ClusterServiceGrpc.AsyncService {
     @Override
     public void getClusterStatus(GetClusterStatusRequest request, StreamObserver<GetClusterStatusResponse> observer) {
@@ -82,6 +95,30 @@ record ClusterEndpoint(Calls calls, LeaderCalls leader, ClusterService cluster, 
                                 .thenApply(ahead -> ResetLogTimeResponse.newBuilder()
                                         .setAheadMs(ahead.toMillis())
                                         .build())));
+    }
+
+    @Override
+    public void getHorizon(GetHorizonRequest request, StreamObserver<GetHorizonResponse> observer) {
+        calls.respond(
+                observer,
+                () -> namespaces
+                        .horizon(Calls.caller())
+                        .thenApply(found -> GetHorizonResponse.newBuilder()
+                                .setAgeMs(found.horizon().ageMillis())
+                                .setHollowCommits(found.horizon().hollowCommits())
+                                .setDroppedNames(found.horizon().droppedNames())
+                                .setCaughtUp(!found.isDue())
+                                .build()));
+    }
+
+    @Override
+    public void setHorizon(SetHorizonRequest request, StreamObserver<SetHorizonResponse> observer) {
+        var set = new SetHorizon(new TxnId(request.getTxnId()), request.getAgeMs());
+        leader.respond(
+                observer,
+                ClusterServiceGrpc.getSetHorizonMethod(),
+                request,
+                () -> namespaces.set(Calls.caller(), set).thenApply(done -> SetHorizonResponse.getDefaultInstance()));
     }
 
     @Override

@@ -250,6 +250,7 @@ public final class HistoryMapper {
                     .setFirstBadTs(firstBad == null ? 0 : firstBad.value())
                     .setReason(verdict.reason())
                     .setRewritten(verdict.rewritten())
+                    .setHollow(verdict.hollow())
                     .setChainHash(ByteString.copyFrom(verdict.chainHash()))
                     .setDigest(ByteString.copyFrom(verdict.digest())));
         }

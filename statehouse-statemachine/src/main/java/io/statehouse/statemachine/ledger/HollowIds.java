@@ -1,0 +1,36 @@
+package io.statehouse.statemachine.ledger;
+
+import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.codec.HorizonCodec;
+import io.statehouse.statemachine.command.Reply;
+import io.statehouse.statemachine.state.CommitRanges;
+import io.statehouse.statemachine.state.Horizon;
+import io.statehouse.statemachine.storage.Rows;
+import org.jspecify.annotations.Nullable;
+
+/** Refuses the ids that may belong to hollow commits, which {@link CommitRecall} can no longer find. */
+public final class HollowIds {
+    private HollowIds() {}
+
+    /** Returns the refusal for an id that no stored commit has, or null if no hollow commit can have had it. */
+    public static @Nullable Reply refusal(TxnId id, Rows rows) {
+        long madeAt = TimedId.madeAtMillis(id);
+        for (CommitRanges.Range times : HorizonCodec.read(rows).idTimes().ranges()) {
+            if (times.first() <= madeAt && madeAt <= times.last()) {
+                return new Reply.IdExpired(madeAt, times.last() + 1);
+            }
+        }
+        return null;
+    }
+
+    /** Returns whether an id is old enough that refusing all ids of its time cannot affect a client with a correct clock. */
+    public static boolean mayForget(TxnId id, Horizon horizon, long logWallMillis) {
+        return TimedId.madeAtMillis(id) <= logWallMillis - horizon.ageMillis() / 2;
+    }
+
+    /** Records the id of a commit that is being hollowed. Retries are never recalled for an id without a time. */
+    public static Horizon add(TxnId id, Horizon horizon) {
+        long madeAt = TimedId.madeAtMillis(id);
+        return madeAt == TimedId.UNKNOWN ? horizon : horizon.plusIdTime(madeAt);
+    }
+}
