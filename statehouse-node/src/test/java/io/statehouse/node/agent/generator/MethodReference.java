@@ -39,7 +39,7 @@ public final class MethodReference {
                                 type(method.result(), false))));
         out.append("\n## Types\n\n");
         named.forEach((name, members) -> out.append("- **%s**: %s\n".formatted(name, members)));
-        out.append("\n## Older methods\n\n");
+        out.append("\n## Compatibility API\n\n");
         for (boolean isWrite : List.of(false, true)) {
             out.append(untyped.entrySet().stream()
                     .filter(method -> method.getValue().isWrite() == isWrite)
