@@ -99,7 +99,7 @@ SHARDS = (
     Shard("api", ("cluster-tests/*/cluster/{cases/*,conformance/*,InProcess*,Mcp*,Session*}",)),
     Shard("python-failover", ("clients/python/*/test_failover.py",)),
     Shard("python-client", ("clients/python/*",)),
-    Shard("langgraph", ("integrations/langgraph/*",), tools=("git", "postgresql")),
+    Shard("langgraph", ("integrations/langgraph/*",), tools=("chromium", "git", "postgresql")),
     Shard("python-adapters", ("integrations/*.py",)),
     Shard("typescript", ("{clients,integrations}/*.test.{ts,js}",), tools=("chromium",)),
     Shard("chaos-1", ("chaos/F{0,1}*",)),

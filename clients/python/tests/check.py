@@ -20,6 +20,7 @@ PACKAGES = [CLIENT, *sorted(made.parent.relative_to(ROOT) for made in ROOT.glob(
 TESTING = Path("integrations/testing")
 SOAK = Path("cluster-tests/soak")
 BANK = Path("cluster-tests/bank")
+DESK = Path("examples/support-desk")
 SHARDS = Path("cluster-tests/shards")
 SCRIPTS = ["scripts/set-version", "compatibility/record", "packaging", str(SOAK), str(SHARDS)]
 BROWSER_SCRIPTS = "cluster-tests/src/test/python"
@@ -101,7 +102,7 @@ class Checks:
         print(f"{written}{'passed' if passed else 'FAILED'}  {what} ({time.monotonic() - began:.0f} s)", flush=True)
 
     def static(self, packages: list[Path]) -> None:
-        sources = [str(folder) for folder in (*packages, TESTING)]
+        sources = [str(folder) for folder in (*packages, TESTING, DESK)]
         self.run("format; ruff format mends it", "ruff", "format", "--check", "--quiet", *sources)
         self.run("lint", "ruff", "check", "--quiet", *sources)
         path = os.pathsep.join(["src", "tools"])
@@ -125,6 +126,7 @@ class Checks:
         mypy = (*FRAMEWORK_MYPY, "--scripts-are-modules")
         self.run("types of the scripts", *mypy, "--exclude=python_adapters|hatch_build", *SCRIPTS)
         if fits(Path("integrations/langgraph")):
+            self.run("types of the support desk", *FRAMEWORK_MYPY, "desk", "tests/check_prompt.py", folder=DESK)
             self.run("types of the bank test", *FRAMEWORK_MYPY, str(BANK))
             self.run("checkers of the bank test", "pytest", "-q", "-pno:langsmith_plugin", "-pno:asyncio", str(BANK))
         # It asks Git for the files, and a source archive has no repository.

@@ -1,0 +1,1 @@
+"""A support desk whose agent can refund orders."""
