@@ -6,6 +6,7 @@ STATEHOUSE_TEST_PACKAGES names a directory of packages that are already built. O
 import json
 import os
 import re
+import shlex
 import shutil
 import subprocess
 import sys
@@ -13,7 +14,9 @@ import venv
 from pathlib import Path
 from urllib.parse import urlsplit
 
+import pins
 import pytest
+import support_desk
 from nodes import ROOT, distribution, free_port
 from test_local import announced, processes, until
 
@@ -47,9 +50,9 @@ def environment(project, programs, cache=os.devnull):
     return {"PATH": f"{programs}:{project / 'tools'}", "HOME": str(project), "XDG_CACHE_HOME": str(cache)}
 
 
-def readme_example(language):
+def readme_example(language, containing="local("):
     blocks = re.findall(rf"^```{language}\n(.*?)^```$", (ROOT / "README.md").read_text(), re.MULTILINE | re.DOTALL)
-    return next(block for block in blocks if "local(" in block)
+    return next(block for block in blocks if containing in block)
 
 
 def check_example(project, variables, command, agent, key):
@@ -93,8 +96,37 @@ def test_python_packages(installer, packages, project):
         [*install, "--no-index", "--find-links", packages, "statehouse-client[local]"], check=True, env=outside
     )
 
-    (project / "example.py").write_text(readme_example("python") + "input()\n")
+    (project / "example.py").write_text(readme_example("python", "db.explain(") + "input()\n")
     check_example(project, environment(project, programs), ["python", "-u", "example.py"], "buyer", "order")
+
+
+@pytest.mark.skipif(sys.version_info < (3, 11), reason="the LangGraph adapter needs Python 3.11")
+def test_readme_program_and_support_desk(packages, project):
+    programs = project / ".venv/bin"
+    venv.create(programs.parent)
+    install = [Path(sys.prefix, "bin/uv"), "pip", "install", "--quiet", "--python", programs / "python"]
+    if sys.version_info[:2] in pins.PYTHONS:
+        install.append(f"--constraints={pins.FILE.relative_to(ROOT)}")
+    outside = {**os.environ, "PYTHONPATH": "", "UV_SYSTEM_CERTS": "1"}
+    wanted = shlex.split(readme_example("sh", "pip install").removeprefix("pip install"))
+    for folder, name in (("./clients/python", "client"), ("./packaging/python", "server")):
+        [wanted[wanted.index(folder)]] = packages.resolve().glob(f"statehouse_{name}-*.whl")
+    subprocess.run([*install, *wanted], cwd=ROOT, env=outside, check=True)
+
+    variables = environment(project, programs)
+    assert shutil.which("java", path=variables["PATH"]) is None
+    (project / "example.py").write_text(readme_example("python"))
+    ran = subprocess.run(
+        ["python", "example.py"], cwd=project, env=variables, input="\n", capture_output=True, text=True, timeout=600
+    )
+    assert (ran.returncode, ran.stderr) == (0, "")
+    assert ran.stdout.startswith("The bank pays for A-100\nticket-1 Refunded.\nticket-2 Refunded.\nhttp://127.0.0.1:")
+
+    subprocess.run([*install, "-r", "examples/support-desk/requirements.txt"], cwd=ROOT, env=outside, check=True)
+    copy = support_desk.copy_to(project / "my-desk")
+    with support_desk.serving(["python", "-m", "uvicorn", "desk.app:app"], copy, variables) as desk:
+        assert desk.say("first", "Please refund A-100") == "We have refunded $35 for order A-100."
+    subprocess.run(["python", "-m", "pytest", "-q"], cwd=copy, env=variables, check=True, timeout=600)
 
 
 @pytest.fixture(scope="module")

@@ -11,6 +11,8 @@ from langchain.tools import tool
 from refund_agent import Scripted
 from refunds import Shop
 
+import statehouse
+
 ROOT = Path(__file__).resolve().parents[3]
 EXAMPLE = re.compile(r"^```python\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 
@@ -41,7 +43,7 @@ def test_the_support_agent_needs_eight_lines():
     assert sum(bool(re.search(r"(?i)house|guard|\bdb\b", line)) for line in code.splitlines()) <= 8
 
 
-def test_the_guide_and_the_readme(address, namespace, tmp_path, monkeypatch, capsys):
+def test_the_guide(address, namespace, tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     shop = Shop(address, namespace, tmp_path)
     with shop.db as db:
@@ -50,5 +52,13 @@ def test_the_guide_and_the_readme(address, namespace, tmp_path, monkeypatch, cap
         code = "".join(EXAMPLE.findall((ROOT / "docs" / "runs.md").read_text()))
         exec(code.replace("StatehouseSaver(db)", f"StatehouseSaver(db, namespace='{namespace}-threads')"), names)
     assert (shop.payments, shop.model_calls, capsys.readouterr().out) == (["A 60"], 3, "A ['ticket-7']\n")
-    exec(EXAMPLE.findall((ROOT / "README.md").read_text())[0], names)
-    assert list(names["house"].guards) == ["refund"]
+
+
+def test_the_readme_pays_once_however_often_it_runs(address, namespace, monkeypatch, capsys):
+    program = EXAMPLE.findall((ROOT / "README.md").read_text())[0]
+    with statehouse.Client(address, namespace=namespace) as db:
+        db.dashboard_url = "URL"
+        monkeypatch.setattr(statehouse, "local", lambda directory: db)
+        for _ in range(2):
+            exec(program, {"input": str, "__name__": __name__})
+    assert capsys.readouterr().out == "The bank pays for A-100\n" + "ticket-1 Refunded.\nticket-2 Refunded.\n" * 2

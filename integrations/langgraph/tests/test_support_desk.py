@@ -1,0 +1,95 @@
+"""The support desk stays small, and the tutorial shows its real code and behavior."""
+
+import ast
+import json
+import re
+import subprocess
+import sys
+from textwrap import indent
+
+import httpx
+import pytest
+from nodes import ROOT
+from support_desk import DESK, TIMEOUT, copy_to, environment, serving, until
+
+TUTORIAL = (ROOT / "docs" / "tutorial.md").read_text()
+UVICORN = [sys.executable, "-m", "uvicorn", "desk.app:app"]
+
+
+def blocks(language, page=TUTORIAL):
+    return re.findall(rf"^```{language}\n(.*?)^```$", page, re.MULTILINE | re.DOTALL)
+
+
+def mentions(code):
+    """Returns the lines, imports aside, that name Statehouse, its client, its recorder or anything imported from it."""
+    imports = [node for node in ast.walk(ast.parse(code)) if isinstance(node, ast.Import | ast.ImportFrom)]
+    names = [one.asname or one.name for node in imports if "statehouse" in ast.unparse(node) for one in node.names]
+    pattern = "|".join(["(?i:house)", r"(?<!\.)\bdb\b", *names])
+    skipped = {number for node in imports for number in range(node.lineno, node.end_lineno + 1)}
+    return [line for at, line in enumerate(code.splitlines(), 1) if at not in skipped and re.search(pattern, line)]
+
+
+def run(folder, *command):
+    return subprocess.run(command, cwd=folder, env=environment(), capture_output=True, text=True, timeout=600)
+
+
+def test_at_most_twelve_lines_mention_statehouse():
+    lines = [line for file in (DESK / "desk").rglob("*.py") for line in mentions(file.read_text())]
+    assert 0 < len(lines) <= 12, "\n".join(lines)
+
+
+def test_tutorial_quotes_the_example_and_the_install_command():
+    assert blocks("python")
+    for block in blocks("python"):
+        file, _, code = block.removeprefix("# ").partition("\n")
+        assert any(f"\n{indent(code, margin)}" in (DESK / file).read_text() for margin in ("", "    ")), block
+    assert blocks("sh", (ROOT / "README.md").read_text())[0] in blocks("sh")[0]
+
+
+@pytest.mark.long
+def test_own_tests_pass(tmp_path):
+    ran = run(copy_to(tmp_path / "desk"), "pytest", "-q", "-pno:langsmith_plugin", "-pno:asyncio")
+    assert ran.returncode == 0, ran.stdout + ran.stderr
+
+
+@pytest.mark.long
+def test_tutorial_reviews_a_refund_and_checks_a_new_prompt(tmp_path):
+    folder = copy_to(tmp_path / "desk")
+    with serving(UVICORN, folder, environment()) as desk:
+        assert desk.say("first", "Please refund A-100") == "We have refunded $35 for order A-100."
+        review = run(folder, "bash", "-ec", blocks("sh")[-1])
+        assert review.returncode == 0, review.stderr
+        assert "$2.00 (default label:user=*)" in review.stdout
+        assert run(folder, sys.executable, "-m", "tests.check_prompt").returncode == 0
+
+        agent = folder / "desk/agent.py"
+        agent.write_text(agent.read_text().replace(*re.search("replace `([^`]*)` with `([^`]*)`", TUTORIAL).groups()))
+        changed = run(folder, sys.executable, "-m", "tests.check_prompt")
+        assert changed.returncode == 1
+        assert blocks("text")[0] in changed.stdout
+        assert "Bank:" not in changed.stdout
+
+
+@pytest.mark.long
+def test_run_completes_after_the_customer_disconnects(address, namespace, tmp_path):
+    variables = environment(STATEHOUSE_ADDRESS=address, STATEHOUSE_NAMESPACE=namespace, BANK_DELAY="2")
+    with (
+        serving(UVICORN, copy_to(tmp_path / "desk"), variables) as desk,
+        httpx.Client(base_url=desk.url, headers={"X-Customer": "ada"}, timeout=TIMEOUT, trust_env=False) as web,
+    ):
+        ticket = f"/tickets/{namespace}"
+        with web.stream("PUT", f"{ticket}/messages/1", json={"text": "Please refund A-100"}) as response:
+            response.raise_for_status()
+            desk.logged("Bank: ")
+        until(lambda: web.get(ticket).json()[0]["status"] != "running", lambda: "the run did not end")
+        assert web.get(ticket).json()[0]["status"] == "completed"
+
+
+@pytest.mark.long
+def test_base_url_selects_a_real_model(address, namespace, provider, tmp_path):
+    variables = environment(STATEHOUSE_ADDRESS=address, STATEHOUSE_NAMESPACE=namespace, OPENAI_BASE_URL=provider.url)
+    with serving(UVICORN, copy_to(tmp_path / "desk"), variables) as desk:
+        assert desk.say(namespace, "What does it cost?") == "It costs 41."
+    request = json.loads(provider.requests[0])
+    assert request["stream_options"] == {"include_usage": True}
+    assert request["tools"][-1]["function"]["parameters"]["required"] == ["order", "amount"]
