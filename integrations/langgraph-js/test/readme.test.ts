@@ -11,7 +11,8 @@ test("the examples of the README run", async () => {
   const examples = [...readFileSync(join(home, "README.md"), "utf8").matchAll(/^```ts\n(.*?)^```$/gms)].map(([, code]) => code);
   const program = examples
     .join("\n")
-    .replaceAll('"localhost:3030"', JSON.stringify(addresses))
+    .replace('{ local } from "statehouse-client/local"', '{ Statehouse } from "statehouse-client"')
+    .replace('await local("./state")', `new Statehouse(${JSON.stringify({ addresses })})`)
     .replace('"t1"', `"${Date.now()}"`);
   mkdirSync(join(home, "build"), { recursive: true });
   const file = join(home, "build/readme.ts");

@@ -14,7 +14,10 @@ test("the example of the README runs", () => {
   const [, program = ""] = /^```ts\n(.*?)^```$/ms.exec(readFileSync(`${home}README.md`, "utf8")) ?? [];
   const file = `${home}build/readme.mjs`;
   after(() => rmSync(file));
-  writeFileSync(file, program.replace("localhost:3030", addresses).replace("user-7", `${namespace}`));
+  const shared = program
+    .replace('{ local } from "statehouse-client/local"', '{ Statehouse } from "statehouse-client"')
+    .replace('await local("./state")', `new Statehouse(${JSON.stringify({ addresses })})`);
+  writeFileSync(file, shared.replace("user-7", `${namespace}`));
   const printed = execFileSync(process.execPath, [file], { encoding: "utf8" });
   assert.equal(printed, "Seat 12, by the window.\n2 items\n");
 });
