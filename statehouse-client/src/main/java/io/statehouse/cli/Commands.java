@@ -13,6 +13,7 @@ import io.statehouse.cli.bench.BenchCommand;
 import io.statehouse.cli.cluster.ArchiveCommand;
 import io.statehouse.cli.cluster.BackupCommand;
 import io.statehouse.cli.cluster.ClusterCommand;
+import io.statehouse.cli.cluster.DiskCommand;
 import io.statehouse.cli.cluster.HealthCommand;
 import io.statehouse.cli.cluster.LoginCommand;
 import io.statehouse.cli.cluster.LogoutCommand;
@@ -86,6 +87,7 @@ public final class Commands {
         ALL.put("erase", EraseCommand::new);
         ALL.put("erasure", ErasureCommand::new);
         ALL.put("quota", QuotaCommand::new);
+        ALL.put("disk", DiskCommand::new);
         ALL.put("timeline", TimelineCommand::new);
         ALL.put("dump", DumpCommand::new);
         ALL.put("export", ExportCommand::new);

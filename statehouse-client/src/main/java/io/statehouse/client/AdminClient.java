@@ -8,6 +8,8 @@ import io.statehouse.proto.v1.ExamineNodeResponse;
 import io.statehouse.proto.v1.GetArchiveStatusRequest;
 import io.statehouse.proto.v1.GetCallerRequest;
 import io.statehouse.proto.v1.GetClusterStatusRequest;
+import io.statehouse.proto.v1.GetDiskUsageRequest;
+import io.statehouse.proto.v1.GetDiskUsageResponse;
 import io.statehouse.proto.v1.GetHorizonRequest;
 import io.statehouse.proto.v1.HistoryServiceGrpc;
 import io.statehouse.proto.v1.RemoveMember;
@@ -25,6 +27,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -264,6 +268,27 @@ public final class AdminClient {
                 caller.await(caller.call(method, ExamineNodeRequest.getDefaultInstance(), node(endpoint)));
         Duration took = Duration.ofNanos(System.nanoTime() - began);
         return ResponseMapper.examination(response, before + took.toMillis() / 2, took);
+    }
+
+    /**
+     * {@return a node's estimated disk use by namespace and kind} It takes one request per 100 namespaces.
+     *
+     * @param endpoint the node's API address, as {@code host:port}, or null for any node
+     * @param namespace the only namespace to estimate, or null for all that the caller may read
+     */
+    public DiskUsage diskUsage(@Nullable String endpoint, @Nullable String namespace) {
+        var method = ClusterServiceGrpc.getGetDiskUsageMethod();
+        var request = GetDiskUsageRequest.newBuilder().setOnlyNamespace(namespace == null ? "" : namespace);
+        List<DiskUsage.Share> shares = new ArrayList<>();
+        GetDiskUsageResponse page;
+        do {
+            page = caller.await(caller.call(method, request.build(), endpoint == null ? null : node(endpoint)));
+            page.getSharesList()
+                    .forEach(share -> shares.add(
+                            new DiskUsage.Share(share.getNamespace(), share.getKind(), share.getEstimatedBytes())));
+            request.setAfter(page.getNextAfter());
+        } while (!page.getNextAfter().isEmpty());
+        return new DiskUsage(page.getNodeId(), shares, page.hasOutlook() ? DiskOutlook.of(page.getOutlook()) : null);
     }
 
     /**

@@ -334,7 +334,8 @@ final class ResponseMapper {
                 answer.getDiskCompactionRoomBytes(),
                 answer.getUncleanErasure(),
                 Duration.ofMillis(answer.getUncleanErasureAgeMs()),
-                answer.hasArchive() ? ArchiveStatus.of(answer.getArchive()) : null);
+                answer.hasArchive() ? ArchiveStatus.of(answer.getArchive()) : null,
+                answer.hasDiskOutlook() ? DiskOutlook.of(answer.getDiskOutlook()) : null);
     }
 
     static VerifyResult verifyResult(long verifiedTs, VerifyVerdict verdict) {

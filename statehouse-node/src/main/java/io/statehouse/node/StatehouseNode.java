@@ -3,6 +3,8 @@ package io.statehouse.node;
 import io.statehouse.node.admin.ArchiveService;
 import io.statehouse.node.admin.BackupService;
 import io.statehouse.node.admin.ClusterService;
+import io.statehouse.node.admin.DiskTrend;
+import io.statehouse.node.admin.DiskUsageService;
 import io.statehouse.node.admin.DiskWatch;
 import io.statehouse.node.admin.NamespaceService;
 import io.statehouse.node.admin.TokenService;
@@ -106,6 +108,7 @@ public final class StatehouseNode implements AutoCloseable {
     private final @Nullable OidcProvider provider;
     private final AccessPolicy policy;
     private final DiskWatch disk;
+    private final DiskTrend trend;
     private final LeaderForwarding peers;
     private final TransactionService transactions;
     private final Reducers reducers;
@@ -136,6 +139,7 @@ public final class StatehouseNode implements AutoCloseable {
         NodeLimiters shares = NodeLimiters.of(config.limits());
         health = new NodeHealth(log, gauge, shares.calls());
         disk = new DiskWatch(gauge, log, diskOf(config), Halt.ofProcess(), System::nanoTime);
+        trend = new DiskTrend(diskOf(config), Clock.systemUTC(), this::storeBytes);
         observe(build, gauge);
         provider = provider(config.security().oidc());
         policy = policy(config, log, provider);
@@ -170,6 +174,11 @@ public final class StatehouseNode implements AutoCloseable {
         return config.isInMemory() ? null : config.dataDirectory();
     }
 
+    /** Returns 0 while the node is not ready, when its store may be missing or far behind. */
+    private long storeBytes() {
+        return health.notReady() == null ? log.statistics().store().fileBytes() : 0;
+    }
+
     private Services services(StateService state, StateService.Node core, AgentEngine engine) {
         return new Services(
                 state,
@@ -177,6 +186,7 @@ public final class StatehouseNode implements AutoCloseable {
                 new HistoryService(state, core),
                 past(state, core, config.limits()),
                 new ClusterService(core, config, health, Clock.systemUTC()),
+                new DiskUsageService(core, trend),
                 new BackupService(state, core),
                 new ArchiveService(core, config.archive(), Clock.systemUTC()),
                 new TokenService(state, core),
@@ -289,7 +299,7 @@ public final class StatehouseNode implements AutoCloseable {
         policy.start();
         health.started();
         grpc.start();
-        disk.start();
+        disk.start(trend);
         var unused = timer.scheduleWithFixedDelay(this::tick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
         LOG.info(
                 "node serves node={} api={} raft={} http={} data={}",

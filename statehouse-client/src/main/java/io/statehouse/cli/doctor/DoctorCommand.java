@@ -1,5 +1,6 @@
 package io.statehouse.cli.doctor;
 
+import io.statehouse.cli.cluster.DiskText;
 import io.statehouse.cli.cluster.MemberEndpoints;
 import io.statehouse.cli.cluster.MemberLines;
 import io.statehouse.cli.command.CliCommand;
@@ -9,6 +10,7 @@ import io.statehouse.cli.output.JsonLine;
 import io.statehouse.cli.output.Plural;
 import io.statehouse.client.AdminClient;
 import io.statehouse.client.ClusterMember;
+import io.statehouse.client.DiskOutlook;
 import io.statehouse.client.MemberRole;
 import io.statehouse.client.StatehouseException;
 import io.statehouse.proto.agent.AgentJson;
@@ -27,7 +29,7 @@ import picocli.CommandLine.Option;
         name = "doctor",
         description = {
             "Diagnoses a cluster, or one node, and suggests fixes. Checks reachability, leadership,"
-                    + " quorum, lag, disk space, clocks, versions, settings that differ, old timelines that"
+                    + " quorum, lag, disk space and the days until it runs out, clocks, versions, settings that differ, old timelines that"
                     + " hold back history retention, stalled runs, and tool calls whose outcome is unknown.",
             "Exit code: 0 healthy, 2 warnings, 3 critical problems."
         },
@@ -210,6 +212,13 @@ public final class DoctorCommand extends CliCommand {
             output.line(finding.severity() + " " + finding.about() + " " + MemberLines.word(finding.check()) + ": "
                     + finding.what());
             output.line("  → " + finding.advice());
+        }
+        for (NodeReport report : reports) {
+            DiskOutlook outlook =
+                    report.examination() == null ? null : report.examination().diskOutlook();
+            if (outlook != null && outlook.growthBytesPerDay() != null && !NodeChecks.fillsSoon(outlook)) {
+                output.remark(report.name() + " disk: " + DiskText.forecast(outlook));
+            }
         }
         if (findings.isEmpty()) {
             output.success("Nothing to do: " + Plural.of(reports.size(), "node") + " examined");

@@ -1,9 +1,11 @@
 package io.statehouse.cli.doctor;
 
+import io.statehouse.cli.cluster.DiskText;
 import io.statehouse.cli.doctor.DoctorFinding.Check;
 import io.statehouse.cli.doctor.DoctorFinding.Severity;
 import io.statehouse.client.ArchiveStatus;
 import io.statehouse.client.ClusterMember;
+import io.statehouse.client.DiskOutlook;
 import io.statehouse.client.MemberRole;
 import io.statehouse.client.NodeExamination;
 import java.time.Duration;
@@ -18,6 +20,9 @@ final class NodeChecks {
 
     /** Free disk space, in percent, below which a warning is reported. */
     static final int DISK_PERCENT_MIN = 10;
+
+    /** Warns early enough to enlarge a disk, or for a new retention policy to take effect. */
+    static final int DISK_DAYS_MIN = 30;
 
     /** Warns early enough to renew a certificate before it expires. */
     static final int CERTIFICATE_DAYS_MIN = 30;
@@ -38,6 +43,7 @@ final class NodeChecks {
         var checks = new NodeChecks(name, node);
         checks.readiness();
         checks.disk();
+        checks.growth();
         checks.applying();
         checks.members();
         checks.certificates();
@@ -84,6 +90,22 @@ final class NodeChecks {
                     fact,
                     "free space before writes are refused, or set a retention policy");
         }
+    }
+
+    private void growth() {
+        DiskOutlook outlook = node.diskOutlook();
+        if (outlook != null && fillsSoon(outlook)) {
+            found(
+                    Severity.WARNING,
+                    Check.DISK,
+                    DiskText.forecast(outlook),
+                    "statehousectl disk shows what takes the space; enlarge the disk, or bound the data with"
+                            + " statehousectl retention set and statehousectl cluster horizon");
+        }
+    }
+
+    static boolean fillsSoon(DiskOutlook outlook) {
+        return outlook.daysLeft() != null && outlook.daysLeft() < DISK_DAYS_MIN;
     }
 
     private void applying() {

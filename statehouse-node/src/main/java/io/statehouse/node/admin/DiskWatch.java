@@ -64,13 +64,16 @@ public final class DiskWatch implements AutoCloseable {
                 Thread.ofPlatform().name("statehouse-disk").daemon().factory());
     }
 
-    public void start() {
-        var unused = thread.scheduleWithFixedDelay(this::checkOnce, 0, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    /** Starts the checks, and samples the trend on the same thread. */
+    public void start(DiskTrend trend) {
+        var unused = thread.scheduleWithFixedDelay(
+                () -> checkOnce(trend), 0, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private void checkOnce() {
+    private void checkOnce(DiskTrend trend) {
         try {
             check();
+            trend.sampleIfDue();
         } catch (RuntimeException e) {
             // An uncaught exception would cancel the periodic task.
             LOG.error("a periodic check of the disk failed", e);

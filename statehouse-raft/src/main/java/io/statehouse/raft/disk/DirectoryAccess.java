@@ -29,6 +29,7 @@ final class DirectoryAccess {
             DiskGuard.ADMITTED,
             DirectoryLock.NAME,
             Ballast.NAME,
+            DiskGuard.STORE_SIZES,
             "raft",
             "removed-groups",
             "state",

@@ -38,6 +38,9 @@ public final class DiskGuard implements AutoCloseable {
     /** The subdirectory with the files of local mode, none of which is data. */
     public static final String LOCAL = "local";
 
+    /** The file of the store's recent sizes. It only serves forecasts, and may be deleted. */
+    public static final String STORE_SIZES = "store-sizes";
+
     private static final Logger LOG = LoggerFactory.getLogger(DiskGuard.class);
     private static final Pattern NODE_ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
     static final String MARKS = "marks";

@@ -26,7 +26,7 @@ public final class DurableFile {
     private DurableFile() {}
 
     /** Replaces the file and returns once the new contents are durable. */
-    static void replace(Path file, byte[] contents) throws IOException {
+    public static void replace(Path file, byte[] contents) throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + TEMPORARY_SUFFIX);
         try (FileChannel channel = FileChannel.open(temporary, REPLACED, OwnerOnly.file(temporary))) {
             ByteBuffer buffer = ByteBuffer.wrap(contents);

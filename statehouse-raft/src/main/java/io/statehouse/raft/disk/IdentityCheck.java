@@ -24,8 +24,12 @@ final class IdentityCheck {
                     + " backup.";
 
     /** Names that do not make a directory count as used. Neither do {@link StrayFiles}. */
-    private static final Set<String> IGNORED_NAMES =
-            Set.of(DirectoryLock.NAME, FILE + DurableFile.TEMPORARY_SUFFIX, Ballast.NAME, DiskGuard.LOCAL);
+    private static final Set<String> IGNORED_NAMES = Set.of(
+            DirectoryLock.NAME,
+            FILE + DurableFile.TEMPORARY_SUFFIX,
+            Ballast.NAME,
+            DiskGuard.LOCAL,
+            DiskGuard.STORE_SIZES);
 
     private final Path directory;
     private final String nodeId;

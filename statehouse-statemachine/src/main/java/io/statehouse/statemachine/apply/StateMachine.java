@@ -38,6 +38,7 @@ import io.statehouse.statemachine.rebuild.Backfill;
 import io.statehouse.statemachine.retention.HorizonStep;
 import io.statehouse.statemachine.retention.KeyExpirations;
 import io.statehouse.statemachine.retention.RenewedDeadlines;
+import io.statehouse.statemachine.space.StoreSpace;
 import io.statehouse.statemachine.state.Applied;
 import io.statehouse.statemachine.state.CommitPoint;
 import io.statehouse.statemachine.state.Horizon;
@@ -371,6 +372,10 @@ public final class StateMachine implements AutoCloseable {
     /** Throws if the store has failed in the background. Writes detect this too, but an idle replica has none. */
     public void requireHealthy() {
         store.requireHealthy();
+    }
+
+    public StoreSpace space() {
+        return new StoreSpace(store, view().at());
     }
 
     public StoreStatistics storeStatistics() {

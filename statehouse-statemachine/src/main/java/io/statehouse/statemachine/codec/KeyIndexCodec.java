@@ -55,6 +55,11 @@ public final class KeyIndexCodec {
         return KeyRange.ofPrefix(PREFIX);
     }
 
+    /** Returns the rows of the agents whose encoding begins with a prefix. */
+    public static KeyRange under(byte[] agentPrefix) {
+        return KeyRange.ofPrefix(KeyCodec.concat(PREFIX, agentPrefix));
+    }
+
     /** Returns the rows of a key; none if no commit ever showed a value of it. */
     public static List<Row> rowsOf(byte[] key, CommitTs first, KeyHead head) {
         byte[] since = KeyCodec.ofNumber(first.value());

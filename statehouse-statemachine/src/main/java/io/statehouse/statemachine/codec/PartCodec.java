@@ -73,6 +73,10 @@ public final class PartCodec {
         return KeyRange.ofPrefix(of(CONTENT));
     }
 
+    public static KeyRange contents(String namespace) {
+        return KeyRange.ofPrefix(KeyCodec.append(of(CONTENT), namespace));
+    }
+
     public static KeyRange allUploads() {
         return KeyRange.ofPrefix(of(UPLOAD));
     }

@@ -10,6 +10,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -18,9 +19,12 @@ import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
+import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.SizeApproximationFlag;
+import org.rocksdb.Slice;
 import org.rocksdb.SstFileReader;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
@@ -235,6 +239,15 @@ public final class RocksStore implements Store {
             return new RocksStatistics(database(), tables).read();
         } catch (RocksDBException e) {
             throw failed("cannot read the statistics of the database", e);
+        }
+    }
+
+    @Override
+    public long fileBytes(Table table, KeyRange range) {
+        try (Slice from = new Slice(range.from());
+                Slice to = new Slice(Objects.requireNonNull(range.to()))) {
+            List<Range> ranges = List.of(new Range(from, to));
+            return database().getApproximateSizes(handle(table), ranges, SizeApproximationFlag.INCLUDE_FILES)[0];
         }
     }
 

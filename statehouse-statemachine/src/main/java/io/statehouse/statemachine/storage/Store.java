@@ -28,6 +28,11 @@ public interface Store extends Rows, AutoCloseable {
         return StoreStatistics.NONE;
     }
 
+    /** Estimates the bytes that a range with an upper bound takes in files, without reading its rows. */
+    default long fileBytes(Table table, KeyRange range) {
+        return 0;
+    }
+
     /**
      * Makes all writes so far durable, atomically across tables. Blocks, and may run concurrently with the writer.
      *

@@ -3,11 +3,13 @@ package io.statehouse.node.grpc.endpoint;
 import io.grpc.stub.StreamObserver;
 import io.statehouse.node.admin.ArchiveService;
 import io.statehouse.node.admin.ClusterService;
+import io.statehouse.node.admin.DiskUsageService;
 import io.statehouse.node.admin.NamespaceService;
 import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.grpc.call.Calls;
 import io.statehouse.node.grpc.forward.LeaderCalls;
 import io.statehouse.node.grpc.mapping.ArchiveMapper;
+import io.statehouse.node.grpc.mapping.DiskMapper;
 import io.statehouse.node.grpc.mapping.MembershipMapper;
 import io.statehouse.proto.v1.ChangeMembersRequest;
 import io.statehouse.proto.v1.ChangeMembersResponse;
@@ -19,6 +21,8 @@ import io.statehouse.proto.v1.GetArchiveStatusRequest;
 import io.statehouse.proto.v1.GetArchiveStatusResponse;
 import io.statehouse.proto.v1.GetClusterStatusRequest;
 import io.statehouse.proto.v1.GetClusterStatusResponse;
+import io.statehouse.proto.v1.GetDiskUsageRequest;
+import io.statehouse.proto.v1.GetDiskUsageResponse;
 import io.statehouse.proto.v1.GetHorizonRequest;
 import io.statehouse.proto.v1.GetHorizonResponse;
 import io.statehouse.proto.v1.MemberRole;
@@ -47,6 +51,7 @@ record ClusterEndpoint(
         Calls calls,
         LeaderCalls leader,
         ClusterService cluster,
+        DiskUsageService disk,
         ArchiveService archive,
         NamespaceService namespaces,
         String version)
@@ -140,6 +145,15 @@ record ClusterEndpoint(
     }
 
     @Override
+    public void getDiskUsage(GetDiskUsageRequest request, StreamObserver<GetDiskUsageResponse> observer) {
+        CallContext caller = Calls.caller();
+        calls.respond(
+                observer,
+                () -> disk.usage(caller, request.getOnlyNamespace(), request.getAfter())
+                        .thenApply(page -> DiskMapper.usage(cluster.self(), page, disk.outlook(caller))));
+    }
+
+    @Override
     public void getArchiveStatus(GetArchiveStatusRequest request, StreamObserver<GetArchiveStatusResponse> observer) {
         leader.respond(
                 observer,
@@ -192,6 +206,10 @@ record ClusterEndpoint(
                 .setUncleanErasure(node.uncleanErasure().number())
                 .setUncleanErasureAgeMs(node.uncleanErasure().ageMillis())
                 .setArchive(ArchiveMapper.status(archived));
+        DiskUsageService.Outlook outlook = disk.outlook(Calls.caller());
+        if (outlook != null) {
+            response.setDiskOutlook(DiskMapper.outlook(outlook));
+        }
         new TreeMap<>(node.settings())
                 .forEach((name, value) -> response.addSettings(
                         NodeSetting.newBuilder().setName(name).setValue(value)));

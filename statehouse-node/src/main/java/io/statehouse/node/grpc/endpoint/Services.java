@@ -3,6 +3,7 @@ package io.statehouse.node.grpc.endpoint;
 import io.statehouse.node.admin.ArchiveService;
 import io.statehouse.node.admin.BackupService;
 import io.statehouse.node.admin.ClusterService;
+import io.statehouse.node.admin.DiskUsageService;
 import io.statehouse.node.admin.NamespaceService;
 import io.statehouse.node.admin.TokenService;
 import io.statehouse.node.admin.VerifyService;
@@ -28,6 +29,7 @@ public record Services(
         HistoryService history,
         Past past,
         ClusterService cluster,
+        DiskUsageService disk,
         BackupService backups,
         ArchiveService archive,
         TokenService tokens,
