@@ -6,11 +6,12 @@ import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
-from datetime import datetime, timedelta, timezone
+from datetime import timedelta
 from pathlib import Path
 
-from soak_cluster import ROOT, Clock, Node, wait_until
+from soak_cluster import ROOT, Clock, Node
 from soak_report import COMMITS, MIB, STORE, Report
+from soak_residue import check_residue
 from soak_workload import Worker
 from statehouse import Client, Put
 
@@ -28,12 +29,12 @@ KEYS_PER_COMMIT = 1_000
 class Soak:
     """One run. Node n1 is never restarted, so it shows leaks; n2 and n3 are restarted in turn."""
 
-    def __init__(self, options: argparse.Namespace, cleanup: ExitStack) -> None:
+    def __init__(self, options: argparse.Namespace, clock: Clock, cleanup: ExitStack) -> None:
         self.report = Report(options.rounds, DAYS)
         self._options = options
         self._cleanup = cleanup
         self._home: Path = options.dir
-        self._clock = Clock(self._home / "clock")
+        self._clock = clock
         self._nodes = [self._new_node(f"n{number}") for number in (1, 2, 3)]
         self._members = ",".join(node.member for node in self._nodes)
         for node in self._nodes:
@@ -55,7 +56,7 @@ class Soak:
             for round_ in range(self._options.rounds):
                 list(pool.map(self._burst, self._workers))
                 self._workers[round_ % WORKERS].experiment()
-                self._advance_time()
+                self._clock.advance_log(self._db, timedelta(days=DAYS) / self._options.rounds)
                 self._idle()
                 self._sample(round_)
                 if round_ % restart_every == restart_every - 1:
@@ -94,18 +95,6 @@ class Soak:
     def _burst(self, worker: Worker) -> None:
         for _ in range(self._options.tasks):
             worker.task()
-
-    def _advance_time(self) -> None:
-        self._clock.advance(timedelta(days=DAYS) / self._options.rounds)
-        target = datetime.now(timezone.utc) + self._clock.offset - timedelta(hours=1)
-
-        def has_arrived() -> bool:
-            time.sleep(QUIET_SECONDS)
-            self._db.put("clock", "tick", 1)
-            logged = self._db.get("clock", "tick").time
-            return logged is not None and logged > target
-
-        wait_until(has_arrived, "log time to advance")
 
     def _idle(self) -> None:
         """Writes once per flush, which produces the smallest files."""
@@ -172,12 +161,15 @@ def main() -> int:
     parser.add_argument("--tasks", type=int, default=6, help="tasks per worker in each burst")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--short", action="store_true", help="about two minutes; too short to judge growth")
+    parser.add_argument("--turns", action="store_true", help="only measure what a turn leaves on disk; a few minutes")
+    parser.add_argument("--only", choices=["retention", "bounded"], help="measure turns under one set of policies")
+    parser.add_argument("--conversations", type=int, default=50, help="per day of that measurement")
     parser.add_argument("--dir", type=Path, help="a new directory for data, logs and plots; default: target/soak")
     options = parser.parse_args()
     if options.short:
         options.rounds, options.tasks = 4, 4
-    if options.rounds < 4 or options.tasks < 1:
-        parser.error("--rounds must be at least 4 and --tasks at least 1")
+    if options.rounds < 4 or options.tasks < 1 or options.conversations < 1:
+        parser.error("--rounds must be at least 4, and --tasks and --conversations at least 1")
     if options.dir is None:
         options.dir = ROOT / "target" / "soak"
         shutil.rmtree(options.dir, ignore_errors=True)
@@ -185,16 +177,28 @@ def main() -> int:
         parser.error(f"{options.dir} exists; name a new directory")
     options.dir = options.dir.resolve()
     options.dir.mkdir(parents=True)
+    clock = Clock(options.dir / "clock")
+    with clock.in_clients():
+        passed = options.turns or _run_year(options, clock)
+        if options.turns or not options.short:
+            passed &= check_residue(
+                options.dir, clock, days=2, conversations=options.conversations, seed=options.seed, only=options.only
+            )
+    print("PASS" if passed else "FAIL")
+    return 0 if passed else 1
+
+
+def _run_year(options: argparse.Namespace, clock: Clock) -> bool:
     with ExitStack() as cleanup:
-        soak = Soak(options, cleanup)
+        soak = Soak(options, clock, cleanup)
         try:
             soak.run()
         finally:
             soak.report.write(options.dir)
         passed = soak.report.print_verdict(check_growth=not options.short)
         soak.recover()
-    print(f"{'PASS' if passed else 'FAIL'}; plots in {options.dir / 'soak.svg'}")
-    return 0 if passed else 1
+    print(f"plots in {options.dir / 'soak.svg'}")
+    return passed
 
 
 if __name__ == "__main__":

@@ -9,13 +9,17 @@ import subprocess
 import time
 import urllib.request
 from collections.abc import Callable
-from contextlib import suppress
-from datetime import timedelta
+from contextlib import AbstractContextManager, suppress
+from datetime import datetime, timedelta, timezone
 from os import environ
 from pathlib import Path
+from unittest.mock import patch
+
+from statehouse import Client
 
 ROOT = Path(__file__).resolve().parents[2]
 DAEMON = str(ROOT / "scripts" / "statehoused")
+CONTROL = str(ROOT / "scripts" / "statehousectl")
 READY_SECONDS = 300
 
 # Periodic work runs more often than by default, and the nodes accept a clock jump without the usual five minutes' delay.
@@ -61,16 +65,35 @@ class Clock:
         staged.write_text(f"+{int(self.offset.total_seconds())}\n")
         staged.replace(self._file)
 
+    def advance_log(self, db: Client, by: timedelta) -> None:
+        """Moves the clock forward, and writes until log time has followed it."""
+        self.advance(by)
+        target = datetime.now(timezone.utc) + self.offset - timedelta(hours=1)
+
+        def has_arrived() -> bool:
+            time.sleep(0.5)
+            db.put("clock", "tick", 1)
+            logged = db.get("clock", "tick").time
+            return logged is not None and logged > target
+
+        wait_until(has_arrived, "log time to advance")
+
+    def in_clients(self) -> AbstractContextManager[object]:
+        """Shifts the time in this process's transaction ids too, because a node refuses ids from beyond its horizon."""
+        real = time.time_ns
+        return patch("time.time_ns", lambda: real() + int(self.offset.total_seconds()) * 10**9)
+
 
 class Node:
     """One `statehoused` process on free loopback ports."""
 
-    def __init__(self, name: str, home: Path, clock: Clock) -> None:
+    def __init__(self, name: str, home: Path, clock: Clock, archive: Path | None = None) -> None:
         self.name = name
         self.data = home / name
         self.log = home / f"{name}.log"
         self.api, self.raft, self.http = _free_addresses(3)
         self._environment = {**environ, **clock.environment, "STATEHOUSE_JVM_OPTS": JVM_OPTIONS}
+        self._archive = ["--archive-url", str(archive)] if archive else []
         self._process: subprocess.Popen[bytes] | None = None
 
     @property
@@ -81,7 +104,7 @@ class Node:
     def start(self, members: str, *flags: str) -> None:
         """Starts the process without waiting for it."""
         command = [DAEMON, "--node-id", self.name, "--data-dir", str(self.data), "--members", members, *SETTINGS]
-        command += ["--addr", self.api, "--raft-addr", self.raft, "--http-addr", self.http, *flags]
+        command += ["--addr", self.api, "--raft-addr", self.raft, "--http-addr", self.http, *self._archive, *flags]
         with self.log.open("ab") as log:
             self._process = subprocess.Popen(
                 command, env=self._environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log
@@ -92,6 +115,19 @@ class Node:
         command = [DAEMON, "restore", str(backup), "--data-dir", str(self.data), "--node-id", self.name]
         with self.log.open("ab") as log:
             subprocess.run(command, env=self._environment, stdout=log, stderr=log, check=True)
+
+    def control(self, *arguments: str) -> str:
+        """Runs `statehousectl` against this node, on the node's clock, and returns its output."""
+        return subprocess.check_output([CONTROL, "--address", self.api, *arguments], env=self._environment, text=True)
+
+    def metric(self, name: str) -> float:
+        """Returns the value of a metric that has one series."""
+        with urllib.request.urlopen(f"http://{self.http}/metrics", timeout=READY_SECONDS) as page:
+            return float(re.findall(rf"(?m)^{name}\b.* (\S+)$", page.read().decode())[0])
+
+    def jdk_tool(self, name: str) -> Path:
+        """Returns a program of the JDK that runs this node."""
+        return Path(f"/proc/{self.require_running()}/exe").resolve().with_name(name)
 
     def await_ready(self) -> None:
         """Waits until the node serves requests."""
@@ -137,8 +173,7 @@ class Node:
     def heap_bytes(self) -> int:
         """Runs a full garbage collection and returns the size of the live objects."""
         pid = self.require_running()
-        jcmd = Path(f"/proc/{pid}/exe").resolve().with_name("jcmd")
-        histogram = subprocess.check_output([jcmd, str(pid), "GC.class_histogram"], text=True)
+        histogram = subprocess.check_output([self.jdk_tool("jcmd"), str(pid), "GC.class_histogram"], text=True)
         return int(re.findall(r"(?m)^Total\s+\d+\s+(\d+)", histogram)[0])
 
     def files(self) -> dict[Path, int]:

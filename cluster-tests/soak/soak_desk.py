@@ -1,0 +1,102 @@
+"""A support agent whose turns are recorded, budgeted and guarded: two model calls and one refund each."""
+
+import base64
+import random
+import uuid
+from collections.abc import Sequence
+from decimal import Decimal
+from typing import Any
+
+from langchain.agents import create_agent
+from langchain_core.language_models import BaseChatModel
+from langchain_core.messages import AIMessage, BaseMessage, HumanMessage
+from langchain_core.outputs import ChatGeneration, ChatResult
+from langchain_core.runnables import RunnableConfig
+from langchain_core.tools import tool
+from langgraph_checkpoint_statehouse import StatehouseSaver
+from langgraph_checkpoint_statehouse.middleware import StatehouseMiddleware
+from statehouse import Client
+from statehouse.runs import Guard
+
+RUNS, THREADS = "desk", "langgraph"
+"""The namespaces of the recorded runs and of the checkpoints."""
+
+TURNS = 4
+"""Per conversation."""
+
+MESSAGE_BYTES = 500
+
+
+class Desk:
+    """Holds conversations, each with a new user. Ids and texts are random, so that compression cannot hide them."""
+
+    def __init__(self, db: Client, seed: int) -> None:
+        self.turns = 0
+        self._db = db.with_options(namespace=RUNS)
+        self._random = random.Random(f"{seed}/desk")
+        self._users: dict[str, str] = {}
+        self._saver = StatehouseSaver(self._db, namespace=THREADS)
+        self._db.budgets.set("agent:support", "day", money="1000000")
+        self._house = StatehouseMiddleware(
+            self._db,
+            "support",
+            reserve="0.05",
+            price=lambda *_: Decimal("0.01"),
+            guards={"refund": Guard(key=lambda arguments: arguments["order"])},
+        )
+        self._agent = create_agent(_Model(), [refund], middleware=[self._house], checkpointer=self._saver)
+
+    def converse(self) -> None:
+        """Holds one conversation."""
+        thread = str(uuid.UUID(bytes=self._random.randbytes(16), version=4))
+        user = self._users[thread] = f"u-{self._random.randrange(10**9)}"
+        config: RunnableConfig = {"configurable": {"thread_id": thread, "statehouse": {"labels": {"user": user}}}}
+        for _ in range(TURNS):
+            question = base64.b32encode(self._random.randbytes(MESSAGE_BYTES * 5 // 8)).decode()
+            result = self._agent.invoke({"messages": [HumanMessage(question)]}, config)["messages"][-2]
+            if not result.text.startswith("refunded"):
+                raise AssertionError(f"the refund in {thread} did not run: {result.text}")
+            self.turns += 1
+        self._house.flush()
+
+    def erase_last_user(self) -> None:
+        """Erases the user of the latest conversation."""
+        _, user = self._users.popitem()
+        self._saver.forget_user(user, reason="soak test")
+
+    def delete_all(self) -> None:
+        """Deletes every conversation, as an application must where idle ones do not expire."""
+        for thread in self._users:
+            self._saver.delete_thread(thread)
+            self._db.sessions.delete(thread, purge=True)
+        self._users.clear()
+
+    def is_empty(self) -> bool:
+        """Returns whether no session and no thread remains."""
+        return not any(self._db.sessions.list()) and not any(self._saver.list(None, limit=1))
+
+
+@tool
+def refund(order: str) -> str:
+    """Sends money back."""
+    return f"refunded {order}"
+
+
+class _Model(BaseChatModel):
+    """Plans a refund for each question, and then answers."""
+
+    @property
+    def _llm_type(self) -> str:
+        return "scripted"
+
+    def bind_tools(self, tools: Sequence[Any], **options: Any) -> "_Model":
+        return self
+
+    def _generate(self, messages: list[BaseMessage], *arguments: Any, **options: Any) -> ChatResult:
+        if isinstance(question := messages[-1], HumanMessage):
+            call = {"id": f"call_{question.text[:24]}", "name": "refund", "args": {"order": f"0{question.text[24:35]}"}}
+            reply = AIMessage("", tool_calls=[call])
+        else:
+            reply = AIMessage(messages[-3].text[::-1])
+        reply.usage_metadata = {"input_tokens": 1000, "output_tokens": 100, "total_tokens": 1100}
+        return ChatResult(generations=[ChatGeneration(message=reply)])

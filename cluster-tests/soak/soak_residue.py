@@ -1,0 +1,94 @@
+"""Measures the bytes that a recorded, guarded turn leaves on disk forever."""
+
+import time
+from contextlib import ExitStack
+from datetime import timedelta
+from pathlib import Path
+
+from soak_cluster import Clock, Node, wait_until
+from soak_desk import RUNS, THREADS, Desk
+from soak_tables import Tables, measure, print_growth
+from statehouse import Client
+
+TURN_BYTES_MAX = 1_000
+REDUCTION_MIN = 8
+"""How many times less a turn must leave with idle expiry and a horizon than with retention alone."""
+
+_DRAIN_STEPS = 4
+"""Conversations expire, then their versions, then their commits and names. The last step is spare."""
+_DRAIN_STEP = timedelta(days=40)
+"""Longer than any policy here, and than tool records and reservations are kept by default."""
+_QUIET_SECONDS = 3
+
+
+def set_policies(node: Node, *, bounded: bool) -> None:
+    """Keeps a week of the desk's history. With `bounded`, also expires idle conversations and sets a horizon."""
+    for namespace in (RUNS, THREADS):
+        node.control("retention", "set", namespace, "--max-age", "7d", *(["--idle", "7d"] if bounded else []))
+    if bounded:
+        node.control("cluster", "horizon", "7d")
+
+
+def check_residue(home: Path, clock: Clock, *, days: int, conversations: int, seed: int, only: str | None) -> bool:
+    """Runs the same turns with retention alone and with all policies, and returns whether both limits hold."""
+    left = {}
+    for name in [only] if only else ["retention", "bounded"]:
+        with ExitStack() as cleanup:
+            trial = _Trial(Node(name, home, clock, home / f"{name}-archive"), clock, seed, cleanup)
+            left[name] = trial.run(days, conversations)
+    if "bounded" not in left:
+        return True
+    limit = min(TURN_BYTES_MAX, left.get("retention", float("inf")) / REDUCTION_MIN)
+    print(f"\na turn leaves {left['bounded']:,.0f} bytes; the limit is {limit:,.0f}")
+    return left["bounded"] <= limit
+
+
+class _Trial:
+    """Compares one node's store before and after days of turns, both times with everything expired."""
+
+    def __init__(self, node: Node, clock: Clock, seed: int, cleanup: ExitStack) -> None:
+        self._node = node
+        self._clock = clock
+        self._is_bounded = node.name == "bounded"
+        cleanup.callback(node.stop, kill=True)
+        node.start(node.member, "--init")
+        node.await_ready()
+        self._db = cleanup.enter_context(Client(node.api, namespace=RUNS, timeout=120))
+        self._desk = Desk(self._db, seed)
+        set_policies(node, bounded=self._is_bounded)
+
+    def run(self, days: int, conversations: int) -> float:
+        # What is written only once, such as each table's first file, is in both measurements.
+        self._day(2)
+        before, earlier_turns = self._drain(), self._desk.turns
+        for _ in range(days):
+            self._day(conversations)
+        turns = self._desk.turns - earlier_turns
+        kept = measure(self._db, self._node).sizes.total() - before.sizes.total()
+        after = self._drain()
+        verdict = self._db.admin.verify(self._node.api)
+        if not verdict.is_intact:
+            raise AssertionError(f"verify failed on {self._node.name}: {verdict.reason}")
+        print(f"\nWith {'retention, idle expiry and a horizon' if self._is_bounded else 'retention alone'}")
+        print(f"before anything expires: {kept / turns:,.0f} bytes per turn")
+        return print_growth(before, after, turns)
+
+    def _day(self, conversations: int) -> None:
+        for _ in range(conversations):
+            self._desk.converse()
+        self._desk.erase_last_user()
+        self._clock.advance_log(self._db, timedelta(days=1))
+
+    def _drain(self) -> Tables:
+        if not self._is_bounded:
+            self._desk.delete_all()
+        for _ in range(_DRAIN_STEPS):
+            self._clock.advance_log(self._db, _DRAIN_STEP)
+            wait_until(self._desk.is_empty, "idle conversations to expire")
+            wait_until(self._is_quiet, "background work to end")
+        return measure(self._db, self._node)
+
+    def _is_quiet(self) -> bool:
+        batches = self._node.metric("statehouse_batch_commands_count")
+        time.sleep(_QUIET_SECONDS)
+        return self._node.metric("statehouse_batch_commands_count") == batches
