@@ -10,8 +10,9 @@ from datetime import timedelta
 from pathlib import Path
 
 from soak_cluster import ROOT, Clock, Node
+from soak_desk import REGULAR, Desk
 from soak_report import COMMITS, MIB, STORE, Report
-from soak_residue import check_residue
+from soak_residue import check_residue, set_policies
 from soak_workload import Worker
 from statehouse import Client, Put
 
@@ -35,7 +36,7 @@ class Soak:
         self._cleanup = cleanup
         self._home: Path = options.dir
         self._clock = clock
-        self._nodes = [self._new_node(f"n{number}") for number in (1, 2, 3)]
+        self._nodes = [self._new_node(f"n{number}", self._home / "archive") for number in (1, 2, 3)]
         self._members = ",".join(node.member for node in self._nodes)
         for node in self._nodes:
             node.start(self._members, "--init")
@@ -43,10 +44,12 @@ class Soak:
             node.await_ready()
         self._db = self._connect(*self._nodes)
         self._workers = [Worker(self._db, f"worker{number}", options.seed) for number in range(WORKERS)]
+        self._desk = Desk(self._db, options.seed)
 
     def run(self) -> None:
         """Runs all rounds."""
         self._db.admin.set_retention(NAMESPACE, max_age=timedelta(days=7))
+        set_policies(self._nodes[0], bounded=True)
         self._db.put("archive", "note", "inherited")
         self._db.timelines.create("forgotten")
         if not self._options.short:
@@ -56,6 +59,8 @@ class Soak:
             for round_ in range(self._options.rounds):
                 list(pool.map(self._burst, self._workers))
                 self._workers[round_ % WORKERS].experiment()
+                self._desk.converse(REGULAR)
+                self._desk.converse_and_erase()
                 self._clock.advance_log(self._db, timedelta(days=DAYS) / self._options.rounds)
                 self._idle()
                 self._sample(round_)
@@ -144,8 +149,8 @@ class Soak:
             raise AssertionError(f"verify failed on {node.name}: {verdict.reason}")
         print(f"{node.name}: verified {verdict.verified:,} commits")
 
-    def _new_node(self, name: str) -> Node:
-        node = Node(name, self._home, self._clock)
+    def _new_node(self, name: str, archive: Path | None = None) -> Node:
+        node = Node(name, self._home, self._clock, archive)
         self._cleanup.callback(node.stop, kill=True)
         return node
 
@@ -164,6 +169,7 @@ def main() -> int:
     parser.add_argument("--turns", action="store_true", help="only measure what a turn leaves on disk; a few minutes")
     parser.add_argument("--only", choices=["retention", "bounded"], help="measure turns under one set of policies")
     parser.add_argument("--conversations", type=int, default=50, help="per day of that measurement")
+    parser.add_argument("--new-users", action="store_true", help="a user per conversation there; no limit is checked")
     parser.add_argument("--dir", type=Path, help="a new directory for data, logs and plots; default: target/soak")
     options = parser.parse_args()
     if options.short:
@@ -181,9 +187,7 @@ def main() -> int:
     with clock.in_clients():
         passed = options.turns or _run_year(options, clock)
         if options.turns or not options.short:
-            passed &= check_residue(
-                options.dir, clock, days=2, conversations=options.conversations, seed=options.seed, only=options.only
-            )
+            passed &= check_residue(options, clock)
     print("PASS" if passed else "FAIL")
     return 0 if passed else 1
 

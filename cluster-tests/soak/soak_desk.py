@@ -24,17 +24,20 @@ RUNS, THREADS = "desk", "langgraph"
 TURNS = 4
 """Per conversation."""
 
+REGULAR = "regular"
+"""The user who returns every day."""
+
 MESSAGE_BYTES = 500
 
 
 class Desk:
-    """Holds conversations, each with a new user. Ids and texts are random, so that compression cannot hide them."""
+    """Holds conversations. Ids and texts are random, so that compression cannot hide them."""
 
     def __init__(self, db: Client, seed: int) -> None:
         self.turns = 0
         self._db = db.with_options(namespace=RUNS)
         self._random = random.Random(f"{seed}/desk")
-        self._users: dict[str, str] = {}
+        self._threads: list[str] = []
         self._saver = StatehouseSaver(self._db, namespace=THREADS)
         self._db.budgets.set("agent:support", "day", money="1000000")
         self._house = StatehouseMiddleware(
@@ -46,10 +49,10 @@ class Desk:
         )
         self._agent = create_agent(_Model(), [refund], middleware=[self._house], checkpointer=self._saver)
 
-    def converse(self) -> None:
-        """Holds one conversation."""
+    def converse(self, user: str) -> None:
+        """Holds one conversation. Each user adds daily totals, which are live data that never expires."""
         thread = str(uuid.UUID(bytes=self._random.randbytes(16), version=4))
-        user = self._users[thread] = f"u-{self._random.randrange(10**9)}"
+        self._threads.append(thread)
         config: RunnableConfig = {"configurable": {"thread_id": thread, "statehouse": {"labels": {"user": user}}}}
         for _ in range(TURNS):
             question = base64.b32encode(self._random.randbytes(MESSAGE_BYTES * 5 // 8)).decode()
@@ -59,17 +62,22 @@ class Desk:
             self.turns += 1
         self._house.flush()
 
-    def erase_last_user(self) -> None:
-        """Erases the user of the latest conversation."""
-        _, user = self._users.popitem()
+    def new_user(self) -> str:
+        """Returns an unused user id."""
+        return f"u-{self._random.randrange(10**9)}"
+
+    def converse_and_erase(self) -> None:
+        """Holds a conversation with a new user, and erases that user."""
+        self.converse(user := self.new_user())
+        self._threads.pop()
         self._saver.forget_user(user, reason="soak test")
 
     def delete_all(self) -> None:
         """Deletes every conversation, as an application must where idle ones do not expire."""
-        for thread in self._users:
+        for thread in self._threads:
             self._saver.delete_thread(thread)
             self._db.sessions.delete(thread, purge=True)
-        self._users.clear()
+        self._threads.clear()
 
     def is_empty(self) -> bool:
         """Returns whether no session and no thread remains."""
