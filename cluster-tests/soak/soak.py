@@ -69,6 +69,9 @@ class Soak:
 
     def recover(self) -> None:
         """Restores a backup, replaces a member, and verifies every store."""
+        print(usage := self._nodes[0].control("disk"), end="")
+        if "empty_commits" not in usage:
+            raise AssertionError("no commit became hollow")
         backup = self._db.admin.backup(self._nodes[0].api, self._home / "backup")
         self._cleanup.callback(shutil.rmtree, backup.directory)
         restored = self._new_node("restored")

@@ -20,6 +20,8 @@ public enum DiskKind {
     TIMELINES,
     /** Belongs to no namespace. */
     TRANSACTION_IDS,
+    /** Belongs to no namespace. */
+    DROPPED_NAMES,
     /** Commits that name no key, such as hollow ones. Belongs to no namespace. */
     EMPTY_COMMITS;
 

@@ -124,6 +124,7 @@ public final class DiskUsageService {
                 agent -> new Share(agent.namespace(), DiskKind.of(agent)),
                 new Share(NO_NAMESPACE, DiskKind.EMPTY_COMMITS)));
         bytes.put(new Share(NO_NAMESPACE, DiskKind.TRANSACTION_IDS), space.ofTransactionIds());
+        bytes.put(new Share(NO_NAMESPACE, DiskKind.DROPPED_NAMES), space.ofDroppedNames());
         bytes.keySet()
                 .removeIf(share -> share.namespace().isEmpty() ? !hasShared : !namespaces.contains(share.namespace()));
         for (String namespace : namespaces) {

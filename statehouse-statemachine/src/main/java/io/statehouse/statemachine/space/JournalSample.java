@@ -87,9 +87,10 @@ final class JournalSample<G> {
         long commits = Math.min(length, Math.max(1, COMMITS_MAX / spans.size()));
         long readEnd = readBytes + READ_BYTES_MAX / spans.size();
         for (long step = 0; step < commits && readBytes < readEnd; step++) {
-            byte[] row = JournalCodec.rowOf(new CommitTs(span.first() + step * STRIDE % length), store);
+            CommitTs at = new CommitTs(span.first() + step * STRIDE % length);
+            byte[] row = JournalCodec.rowOf(at, store);
             readBytes += row.length;
-            addScaled(weights(JournalCodec.decode(row).events()), row.length, bytes);
+            addScaled(weights(JournalCodec.decode(at, row).events()), row.length, bytes);
         }
         return bytes;
     }

@@ -3,6 +3,7 @@ package io.statehouse.statemachine.space;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.TimelineId;
+import io.statehouse.statemachine.codec.HorizonCodec;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.codec.KeyIndexCodec;
 import io.statehouse.statemachine.codec.PartCodec;
@@ -52,6 +53,11 @@ public final class StoreSpace {
         return Stream.of(Table.TRANSACTIONS, Table.LEDGER, Table.REFUSALS)
                 .mapToLong(table -> store.fileBytes(table, all))
                 .sum();
+    }
+
+    /** Returns the bytes of the hashes and versions that remain of dropped names. */
+    public long ofDroppedNames() {
+        return store.fileBytes(Table.META, HorizonCodec.all());
     }
 
     /**

@@ -63,7 +63,13 @@ public record Endpoints(
         var reads = new StateReads(state, services.transactions(), guard, limits, starts);
         var homes = new HomeForwarding(log, forwarding.peers(), services.transactions());
         var cluster = new ClusterEndpoint(
-                calls, leader, services.cluster(), services.disk(), services.archive(), past.namespaces(), version.getVersion());
+                calls,
+                leader,
+                services.cluster(),
+                services.disk(),
+                services.archive(),
+                past.namespaces(),
+                version.getVersion());
         var parts = new LargeValueService(state, log, dependencies.policy(), guard);
         return List.of(
                 StatehouseServiceGrpc.bindService(new StateEndpoint(calls, services, reads, api, homes, version)),
