@@ -33,7 +33,7 @@ class AsideCall(ModelCall):
             return self._rerun._aside(self._lane, self._whole(setup))
         run = self._run = self._membership.enclosing()
         with journal.lock:
-            self._names = [self._message_digests(message)[0] for message in self._request.messages]
+            self._names = [name for name, _ in journal.seen.digests(self._request.messages, self._settings.mask)]
             self._digest = digest([*self._lane, digest(setup), self._names])
             if recorded := run.path.replay_aside(self._digest):
                 return to_json(recorded.payload["native"])

@@ -39,6 +39,8 @@ class Dangling:
 
 def dangling_calls(messages: Sequence[Json]) -> list[Dangling]:
     """Returns the calls that have no result before their id is used again."""
+    if _is_complete(messages):
+        return []
     found: list[Dangling] = []
     answered: set[str] = set()
     later: dict[str, list[Json]] = {}
@@ -57,6 +59,21 @@ def dangling_calls(messages: Sequence[Json]) -> list[Dangling]:
         if messages[index]["role"] != "tool" and (follows_result or not calls):
             position = index
     return found[::-1]
+
+
+def _is_complete(messages: Sequence[Json]) -> bool:
+    """Recognizes the usual history cheaply: each call is followed by its result."""
+    unanswered: set[str] = set()
+    for message in messages:
+        for part in message["parts"]:
+            kind = part.get("type")
+            if kind == "tool_call":
+                if part["id"] in unanswered:
+                    return False
+                unanswered.add(part["id"])
+            elif kind == "tool_call_response":
+                unanswered.discard(part["id"])
+    return not unanswered
 
 
 def step_of_call(log: Log, call: Dangling, masked: Callable[[Any], Any]) -> str | None:

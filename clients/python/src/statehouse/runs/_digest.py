@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterator, Mapping
 from decimal import Decimal
 from enum import Enum
 from hashlib import sha256
+from json.encoder import encode_basestring
 from typing import Any
 
 from ._placeholders import or_placeholder, placeholder
@@ -73,11 +74,15 @@ def digest(value: Any) -> str:
 
 def canonical(value: Any) -> str:
     """Returns the RFC 8785 form of a JSON value, except that integers keep all their digits."""
+    if type(value) is str:
+        return encode_basestring(value)
     if isinstance(value, dict):
         names = sorted(value, key=lambda name: name.encode("utf-16-be", "surrogatepass"))
         return "{" + ",".join(f"{canonical(name)}:{canonical(value[name])}" for name in names) + "}"
     if isinstance(value, list):
-        return "[" + ",".join(map(canonical, value)) + "]"
+        # A request lists the digests of all its messages.
+        write = encode_basestring if set(map(type, value)) == {str} else canonical
+        return "[" + ",".join(map(write, value)) + "]"
     return _number(value) if isinstance(value, float) else json.dumps(value, ensure_ascii=False)
 
 

@@ -17,6 +17,7 @@ from ..exceptions import NotFound, OutcomeUnknown, Refused, StatehouseError, Una
 from ..sync import _large
 from ..sync.client import Client
 from ._log import Event, Log, new_event
+from ._seen import SeenMessages
 from .messages import Json
 
 _log = logging.getLogger("statehouse.runs")
@@ -29,7 +30,7 @@ BUFFER_BYTES_MAX = 32 << 20
 RETRY_SECONDS = 5.0
 WAIT_SECONDS = 1.0
 """How long the server may hold a request whose verdict is to wait."""
-_READS_PER_COMMIT = 900
+READS_PER_COMMIT = 900
 """A commit's read set holds 1,000 entries; the rest is for the event's causes."""
 _CAUSES_MAX = 100
 _RUN_REASONS = ("run_exists", "run_lost", "run_missing", "session_restarted", "held")
@@ -50,6 +51,8 @@ class Write:
     """The fence or the start of the run that makes a model request."""
     first_sequence: int | None = None
     """Refuses a model request that was encoded against the events of a session that has since been removed."""
+    expected_sequence: int | None = None
+    """Refuses a model request unless this is the session's last event. It takes the place of a read."""
     forfeit: Callable[[], None] | None = None
     """If set, a buffered start is not forced. This is called if the invocation should have continued another run."""
     size: int = 0
@@ -147,8 +150,11 @@ class Journal:
         self.count: int = 0
         """The sequence number up to which the log is complete."""
         self.first_sequence: int | None = None
-        self.digests: dict[bytes, tuple[str, str]] = {}
-        """The digests of each message with and without the mask, by a cheaper hash."""
+        self.seen: SeenMessages = SeenMessages()
+        self.converted: dict[str, Any] = {}
+        """The binding's cache of converted messages, which is evicted with the log."""
+        self._is_shared = False
+        """Whether the last read found events of another writer."""
         self._owner, self._db = owner, owner.db
         self._outbox: deque[Write] = deque()
         self._dropped = 0
@@ -156,6 +162,11 @@ class Journal:
     @property
     def is_empty(self) -> bool:
         return not self._outbox and not self._dropped
+
+    @property
+    def is_likely_current(self) -> bool:
+        """Whether this process seems to be the session's only writer, so that a read would find nothing."""
+        return self.is_loaded and self.count > 0 and self.is_empty and not (self._is_shared or self._owner.is_down)
 
     def catch_up(self, is_required: bool = False) -> None:
         """Reads the events of other workers. Unless that is required, a failure leaves the log as it is."""
@@ -200,7 +211,7 @@ class Journal:
             if self._owner.is_strict:
                 raise
         except Refused as refusal:
-            if refusal.details.get("reason") in _RUN_REASONS:
+            if refusal.details.get("reason") in _RUN_REASONS or write.expected_sequence:
                 raise
             self.append(_unfenced(write))
 
@@ -227,6 +238,9 @@ class Journal:
 
     def reset(self) -> None:
         """Drops the cached log."""
+        if self.count:
+            # The session may have been erased.
+            self.seen, self.converted = SeenMessages(), {}
         self.log, self.count, self.first_sequence, self.is_loaded = Log(), 0, None, False
 
     def flush(self) -> None:
@@ -252,8 +266,8 @@ class Journal:
     def attach_reads(self, write: Write, event: Event, reads: Reads) -> None:
         """Makes `reads` the read set of an event. Those beyond the limit of a commit are recorded separately."""
         sources = list(reads)
-        for number, start in enumerate(range(0, len(sources), _READS_PER_COMMIT)):
-            chunk = sources[start : start + _READS_PER_COMMIT]
+        for number, start in enumerate(range(0, len(sources), READS_PER_COMMIT)):
+            chunk = sources[start : start + READS_PER_COMMIT]
             listed = [
                 {"namespace": one.namespace, "agent": one.agent, "key": one.key, "version": one.version}
                 | ({} if one.timeline == MAIN else {"timeline": one.timeline})
@@ -341,6 +355,7 @@ class Journal:
         record: Json = {"session_id": self.id, "events": events}
         record["create"] = {"labels": write.labels or self._owner.labels}
         optional: Json = {"reads": list(write.reads), "run": write.run, "first_sequence": write.first_sequence}
+        optional["expected_sequence"] = write.expected_sequence
         record |= {name: value for name, value in optional.items() if value}
         if write.method is None:
             return {"recorded": self._execute("events.record", record, call)}
@@ -381,6 +396,7 @@ class Journal:
         self._read()
 
     def _read(self) -> None:
+        known = self.count
         try:
             for stored in self._db.sessions.events(self.id, start=self.count + 1):
                 if is_run_event(stored.payload):
@@ -388,7 +404,7 @@ class Journal:
                 self.count, self.first_sequence = stored.sequence, self.first_sequence or stored.sequence
         except NotFound:
             self.reset()
-        self.is_loaded = True
+        self.is_loaded, self._is_shared = True, self.count > known
         for write in self._outbox:
             for event in write.events:
                 self.log.add(event)
@@ -400,7 +416,7 @@ def _unfenced(write: Write) -> Write:
         write.run = None
     elif not write.forfeit:
         write.run = write.run | {"start": write.run["start"] | {"force": True}}
-    write.first_sequence = None
+    write.first_sequence = write.expected_sequence = None
     return write
 
 

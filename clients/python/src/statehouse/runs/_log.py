@@ -261,6 +261,8 @@ def expand(base: Sequence[str], pieces: Sequence[str | list[int]]) -> list[str]:
 
 def delta(base: Sequence[str], names: Sequence[str], is_last_new: bool) -> tuple[list[str | list[int]], list[int]]:
     """Encodes digests as slices of `base` and literals. Also returns the positions of the literals."""
+    if 0 < len(base) < len(names) and names[: len(base)] == base:
+        return [[0, len(base)], *names[len(base) :]], list(range(len(base), len(names)))
     positions = defaultdict(list)
     for index, name in enumerate(base):
         positions[name].append(index)

@@ -1,11 +1,9 @@
 """Records one model call, charges it to the budgets, and replays a recorded response in a resumed run."""
 
-import json
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager, nullcontext
 from dataclasses import replace
 from functools import partial
-from hashlib import blake2b
 from itertools import count
 from typing import TYPE_CHECKING, Any, TypeVar
 
@@ -15,12 +13,12 @@ from ..exceptions import NotFound, QuotaExceeded, Refused
 from ._bills import Bill, NotSent
 from ._charges import Charge
 from ._digest import digest, to_json
-from ._journal import Write
+from ._journal import READS_PER_COMMIT, Write
 from ._log import Event, delta, new_event, user_input
 from ._meter import Meter, Metering
 from ._path import repeats_runless_turn
 from ._placeholders import has_placeholder, or_placeholder
-from ._run import End, Run
+from ._run import End, Mode, Run
 from ._scope import Membership, ends_with_user
 from ._settings import running_tool
 from ._threads import offload
@@ -103,9 +101,9 @@ class ModelCall:
         run = self._run = self._membership.join(is_new_turn)
         try:
             with journal.lock:
-                digests = [self._message_digests(message) for message in request.messages]
+                digests = journal.seen.digests(request.messages, self._settings.mask)
             self._names = [masked for masked, _ in digests]
-            self._is_masked = any(masked != original for masked, original in digests)
+            self._is_masked = self._names != [original for _, original in digests]
             self._digest = digest([*self._lane, digest(setup), self._names])
             reads = {} if self._lane[1] else _ambient.take_waiting(journal.id)
             with nullcontext() if run.is_started else run.starting:
@@ -114,8 +112,9 @@ class ModelCall:
                     run.identify(
                         [request.messages[at] for at in spoken], [digests[at][1] for at in spoken], request.instructions
                     )
-                    self._prepare_start(is_new_turn)
-                recorded = self._replay_or_record(setup, reads)
+                    recorded = self._start(run.mode or ("new" if is_new_turn else "continue"), setup, reads)
+                else:
+                    recorded = self._replay_or_record(setup, reads)
         except BaseException as error:
             self._membership.leave("failed", error)
             raise
@@ -141,22 +140,40 @@ class ModelCall:
     def _whole(self, setup: Json) -> Json:
         return setup | {"messages": [*map(self._settings.mask.message, self._request.messages)]}
 
-    def _message_digests(self, message: Json) -> tuple[str, str]:
-        """Masks and hashes each message once per session, although every request repeats it."""
-        try:
-            original = blake2b(json.dumps(message).encode(), digest_size=16).digest()
-        except (TypeError, ValueError, RecursionError):
-            return digest(self._settings.mask.message(message)), digest(to_json(message))
-        if original not in self._journal.digests:
-            masked = self._settings.mask.message(message)
-            name = digest(masked)
-            self._journal.digests[original] = name, name if masked == message else digest(to_json(message))
-        return self._journal.digests[original]
+    def _start(self, mode: Mode, setup: Json, reads: _ambient.Reads) -> Event | None:
+        """Makes the run's first request. Returns the response to replay, if there is one."""
+        # A large read set is recorded ahead of its request, which must then not be refused as stale.
+        if (
+            mode == "new"
+            and not self._run.is_named
+            and len(reads) <= READS_PER_COMMIT
+            and self._start_unread(setup, reads)
+        ):
+            return None
+        self._prepare_start(mode)
+        return self._replay_or_record(setup, reads)
 
-    def _prepare_start(self, is_new_turn: bool) -> None:
+    def _start_unread(self, setup: Json, reads: _ambient.Reads) -> bool:
+        """Starts the run on the condition that the cached log is complete. Returns False if nothing was recorded."""
+        run, journal = self._run, self._journal
+        with journal.lock:
+            if not journal.is_likely_current or repeats_runless_turn(
+                journal.log, self._lane, self._digest, self._names
+            ):
+                return False
+            fence = run.start_request()
+            try:
+                self._record_request(self._events(setup), reads, fence, journal.count)
+            except Refused:
+                if run.is_started:
+                    raise
+                return False
+            run.path.in_flight.add(self._key)
+            return True
+
+    def _prepare_start(self, mode: Mode) -> None:
         """Acquires the run, unless it can start in the commit of this request."""
         run, journal = self._run, self._journal
-        mode = run.mode or ("new" if is_new_turn else "continue")
         if mode == "new":
             with journal.lock:
                 journal.catch_up()
@@ -257,9 +274,12 @@ class ModelCall:
             | ({} if masked == to_json(message) and not has_placeholder(masked) else {"masked": True}),
         )
 
-    def _record_request(self, events: list[Event], reads: _ambient.Reads, fence: Json) -> None:
+    def _record_request(
+        self, events: list[Event], reads: _ambient.Reads, fence: Json, expected: int | None = None
+    ) -> None:
         journal, run = self._journal, self._run
         write = Write(events, labels=run.labels(self._settings), run=fence, first_sequence=journal.first_sequence)
+        write.expected_sequence = expected
         write.forfeit = run.forfeit if run.settings.guards else None
         if events:
             journal.attach_reads(write, events[-1], reads)

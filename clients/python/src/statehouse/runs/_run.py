@@ -116,8 +116,8 @@ class Run:
     def identify(self, messages: Sequence[Json], digests: Sequence[str], instructions: str | None = None) -> None:
         """Notes the first request, by which the server recognizes a run. `digests` are those of the unmasked messages."""
         spoken = [(one["role"], name) for one, name in zip(messages, digests, strict=True) if one["role"] != "system"]
-        end = max((at + 1 for at, (role, _) in enumerate(spoken) if role == "user"), default=0)
-        start = max((at + 1 for at, (role, _) in enumerate(spoken[:end]) if role != "user"), default=0)
+        end = next((at + 1 for at in reversed(range(len(spoken))) if spoken[at][0] == "user"), 0)
+        start = next((at + 1 for at in reversed(range(end)) if spoken[at][0] != "user"), 0)
         names = [name for _, name in spoken[: end or None]]
         self._identity = {
             "input": digest(names[start:]),
