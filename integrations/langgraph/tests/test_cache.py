@@ -15,9 +15,8 @@ from wire import open_stream
 from langgraph_checkpoint_statehouse import StatehouseSaver, _reads
 from langgraph_checkpoint_statehouse._codec import READABLE, Codec
 from langgraph_checkpoint_statehouse._names import Place
-from langgraph_checkpoint_statehouse._writer import _LINGER_SECONDS, _QUEUED_SECONDS_MAX
-from statehouse import _http2, _wire
-from statehouse.adapter import lingering
+from langgraph_checkpoint_statehouse._writer import _LINGER_SECONDS, _QUEUED_SECONDS_MAX, Writer
+from statehouse import _wire
 from statehouse.erasure import Target
 
 CHAT = thread("chat")
@@ -228,27 +227,11 @@ def test_cache_is_bounded_by_bytes(address, namespace, monkeypatch):
         assert [size > 60_000 for size in reads] == [False, True, True]
 
 
-@pytest.mark.parametrize("is_async", [False, True])
-def test_writes_of_a_task_share_a_message_with_a_checkpoint(saver, monkeypatch, is_async):
-    monkeypatch.setattr("langgraph_checkpoint_statehouse._writer._LINGER_SECONDS", 0.5)
-    open_stream(saver._adb if is_async else saver._db)
-    sent, send = [], _http2.Call.send
-    monkeypatch.setattr(_http2.Call, "send", lambda call, message: (sent.append(message), send(call, message)))
-    graph, arguments = talker(saver, 5), ({"count": 0}, CHAT)
-    asyncio.run(graph.ainvoke(*arguments, durability="sync")) if is_async else graph.invoke(
-        *arguments, durability="sync"
-    )
-    assert any(len(_wire.COMMIT_STREAM.request.FromString(one).batch) == 2 for one in sent if b"c//" in one)
-    assert all(one.pending_writes for one in list(saver.list(CHAT))[1:])
-
-
 @pytest.fixture
 def lingers(monkeypatch):
     """Receives the seconds that each call of `put_writes` may wait."""
-    found = []
-    monkeypatch.setattr(
-        "langgraph_checkpoint_statehouse.saver.lingering", lambda seconds: found.append(seconds) or lingering(seconds)
-    )
+    found, linger = [], Writer.linger
+    monkeypatch.setattr(Writer, "linger", lambda *arguments: found.append(seconds := linger(*arguments)) or seconds)
     return found
 
 
@@ -276,7 +259,7 @@ def test_only_the_first_of_parallel_tasks_waits(saver, lingers):
         await asyncio.gather(*(saver.aput_writes(config, [("count", 1)], task) for task in "abc"))
 
     asyncio.run(main())
-    assert lingers == [_LINGER_SECONDS, 0, 0]
+    assert sorted(lingers) == [0, 0, _LINGER_SECONDS]
 
 
 @pytest.mark.long

@@ -4,6 +4,7 @@ import json
 from base64 import b64decode, b64encode
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
+from copy import deepcopy
 from itertools import takewhile
 from typing import Any
 
@@ -12,6 +13,7 @@ from langchain.agents.structured_output import AutoStrategy, ProviderStrategy, T
 from langchain_core.messages import (
     AIMessage,
     BaseMessage,
+    HumanMessage,
     SystemMessage,
     ToolMessage,
     message_to_dict,
@@ -38,9 +40,12 @@ from statehouse.runs.binding import (
     tool_message,
 )
 
+from ._copies import MessageCopy
 from ._usage import bill_of
 
 Mask = Callable[[Any], Any]
+Converted = dict[str, tuple[MessageCopy, Json]]
+"""The messages of a session's last request that have content blocks, by id: a copy and the converted form."""
 
 _ROLES = {"human": "user", "HumanMessageChunk": "user", "ai": "assistant", "AIMessageChunk": "assistant"}
 _SAMPLING = ("temperature", "top_p", "top_k", "max_tokens", "reasoning", "reasoning_effort", "thinking")
@@ -48,19 +53,48 @@ _VOLATILE = ("id", "index", "extras")
 
 
 def request_of(
-    model: object, messages: Sequence[BaseMessage], tools: Sequence[Any], settings: Mapping[str, Any]
+    model: object,
+    messages: Sequence[BaseMessage],
+    tools: Sequence[Any],
+    settings: Mapping[str, Any],
+    cache: Converted | None = None,
 ) -> ModelRequest:
     """Describes a model call. Leading system messages become its instructions."""
     system = list(takewhile(lambda message: isinstance(message, SystemMessage), messages))
+    spoken = messages[len(system) :]
     given = {name: getattr(model, name, None) for name in _SAMPLING} | dict(settings)
     return ModelRequest(
         model_name(model),
-        [neutral(message) for message in messages[len(system) :]],
+        [*map(neutral, spoken)] if cache is None else _neutral_cached(spoken, cache),
         "\n\n".join(message.text for message in system) if system else None,
         [definition(tool) for tool in tools],
         {name: value for name, value in given.items() if value is not None},
         [at - len(system) for at, one in enumerate(messages) if "lc_source" in one.additional_kwargs],
     )
+
+
+def _neutral_cached(messages: Sequence[BaseMessage], cache: Converted) -> list[Json]:
+    """Translating a provider's content blocks is slow, so it is repeated only for messages that have changed."""
+    found: list[Json] = []
+    kept: Converted = {}
+    for message in messages:
+        is_plain = type(message.content) is str and not message.additional_kwargs
+        if is_plain or not message.id or type(message) not in (AIMessage, HumanMessage):
+            found.append(neutral(message))
+            continue
+        try:
+            entry = cache.get(message.id)
+            if entry is None or entry[0] != message:
+                entry = MessageCopy(message), deepcopy(neutral(message))
+        except Exception:
+            # It has a part that is not plain data.
+            found.append(neutral(message))
+        else:
+            kept[message.id] = entry
+            found.append(entry[1])
+    cache.clear()
+    cache.update(kept)
+    return found
 
 
 def model_name(model: object) -> str:
@@ -92,16 +126,18 @@ def _definition(tool: Any) -> Json:
 
 def neutral(message: BaseMessage) -> Json:
     """Converts a message, without the ids and usage that differ in every run."""
-    if isinstance(message, ToolMessage):
+    kind = type(message)
+    # For pydantic's classes, a failing `isinstance` takes longer than the conversion.
+    if kind is not HumanMessage and kind is not AIMessage and isinstance(message, ToolMessage):
         return tool_message(message.tool_call_id, message.content)
     if isinstance(message.content, str) and not message.additional_kwargs:
         parts = [text_part(message.content)] if message.content else []
     else:
         found = or_placeholder(lambda: [part for block in message.content_blocks if (part := _part(block))])
         parts = found if isinstance(found, list) else [text_part(found)]
-    if isinstance(message, AIMessage):
+    if kind is not HumanMessage and isinstance(message, AIMessage) and message.tool_calls:
         parts += [call_part(call["id"] or "", call["name"], call["args"]) for call in message.tool_calls]
-    return {"role": _ROLES.get(message.type, getattr(message, "role", message.type)), "parts": parts}
+    return {"role": _ROLES.get(message.type) or getattr(message, "role", message.type), "parts": parts}
 
 
 def _part(block: Mapping[str, Any]) -> Json | None:

@@ -35,7 +35,7 @@ class _Exact:
         return marshal.loads(self._data)
 
 
-class _Message:
+class MessageCopy:
     """Equals a message with the same fields. Strings are shared with it, so unchanged ones are compared by identity."""
 
     __slots__ = ("_builders", "_extra", "_fields", "_fields_set", "_kind")
@@ -102,7 +102,7 @@ class Item:
         self.size: int = sys.getsizeof(written) + _OVERHEAD_BYTES
         """Its estimated bytes in memory."""
         # The JSON is decoded on first use, which never comes if the thread does not fit the cache.
-        self._copy: str | _Exact | _Message | _Text = written
+        self._copy: str | _Exact | MessageCopy | _Text = written
 
     def adopt(self, decoded: Any) -> None:
         """Saves decoding the item again. The application must not have seen `decoded` yet."""
@@ -125,19 +125,19 @@ class Item:
             copy = self._decode(copy)
         return codec.decode(json.loads(copy.written)) if isinstance(copy, _Text) else copy.rebuild()
 
-    def _decode(self, written: str) -> _Exact | _Message | _Text:
+    def _decode(self, written: str) -> _Exact | MessageCopy | _Text:
         copy = self._copy = _copy_of(written, lambda: READABLE.decode(json.loads(written)))
         return copy
 
 
-def _copy_of(written: str, decode: Callable[[], Any]) -> _Exact | _Message | _Text:
+def _copy_of(written: str, decode: Callable[[], Any]) -> _Exact | MessageCopy | _Text:
     if not is_readable(written):
         return _Text(written)
     try:
         value = decode()
         if not isinstance(value, BaseMessage):
             return _Exact(value)
-        return _Text(written) if value.__pydantic_private__ else _Message(value)
+        return _Text(written) if value.__pydantic_private__ else MessageCopy(value)
     except ValueError:
         # It has messages nested in it, or is an invalid message, which only a reader may fail on.
         return _Text(written)

@@ -7,6 +7,7 @@ independent requests, and receives the responses. Listings arrive as lists. A st
 import asyncio
 import concurrent.futures
 from collections.abc import AsyncIterator, Callable, Collection, Generator, Iterable, Iterator
+from contextlib import closing
 from dataclasses import dataclass
 from itertools import islice
 from typing import Any, TypeVar
@@ -50,20 +51,22 @@ def first(listing: Request) -> Request:
     return request
 
 
-def wait(futures: Collection[concurrent.futures.Future[None]]) -> Request:
-    """Waits for the futures, at most for the client's timeout."""
+def wait(futures: Collection[concurrent.futures.Future[None]], seconds: float | None = None) -> Request:
+    """Waits for the futures, at most for `seconds` or else for the client's timeout."""
 
     def request(db: Any) -> Any:
+        timeout = seconds or db.options.timeout
         if isinstance(db, AsyncClient):
-            return asyncio.wait([asyncio.wrap_future(future) for future in futures], timeout=db.options.timeout)
-        return concurrent.futures.wait(futures, db.options.timeout)
+            return asyncio.wait([asyncio.wrap_future(future) for future in futures], timeout=timeout)
+        return concurrent.futures.wait(futures, timeout)
 
     return request
 
 
 def run(db: Client, flow: Flow[T]) -> T:
     """Runs a flow in the calling thread and returns its result."""
-    return _advance(db, flow)  # type: ignore[no-any-return]
+    with closing(flow):
+        return _advance(db, flow)  # type: ignore[no-any-return]
 
 
 def stream(db: Client, flow: Flow[None]) -> Iterator[Any]:
@@ -95,7 +98,9 @@ def _send(db: Client, request: Request) -> Any:
 
 async def arun(db: AsyncClient, flow: Flow[T]) -> T:
     """Runs a flow in the event loop and returns its result. The requests of a list are sent concurrently."""
-    return await _aadvance(db, flow)  # type: ignore[no-any-return]
+    # Others may be waiting for a flow that is canceled, so its cleanup is not left to the garbage collector.
+    with closing(flow):
+        return await _aadvance(db, flow)  # type: ignore[no-any-return]
 
 
 async def astream(db: AsyncClient, flow: Flow[None]) -> AsyncIterator[Any]:

@@ -12,6 +12,7 @@ from statehouse import Entry
 
 from ._names import Place
 from ._values import Marks
+from ._waiting import WaitingWrites
 
 _ENTRIES_MAX = 10_000
 _PARENTS_MAX = 1_000
@@ -75,6 +76,7 @@ class Memory:
         self.has_delta_channels: bool = False
         self.store_seconds: float = 0.0
         """A moving average of the time that storing a checkpoint takes."""
+        self.waiting: WaitingWrites = WaitingWrites()
         self._lock = Lock()
         self._tickets: OrderedDict[int, Ticket] = OrderedDict()
         self._starts: OrderedDict[Place, Ticket] = OrderedDict()

@@ -37,6 +37,7 @@ from ._flows import Flow, commit
 from ._memory import Head, Memory, Parent, Ticket, comes_from_run, unique
 from ._names import DELETED, FOLLOW, TAKEN, Place, unescape
 from ._values import Division
+from ._waiting import Offer
 from .errors import VALUE_LIMITS, ThreadDeleted, ThreadTakenOver, ValueTooLarge
 
 _LINGER_SECONDS = 0.003
@@ -202,7 +203,7 @@ class Writer:
         return head, Parent(done.versions[-2], record, division.marks)
 
     def linger(self, config: RunnableConfig, writes: Sequence[tuple[str, Any]], is_alone: bool) -> float:
-        """Returns how long a task's writes may wait to be sent with the run's next checkpoint, which ends the wait.
+        """Returns how long a task's writes may wait to be committed with the run's next checkpoint, which ends the wait.
 
         `is_alone` is false if the step's checkpoint or another task's writes are already in flight. Waiting would then
         be too late, or would tie up the workers that LangGraph needs for the other tasks.
@@ -219,7 +220,7 @@ class Writer:
         return _LINGER_SECONDS + min(2 * self.memory.store_seconds, _QUEUED_SECONDS_MAX)
 
     def put_writes(
-        self, config: RunnableConfig, writes: Sequence[tuple[str, Any]], task_id: str, task_path: str
+        self, config: RunnableConfig, writes: Sequence[tuple[str, Any]], task_id: str, task_path: str, is_alone: bool
     ) -> Flow[None]:
         """Stores a task's writes atomically. Existing writes are kept, except special ones such as errors and interrupts."""
         place = Place.of(config)
@@ -236,6 +237,10 @@ class Writer:
         # A run may store a task's writes before the checkpoint that they belong to, and then has no ticket for it.
         ticket = self.memory.ticket(place)
         since = ticket.head.since if ticket else self.memory.since(place.thread_id) if comes_from_run(config) else None
+        if seconds := self.linger(config, writes, is_alone):
+            offer = Offer(operations, self._ownership(place, since))
+            if (yield from self.memory.waiting.offer(place.thread_id, offer, seconds)):
+                return
         try:
             yield from self._commit_writes(place, operations, since)
         except Conflict:
@@ -265,14 +270,11 @@ class Writer:
     ) -> Flow[Commit]:
         """Commits if the thread was not deleted after `since`, and its head and `reads` still have the given versions."""
         conditions: list[Condition] = [VersionIs(read.agent, read.key, read.version) for read in reads]
-        if since is not None:
-            conditions.append(Unchanged(place.agent, DELETED, since))
-        if self.fence and self.fence.since is not None:
-            conditions.append(Unchanged(place.agent, TAKEN, self.fence.since))
+        conditions += self._ownership(place, since)
         if head is not None:
             conditions.append(VersionIs(place.agent, place.head, head))
         try:
-            done: Commit = yield commit(operations, conditions, reads)
+            return (yield from self._commit_with_waiting(place, operations, conditions, reads))
         except Refused as refusal:
             if self.fence and isinstance(refusal, Conflict) and refusal.details.get("key") == TAKEN:
                 raise self.fence.lost() from None
@@ -280,6 +282,29 @@ class Writer:
                 raise
             largest = max(operations, key=lambda one: len(text(one.value)))
             raise ValueTooLarge.of(_describe(place, largest), refusal) from None
+
+    def _ownership(self, place: Place, since: int | None) -> list[Condition]:
+        """Returns the conditions that the thread was neither deleted after `since` nor taken over."""
+        limits = {DELETED: since, TAKEN: self.fence.since if self.fence else None}
+        return [Unchanged(place.agent, key, at) for key, at in limits.items() if at is not None]
+
+    def _commit_with_waiting(
+        self,
+        place: Place,
+        operations: Sequence[Put | PutIfAbsent],
+        conditions: Sequence[Condition],
+        reads: Sequence[Read],
+    ) -> Flow[Commit]:
+        """Puts the thread's waiting writes before the operations. After a refusal, each caller gets its own verdict."""
+        try:
+            with self.memory.waiting.taken(place.thread_id) as offers:
+                writes = [one for offer in offers for one in offer.operations]
+                required = [one for offer in offers for one in offer.conditions if one not in conditions]
+                done: Commit = yield commit([*writes, *operations], [*conditions, *required], reads)
+        except Refused:
+            if not offers:
+                raise
+            done = yield commit(operations, conditions, reads)
         return done
 
 

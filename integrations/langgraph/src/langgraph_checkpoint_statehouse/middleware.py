@@ -69,7 +69,7 @@ class StatehouseMiddleware(Recorder, AgentMiddleware[Any, Any, Any]):
     ) -> ModelResponse[Any]:
         """Records a model call of `create_agent`."""
         prompt = self._prompt(request)
-        call = prompt.call(self, agent_branch())
+        call = prompt.call(agent_branch())
         with bubbling():
             return call.run(partial(handler, _completed(request, prompt)), self._describe, _restore)
 
@@ -78,7 +78,7 @@ class StatehouseMiddleware(Recorder, AgentMiddleware[Any, Any, Any]):
     ) -> ModelResponse[Any]:
         """Async version of `wrap_model_call`."""
         prompt = self._prompt(request)
-        call = await prompt.acall(self, agent_branch())
+        call = await prompt.acall(agent_branch())
         with bubbling():
             return await call.arun(partial(handler, _completed(request, prompt)), self._describe, _restore)
 
@@ -105,7 +105,7 @@ class StatehouseMiddleware(Recorder, AgentMiddleware[Any, Any, Any]):
         def begin(input: LanguageModelInput, hooks: set[str]) -> _Prompt:
             if self.guards and not hooks & self._installed:
                 raise GuardError("the guards would not apply; run the tools in house.tool_node(tools)")
-            return _Prompt(llm, _messages(input), tools, settings)
+            return _Prompt(self, llm, _messages(input), tools, settings)
 
         def describe(answer: AIMessage) -> ModelReply:
             return self._describe(ModelResponse([answer]))
@@ -115,13 +115,13 @@ class StatehouseMiddleware(Recorder, AgentMiddleware[Any, Any, Any]):
 
         def invoke(input: LanguageModelInput, config: RunnableConfig) -> AIMessage:
             prompt = begin(input, {"sync"})
-            call = prompt.call(self, node_branch())
+            call = prompt.call(node_branch())
             with bubbling():
                 return call.run(partial(bound.invoke, prompt.completed or input, config), describe, restore)
 
         async def ainvoke(input: LanguageModelInput, config: RunnableConfig) -> AIMessage:
             prompt = begin(input, {"sync", "async"})
-            call = await prompt.acall(self, node_branch())
+            call = await prompt.acall(node_branch())
             with bubbling():
                 return await call.arun(partial(bound.ainvoke, prompt.completed or input, config), describe, restore)
 
@@ -147,7 +147,7 @@ class StatehouseMiddleware(Recorder, AgentMiddleware[Any, Any, Any]):
         if output := request.response_format:
             settings["output"] = or_placeholder(output_definition, output)
         messages = [request.system_message, *request.messages] if request.system_message else request.messages
-        return _Prompt(request.model, messages, request.tools, settings)
+        return _Prompt(self, request.model, messages, request.tools, settings)
 
     def _describe(self, response: ModelResponse[Any]) -> ModelReply:
         return reply_of(response.result, response.structured_response, self._settings.mask)
@@ -163,25 +163,31 @@ class _Prompt:
     """A model request. Once its call has been started, `completed` has its messages if results had to be inserted."""
 
     def __init__(
-        self, model: object, messages: Sequence[BaseMessage], tools: Tools, settings: Mapping[str, Any]
+        self,
+        recorder: Recorder,
+        model: object,
+        messages: Sequence[BaseMessage],
+        tools: Tools,
+        settings: Mapping[str, Any],
     ) -> None:
-        self._convert = partial(request_of, model, tools=tools, settings=settings)
+        self._recorder, cache = recorder, recorder._settings.journals.get(session()).converted
+        self._convert = partial(request_of, model, tools=tools, settings=settings, cache=cache)
         self._messages, self._request = messages, self._convert(messages)
         self._is_intercepted = _chat_models.is_intercepted(model)
         self.completed: list[Any] | None = None
 
-    def call(self, recorder: Recorder, branch: str | None) -> ModelCall:
+    def call(self, branch: str | None) -> ModelCall:
         wait_for_input()
-        self._insert(recorder.missing_results(session(), self._request.messages))
-        return self._start(recorder, branch)
+        self._insert(self._recorder.missing_results(session(), self._request.messages))
+        return self._start(branch)
 
-    async def acall(self, recorder: Recorder, branch: str | None) -> ModelCall:
+    async def acall(self, branch: str | None) -> ModelCall:
         await await_input()
-        self._insert(await recorder.amissing_results(session(), self._request.messages))
-        return self._start(recorder, branch)
+        self._insert(await self._recorder.amissing_results(session(), self._request.messages))
+        return self._start(branch)
 
-    def _start(self, recorder: Recorder, branch: str | None) -> ModelCall:
-        call = recorder.model_call(session(), self._request, branch=branch)
+    def _start(self, branch: str | None) -> ModelCall:
+        call = self._recorder.model_call(session(), self._request, branch=branch)
         call.meter.sees_all = self._is_intercepted
         return call
 

@@ -17,7 +17,7 @@ from langgraph.checkpoint.serde.base import SerializerProtocol
 from langgraph.checkpoint.serde.types import _Transcript, _TranscriptRef
 
 from statehouse import AsyncClient, Client, Tls
-from statehouse.adapter import Role, lingering, namespace_of
+from statehouse.adapter import Role, namespace_of
 from statehouse.erasure import Erasure, LabelErasure, Progress, Shared, Target
 
 from . import _index, _inflight, _names, _reads, _threads, _transcripts, _versions
@@ -159,17 +159,15 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
         self, config: RunnableConfig, writes: Sequence[tuple[str, Any]], task_id: str, task_path: str = ""
     ) -> None:
         """Atomically stores the pending writes of one task."""
-        writer = self._writer(config)
-        with self._writing(config, is_async=False) as is_alone, lingering(writer.linger(config, writes, is_alone)):
-            run(self._db, writer.put_writes(config, writes, task_id, task_path))
+        with self._writing(config, is_async=False) as is_alone:
+            run(self._db, self._writer(config).put_writes(config, writes, task_id, task_path, is_alone))
 
     async def aput_writes(
         self, config: RunnableConfig, writes: Sequence[tuple[str, Any]], task_id: str, task_path: str = ""
     ) -> None:
         """Async version of `put_writes`."""
-        writer = self._writer(config)
-        with self._writing(config, is_async=True) as is_alone, lingering(writer.linger(config, writes, is_alone)):
-            await arun(self._adb, writer.put_writes(config, writes, task_id, task_path))
+        with self._writing(config, is_async=True) as is_alone:
+            await arun(self._adb, self._writer(config).put_writes(config, writes, task_id, task_path, is_alone))
 
     def get_delta_channel_history(
         self, *, config: RunnableConfig, channels: Sequence[str]
