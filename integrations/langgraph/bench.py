@@ -1,9 +1,12 @@
-"""The entry point of `./scripts/bench langgraph`. Each `bench_*.py` module describes its mode."""
+"""The entry point of `./scripts/bench langgraph`, `budget` and `fleet`. Each `bench_*.py` module describes its mode."""
 
 import signal
 import sys
 
+import bench_budget
 import bench_comparison
+import bench_fleet
+import bench_guarded
 import bench_listing
 import bench_profile
 import bench_recovery
@@ -15,6 +18,12 @@ if __name__ == "__main__":
     # Unwinds the stack, which stops the servers.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     match sys.argv[1:]:
+        case ["budget", *arguments]:
+            bench_budget.main(arguments)
+        case ["fleet", *arguments]:
+            bench_fleet.main(arguments)
+        case ["guarded", *arguments]:
+            bench_guarded.main(arguments)
         case ["listing"]:
             bench_listing.main()
         case ["profile", *arguments]:

@@ -1,0 +1,76 @@
+"""The workload of `guarded` and `fleet`: an agent whose turns call a model, pay an order and call the model again."""
+
+import asyncio
+import uuid
+from collections import Counter
+from decimal import Decimal
+from typing import Any
+
+from langchain.agents import create_agent
+from langchain_core.language_models import BaseChatModel
+from langchain_core.messages import AIMessage, BaseMessage
+from langchain_core.outputs import ChatGeneration, ChatResult
+
+from bench_turns import text
+from langgraph_checkpoint_statehouse import StatehouseSaver
+from langgraph_checkpoint_statehouse.middleware import StatehouseMiddleware
+from statehouse import Client
+from statehouse.runs import Guard
+
+AGENT = "shop"
+MODEL_CALLS_PER_TURN = 2
+PRICE = Decimal("0.01")
+
+_payments: Counter[str] = Counter()
+
+
+class Model(BaseChatModel):
+    """Plans a payment after a user's message, and otherwise answers."""
+
+    seconds: float = 0.0
+    """The duration of an asyncio call. A blocking one returns at once."""
+
+    @property
+    def _llm_type(self) -> str:
+        return "scripted"
+
+    def bind_tools(self, tools: Any, **options: Any) -> "Model":
+        return self
+
+    def _generate(self, messages: list[BaseMessage], stop: Any = None, **options: Any) -> ChatResult:
+        usage = {"input_tokens": 100, "output_tokens": 10, "total_tokens": 110}
+        if messages[-1].type == "human":
+            call = {"id": uuid.uuid4().hex, "name": "pay", "args": {"order": uuid.uuid4().hex}}
+            reply = AIMessage("", tool_calls=[call], usage_metadata=usage)
+        else:
+            reply = AIMessage(text(), usage_metadata=usage)
+        return ChatResult(generations=[ChatGeneration(message=reply)])
+
+    async def _agenerate(self, messages: list[BaseMessage], stop: Any = None, **options: Any) -> ChatResult:
+        await asyncio.sleep(self.seconds)
+        return self._generate(messages)
+
+
+def pay(order: str) -> str:
+    """Pays an order."""
+    _payments[order] += 1
+    return "paid"
+
+
+def require_payments(turns: int) -> None:
+    """Raises unless each turn since the previous check has paid its order once."""
+    if not len(_payments) == _payments.total() == turns:
+        raise AssertionError(f"{turns} turns made {_payments.total()} payments for {len(_payments)} orders")
+    _payments.clear()
+
+
+def guarded_agent(db: Client, saver: StatehouseSaver, model_seconds: float = 0.0) -> Any:
+    """Returns an agent that records its steps, reserves before each model call and guards its payments."""
+    guards = {"pay": Guard(key=lambda arguments: arguments["order"])}
+    house = StatehouseMiddleware(db, AGENT, guards=guards, reserve="0.05", price=lambda *_: PRICE)
+    return create_agent(Model(seconds=model_seconds), [pay], middleware=[house], checkpointer=saver)
+
+
+def last_commit(db: Client) -> int:
+    """Returns the number of the cluster's last commit, in any namespace."""
+    return db.get("bench", "absent").read_ts
