@@ -119,4 +119,4 @@ def main(arguments: Sequence[str]) -> None:
             for name in agents:
                 elapsed, cpu, commits = map(median, zip(*(one[name] for one in rounds), strict=True))
                 ratio = median(one[name].elapsed / one[PEER].elapsed for one in rounds)
-                print(f"{name:22}{elapsed:8.1f}{cpu:15.1f}{commits or '-':>9}{ratio:12.2f}", flush=True)
+                print(f"{name:22}{elapsed:8.1f}{cpu:15.1f}{round(commits, 1) or '-':>9}{ratio:12.2f}", flush=True)

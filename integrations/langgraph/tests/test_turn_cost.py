@@ -6,7 +6,7 @@ from threading import Event
 
 import pytest
 from graphs import talker, thread
-from langchain_core.messages import AIMessage
+from langchain_core.messages import AIMessage, ToolMessage
 from langgraph.checkpoint.base import empty_checkpoint
 from langgraph.graph import START, MessagesState, StateGraph
 from refund_agent import AsyncAgent
@@ -107,17 +107,20 @@ def test_finished_task_is_stored_while_its_sibling_still_runs(saver, monkeypatch
     graph.add_edge(START, "quick").add_edge(START, "slow").compile(checkpointer=saver).invoke({"messages": []}, CHAT)
 
 
-def test_content_blocks_are_converted_again_only_after_an_edit(monkeypatch):
+def test_messages_are_converted_again_only_after_an_edit(monkeypatch):
     def history():
         call = {"id": "c", "name": "pay", "args": {"amount": 1}}
-        return [AIMessage([{"type": "text", "text": name}], id=name, tool_calls=[call]) for name in "abc"]
+        blocks = [AIMessage([{"type": "text", "text": name}], id=name, tool_calls=[call]) for name in "abc"]
+        return [*blocks, *(ToolMessage("text", id=name, tool_call_id="c") for name in "def"), AIMessage("", id="g")]
 
     cache, converted, neutral, first, second = {}, [], _conversion.neutral, history(), history()
     _conversion.request_of("m", first, [], {}, cache)
     first[0].tool_calls[0]["args"]["amount"] = 2
     first[1].content[0]["text"] = "edited"
     first[2].tool_calls[0]["args"]["amount"] = True
+    first[3].content = first[4].tool_call_id = "edited"
+    first[6].tool_calls.append({"id": "d", "name": "pay", "args": {}})
     messages = [second[0], *first[1:]]
     monkeypatch.setattr(_conversion, "neutral", lambda one: converted.append(one.id) or neutral(one))
     assert repr(_conversion.request_of("m", messages, [], {}, cache).messages) == repr([*map(neutral, messages)])
-    assert converted == ["b", "c"]
+    assert converted == list("bcdeg")

@@ -44,8 +44,8 @@ from ._copies import MessageCopy
 from ._usage import bill_of
 
 Mask = Callable[[Any], Any]
-Converted = dict[str, tuple[MessageCopy, Json]]
-"""The messages of a session's last request that have content blocks, by id: a copy and the converted form."""
+Converted = dict[str, tuple[object, Json]]
+"""The messages of a session's last request by id: a copy and the converted form."""
 
 _ROLES = {"human": "user", "HumanMessageChunk": "user", "ai": "assistant", "AIMessageChunk": "assistant"}
 _SAMPLING = ("temperature", "top_p", "top_k", "max_tokens", "reasoning", "reasoning_effort", "thinking")
@@ -74,18 +74,19 @@ def request_of(
 
 
 def _neutral_cached(messages: Sequence[BaseMessage], cache: Converted) -> list[Json]:
-    """Translating a provider's content blocks is slow, so it is repeated only for messages that have changed."""
+    """Converts only what has changed. New objects for a long history would also trigger full garbage collections."""
     found: list[Json] = []
     kept: Converted = {}
     for message in messages:
-        is_plain = type(message.content) is str and not message.additional_kwargs
-        if is_plain or not message.id or type(message) not in (AIMessage, HumanMessage):
+        # A subclass may convert from other state, and a tool's artifact is not worth copying.
+        kind, text = type(message), _plain_text(message)
+        if not (message.id and (kind in (AIMessage, HumanMessage) or (kind is ToolMessage and text))):
             found.append(neutral(message))
             continue
         try:
             entry = cache.get(message.id)
-            if entry is None or entry[0] != message:
-                entry = MessageCopy(message), deepcopy(neutral(message))
+            if entry is None or entry[0] != (text or message):
+                entry = (text, neutral(message)) if text else (MessageCopy(message), deepcopy(neutral(message)))
         except Exception:
             # It has a part that is not plain data.
             found.append(neutral(message))
@@ -95,6 +96,14 @@ def _neutral_cached(messages: Sequence[BaseMessage], cache: Converted) -> list[J
     cache.clear()
     cache.update(kept)
     return found
+
+
+def _plain_text(message: BaseMessage) -> tuple[str, str, str | None] | None:
+    """Returns all that `neutral` uses of a message that has only text, which is cheaper to compare than a copy."""
+    fields = message.__dict__
+    if type(fields.get("content")) is not str or fields.get("additional_kwargs") or fields.get("tool_calls"):
+        return None
+    return fields["type"], fields["content"], fields.get("tool_call_id")
 
 
 def model_name(model: object) -> str:
@@ -126,16 +135,14 @@ def _definition(tool: Any) -> Json:
 
 def neutral(message: BaseMessage) -> Json:
     """Converts a message, without the ids and usage that differ in every run."""
-    kind = type(message)
-    # For pydantic's classes, a failing `isinstance` takes longer than the conversion.
-    if kind is not HumanMessage and kind is not AIMessage and isinstance(message, ToolMessage):
+    if isinstance(message, ToolMessage):
         return tool_message(message.tool_call_id, message.content)
     if isinstance(message.content, str) and not message.additional_kwargs:
         parts = [text_part(message.content)] if message.content else []
     else:
         found = or_placeholder(lambda: [part for block in message.content_blocks if (part := _part(block))])
         parts = found if isinstance(found, list) else [text_part(found)]
-    if kind is not HumanMessage and isinstance(message, AIMessage) and message.tool_calls:
+    if isinstance(message, AIMessage):
         parts += [call_part(call["id"] or "", call["name"], call["args"]) for call in message.tool_calls]
     return {"role": _ROLES.get(message.type) or getattr(message, "role", message.type), "parts": parts}
 
