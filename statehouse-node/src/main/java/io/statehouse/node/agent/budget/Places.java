@@ -11,8 +11,8 @@ import io.statehouse.statemachine.view.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,21 +46,26 @@ final class Places {
         return Refusals.overloaded("budgetReservationsMax", MAX, MAX);
     }
 
-    Search search() {
-        return new Search();
+    Search search(String reservationId) {
+        return new Search(new SplittableRandom(reservationId.hashCode()));
     }
 
     /** The choices of one request. It is synchronized because a decision can outlast a request that times out. */
     final class Search implements AutoCloseable {
         private final List<Key> chosen = new ArrayList<>();
+        private final SplittableRandom random;
         private boolean isClosed;
+
+        private Search(SplittableRandom random) {
+            this.random = random;
+        }
 
         synchronized Choice choose(Keyspace call, StateView view, Account.Place at, int stored) {
             if (isClosed) {
                 throw Refusals.notReady("the request has ended");
             }
             for (int count = Math.max(1, stored); ; count = Math.min(MAX, 2 * count)) {
-                int start = ThreadLocalRandom.current().nextInt(count);
+                int start = random.nextInt(count);
                 int probes = count == MAX ? MAX : Math.min(count, PROBES_MAX);
                 for (int probe = 0; probe < probes; probe++) {
                     int number = (start + probe) % count + 1;

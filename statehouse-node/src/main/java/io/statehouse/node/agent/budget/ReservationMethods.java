@@ -121,7 +121,7 @@ public final class ReservationMethods {
 
     private ChangedReservation reserve(MethodCall call, ValidatedRequest wanted, RunRecording recording) {
         for (int day = 0; day < DAYS_MAX; day++) {
-            try (Places.Search search = places.search()) {
+            try (Places.Search search = places.search(wanted.id)) {
                 Optional<ChangedReservation> reserved = recording.commit(
                         view -> decide(call, wanted, recording, search, view),
                         (done, recorded) -> Optional.of(changed(done, recorded)));
