@@ -29,7 +29,10 @@ public final class SteppedClockNode implements AutoCloseable {
 
     private final StatehouseNode node;
 
-    private SteppedClockNode(StatehouseNode node) {
+    private final SecondACommit clock;
+
+    private SteppedClockNode(StatehouseNode node, SecondACommit clock) {
+        this.clock = clock;
         this.node = node;
     }
 
@@ -38,7 +41,8 @@ public final class SteppedClockNode implements AutoCloseable {
                 Map.of(Setting.USE_MEMORY, "true", Setting.ADDR, ANY_PORT, Setting.HTTP_ADDR, ANY_PORT));
         NodeConfig config = NodeConfig.from(Settings.resolve(settings, Map.of(), null));
         StateMachine state = StateMachine.open(new TreeStore(), Limits.DEFAULT);
-        var log = SoloLog.open(config.self(), state, new SecondACommit(state), new Random(1));
+        var clock = new SecondACommit(state);
+        var log = SoloLog.open(config.self(), state, clock, new Random(1));
         var node = new StatehouseNode(config, log, new BuildInfo("0.1.0", "0123abc"));
         try {
             node.start();
@@ -51,7 +55,12 @@ public final class SteppedClockNode implements AutoCloseable {
                 .pollInterval(Duration.ofMillis(10))
                 .atMost(READY_MAX)
                 .until(node::isReady);
-        return new SteppedClockNode(node);
+        return new SteppedClockNode(node, clock);
+    }
+
+    /** Moves the clock forward to shortly after a time. */
+    void jumpTo(Instant time) {
+        clock.beginning = time;
     }
 
     public String address() {
@@ -110,6 +119,7 @@ public final class SteppedClockNode implements AutoCloseable {
 
     private static final class SecondACommit extends Clock {
         private final StateMachine state;
+        private volatile Instant beginning = BEGINNING;
 
         SecondACommit(StateMachine state) {
             this.state = state;
@@ -117,7 +127,7 @@ public final class SteppedClockNode implements AutoCloseable {
 
         @Override
         public Instant instant() {
-            return BEGINNING.plusSeconds(state.progress().commitTs().value() + 1);
+            return beginning.plusSeconds(state.progress().commitTs().value() + 1);
         }
 
         @Override

@@ -111,6 +111,10 @@ public final class ExportCommand extends CliCommand {
         try (Replay replay = client.replay(query().to(until))) {
             while (replay.hasNext()) {
                 Event event = replay.next();
+                if (event.transactionId().isEmpty()) {
+                    // A hollow commit has nothing to import.
+                    continue;
+                }
                 if (!parts.isEmpty() && parts.get(0).commitTs() != event.commitTs()) {
                     out.add(lines.commit(parts));
                     parts.clear();

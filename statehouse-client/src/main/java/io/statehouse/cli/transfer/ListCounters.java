@@ -5,6 +5,7 @@ import io.statehouse.cli.output.JsonText;
 import io.statehouse.client.Commit;
 import io.statehouse.client.StateKey;
 import io.statehouse.client.StatehouseClient;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,9 @@ final class ListCounters {
     private static final String OPERATION = "an operation";
 
     private final StatehouseClient client;
-    private final Set<StateKey> restored = new HashSet<>();
+
+    /** The last version of each list so far. Hollow commits leave gaps after the first one too. */
+    private final Map<StateKey, Long> reached = new HashMap<>();
 
     ListCounters(StatehouseClient client) {
         this.client = client;
@@ -51,10 +54,15 @@ final class ListCounters {
     void prepare(List<StateKey> keys, List<Long> versions, boolean isOntoTimeline) {
         Set<StateKey> lists =
                 keys.stream().map(ListCounters::listOf).filter(Objects::nonNull).collect(Collectors.toSet());
+        Set<StateKey> prepared = new HashSet<>();
         for (int index = 0; index < Math.min(keys.size(), versions.size()); index++) {
             StateKey key = keys.get(index);
-            if (lists.contains(key) && !ForeignKeys.isLeftOut(key, isOntoTimeline) && restored.add(key)) {
-                raiseVersion(key, versions.get(index) - 1);
+            if (lists.contains(key) && !ForeignKeys.isLeftOut(key, isOntoTimeline)) {
+                long version = versions.get(index);
+                Long previous = reached.put(key, version);
+                if (prepared.add(key) && (previous == null || previous != version - 1)) {
+                    raiseVersion(key, version - 1);
+                }
             }
         }
     }

@@ -177,10 +177,10 @@ final class ToolTargets {
         for (int number = 0; ; number++) {
             Key piece = key(ReservedKeys.TOOL_RESULTS, String.format(Locale.ROOT, format, name, number));
             List<StoredEntry> versions = versions(piece);
-            if (versions.isEmpty()) {
+            if (view.find(piece) == null) {
                 return;
             }
-            if (versions.getLast().version() == 1) {
+            if (!versions.isEmpty() && versions.getLast().version() == 1) {
                 addVersions(piece);
             } else {
                 // Retention has removed the value's row. Only a walk finds its commitment and released parts.

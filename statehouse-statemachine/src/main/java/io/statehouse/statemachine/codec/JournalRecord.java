@@ -109,7 +109,7 @@ public final class JournalRecord {
 
     /** Whether the commit was made before feature level 11. */
     public boolean isLegacy() {
-        return isRewritten() || isHollow()
+        return (isRewritten() || isHollow())
                 ? row.getEventHash().isEmpty()
                 : event.getNonce().isEmpty();
     }

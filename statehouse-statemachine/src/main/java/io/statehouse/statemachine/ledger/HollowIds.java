@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Refuses the ids that may belong to hollow commits, which {@link CommitRecall} can no longer find. */
 public final class HollowIds {
+    /** A repeated import looks these ids up to find where to resume, however much later. */
+    private static final String IMPORTED = "import-";
+
     private HollowIds() {}
 
     /** Returns the refusal for an id that no stored commit has, or null if no hollow commit can have had it. */
@@ -23,9 +26,9 @@ public final class HollowIds {
         return null;
     }
 
-    /** Returns whether an id is old enough that refusing all ids of its time cannot affect a client with a correct clock. */
+    /** Returns whether an id may go. Refusing all ids of its time must not affect a client with a correct clock. */
     public static boolean mayForget(TxnId id, Horizon horizon, long logWallMillis) {
-        return TimedId.madeAtMillis(id) <= logWallMillis - horizon.ageMillis() / 2;
+        return !id.value().startsWith(IMPORTED) && TimedId.madeAtMillis(id) <= logWallMillis - horizon.ageMillis() / 2;
     }
 
     /** Records the id of a commit that is being hollowed. Retries are never recalled for an id without a time. */

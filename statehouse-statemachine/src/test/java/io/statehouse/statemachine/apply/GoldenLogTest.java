@@ -79,8 +79,10 @@ class GoldenLogTest {
         assertThat(log).doesNotExist();
         List<byte[]> entries = new ArrayList<>();
         ByteBuffer bytes = ByteBuffer.allocate(1 << 20);
-        for (LoggedBatch batch :
-                new RandomLog(new Random(log.hashCode())).withErasures().batches(BATCHES, COMMANDS_MAX)) {
+        for (LoggedBatch batch : new RandomLog(new Random(log.hashCode()))
+                .withErasures()
+                .withHorizon()
+                .batches(BATCHES, COMMANDS_MAX)) {
             byte[] entry = LogCodec.encode(withOwners(batch));
             entries.add(entry);
             bytes.putInt(entry.length).put(entry);
