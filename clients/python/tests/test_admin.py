@@ -78,9 +78,10 @@ def test_a_quota_and_a_retention(db: Client, namespace: str) -> None:
     # Such a refusal is kept under the id of the call, so it is certain although the first word of it was lost.
     with badly(db, "lost") as other, pytest.raises(QuotaExceeded):
         other.sessions.create()
-    db.admin.set_retention(namespace, max_age=timedelta(days=30), keep_versions=5)
+    db.admin.set_retention(namespace, max_age=timedelta(days=30), keep_versions=5, idle=timedelta(days=9))
     kept = db.admin.retention(namespace)
     assert (kept.max_age, kept.max_commits, kept.keep_versions) == (timedelta(days=30), 0, 5)
+    assert kept.idle == timedelta(days=9)
 
 
 def test_what_one_node_is_asked(address: str, namespace: str, tmp_path: Path) -> None:

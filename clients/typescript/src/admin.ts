@@ -32,6 +32,8 @@ export interface RetentionRules {
   readonly maxAgeMs: number;
   readonly maxCommits: number;
   readonly keepVersions: number;
+  /** The time without a write after which sessions and adapter threads are deleted. Absent if they are kept. */
+  readonly idleMs?: number;
 }
 
 /** The retention policy of a namespace and the oldest commit that it has kept. */
@@ -165,6 +167,7 @@ export class Admin {
       maxAgeMs: Number(policy?.maxAgeMs ?? 0),
       maxCommits: Number(policy?.maxCommits ?? 0),
       keepVersions: Number(policy?.keepVersions ?? 0),
+      ...(Number(policy?.idleMs) > 0 && { idleMs: Number(policy?.idleMs) }),
       floor: Number(floorTs),
     };
   }
@@ -172,7 +175,12 @@ export class Admin {
   /** Sets the retention policy. With no rules, all history is kept. Erased history cannot be restored. */
   async setRetention(namespace: string, o: Some<RetentionRules> = {}): Promise<void> {
     const id = newId();
-    const policy = { maxAgeMs: o.maxAgeMs && Math.ceil(o.maxAgeMs), maxCommits: o.maxCommits, keepVersions: o.keepVersions };
+    const policy = {
+      maxAgeMs: o.maxAgeMs && Math.ceil(o.maxAgeMs),
+      maxCommits: o.maxCommits,
+      keepVersions: o.keepVersions,
+      idleMs: o.idleMs && Math.ceil(o.idleMs),
+    };
     await this.calls.send("HistoryService/SetRetention", { namespace, policy, txnId: id }, o, { id });
   }
 }

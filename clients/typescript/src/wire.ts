@@ -911,6 +911,7 @@ export interface RetentionPolicy {
   maxAgeMs: Long;
   maxCommits: Long;
   keepVersions: Long;
+  idleMs: Long;
 }
 
 export interface RevertRequest {

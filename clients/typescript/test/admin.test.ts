@@ -75,9 +75,9 @@ test("a quota and a retention", async () => {
   after(() => relay.close());
   await assert.rejects((await client({ namespace, addresses: relay.address })).sessions.create(), QuotaExceeded);
 
-  await admin.setRetention(namespace, { maxAgeMs: 720 * HOUR, keepVersions: 5 });
-  const { maxAgeMs, maxCommits, keepVersions } = await admin.retention(namespace);
-  assert.deepEqual([maxAgeMs, maxCommits, keepVersions], [720 * HOUR, 0, 5]);
+  await admin.setRetention(namespace, { maxAgeMs: 720 * HOUR, keepVersions: 5, idleMs: HOUR });
+  const { maxAgeMs, maxCommits, keepVersions, idleMs } = await admin.retention(namespace);
+  assert.deepEqual([maxAgeMs, maxCommits, keepVersions, idleMs], [720 * HOUR, 0, 5, HOUR]);
 });
 
 test("a quota that was set is answered, although the word of it was lost and its repetition refused", async () => {

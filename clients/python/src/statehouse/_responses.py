@@ -224,7 +224,8 @@ def retention(response: Any) -> Retention:
     """Converts the retention policy of a namespace."""
     policy = response.policy
     age = timedelta(milliseconds=policy.max_age_ms)
-    return Retention(age, policy.max_commits, policy.keep_versions, response.floor_ts)
+    idle = timedelta(milliseconds=policy.idle_ms)
+    return Retention(age, policy.max_commits, policy.keep_versions, response.floor_ts, idle)
 
 
 def verification(message: Any) -> Verification:

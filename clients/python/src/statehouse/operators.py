@@ -41,6 +41,8 @@ class Retention:
     keep_versions: int
     floor: int
     """The oldest commit at which the namespace can be read; 0 if all history is available."""
+    idle: timedelta = timedelta(0)
+    """The time without a write after which sessions and adapter threads are deleted."""
 
 
 @dataclass(frozen=True)

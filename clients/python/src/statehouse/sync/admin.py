@@ -119,14 +119,24 @@ class Admin:
         return _responses.retention(self._calls.send(_wire.GET_RETENTION, request))
 
     def set_retention(
-        self, namespace: str, *, max_age: timedelta = timedelta(0), max_commits: int = 0, keep_versions: int = 0
+        self,
+        namespace: str,
+        *,
+        max_age: timedelta = timedelta(0),
+        max_commits: int = 0,
+        keep_versions: int = 0,
+        idle: timedelta = timedelta(0),
     ) -> None:
-        """Sets the retention policy. With no rules, all history is kept. Erased history cannot be restored."""
+        """Sets the retention policy. With no rules, all history is kept. Erased history cannot be restored.
+
+        With `idle`, sessions and adapter threads are deleted after that long without a write.
+        """
         id = new_id()
         policy = {
             "max_age_ms": max_age // timedelta(milliseconds=1),
             "max_commits": max_commits,
             "keep_versions": keep_versions,
+            "idle_ms": idle // timedelta(milliseconds=1),
         }
         self._calls.send(_wire.SET_RETENTION, {"namespace": namespace, "policy": policy, "txn_id": id}, id)
 

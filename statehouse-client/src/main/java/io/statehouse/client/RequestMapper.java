@@ -244,6 +244,7 @@ final class RequestMapper {
                 .setMaxAgeMs(policy.maxAge().toMillis())
                 .setMaxCommits(policy.maxCommits())
                 .setKeepVersions(policy.keepVersions())
+                .setIdleMs(policy.idle().toMillis())
                 .build();
     }
 }

@@ -279,7 +279,10 @@ final class ResponseMapper {
         return new Retention(
                 namespace,
                 new RetentionPolicy(
-                        Duration.ofMillis(policy.getMaxAgeMs()), policy.getMaxCommits(), policy.getKeepVersions()),
+                        Duration.ofMillis(policy.getMaxAgeMs()),
+                        policy.getMaxCommits(),
+                        policy.getKeepVersions(),
+                        Duration.ofMillis(policy.getIdleMs())),
                 answer.getFloorTs(),
                 answer.getReadTs());
     }

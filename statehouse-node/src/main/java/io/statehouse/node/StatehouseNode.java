@@ -23,6 +23,7 @@ import io.statehouse.node.config.SpanTarget;
 import io.statehouse.node.decision.Decisions;
 import io.statehouse.node.decision.KeyRemovals;
 import io.statehouse.node.error.FaultLog;
+import io.statehouse.node.expiry.IdleExpiry;
 import io.statehouse.node.grpc.GrpcServer;
 import io.statehouse.node.grpc.call.CallDependencies;
 import io.statehouse.node.grpc.endpoint.Services;
@@ -109,6 +110,7 @@ public final class StatehouseNode implements AutoCloseable {
     private final AccessPolicy policy;
     private final DiskWatch disk;
     private final DiskTrend trend;
+    private final IdleExpiry expiry;
     private final LeaderForwarding peers;
     private final TransactionService transactions;
     private final Reducers reducers;
@@ -163,6 +165,7 @@ public final class StatehouseNode implements AutoCloseable {
                 new AgentEngine.Dependencies(policy, guard, log.logTime().withZone(ZoneOffset.UTC), new SecureRandom()),
                 reducers,
                 config.agents().isStrict());
+        expiry = new IdleExpiry(log, engine::newTxnId, metrics::conversationsExpired);
         Services services = services(state, core, engine);
         var dependencies =
                 new CallDependencies(log, guard, metrics, policy, shares, tracing, threads.calls(), threads.feeds());
@@ -300,6 +303,7 @@ public final class StatehouseNode implements AutoCloseable {
         health.started();
         grpc.start();
         disk.start(trend);
+        expiry.start();
         var unused = timer.scheduleWithFixedDelay(this::tick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
         LOG.info(
                 "node serves node={} api={} raft={} http={} data={}",
@@ -375,6 +379,7 @@ public final class StatehouseNode implements AutoCloseable {
         LOG.info("node stopping node={}", config.self().id());
         health.stopping();
         grpc.stopping();
+        expiry.close();
         step("leadership", this::handOverLeadership);
         deadlines.stopping();
         step("grpc", this::drain);

@@ -62,6 +62,7 @@ public final class RetentionCommand {
                 "",
                 "Examples:",
                 "  statehousectl retention set default --max-age 30d",
+                "  statehousectl retention set langgraph --max-age 7d --idle 30d",
                 "  statehousectl retention set scratch --max-commits 10000 --keep-versions 5",
                 "  statehousectl retention set default --none"
             })
@@ -86,20 +87,39 @@ public final class RetentionCommand {
         @Nullable
         Long keepVersions;
 
+        @Option(
+                names = "--idle",
+                paramLabel = "TIME",
+                description = "Delete sessions and adapter threads after TIME without a write.")
+        String idle = "";
+
         @Option(names = "--none", description = "Keep all history from now on.")
         boolean isNone;
 
         @Override
         public void run() {
-            boolean hasRule = !maxAge.isEmpty() || maxCommits != null || keepVersions != null;
+            boolean hasRule = !maxAge.isEmpty() || maxCommits != null || keepVersions != null || !idle.isEmpty();
             if (hasRule == isNone) {
-                throw new UsageError("specify --none, or at least one of --max-age, --max-commits, --keep-versions");
+                throw new UsageError(
+                        "specify --none, or at least one of --max-age, --max-commits, --keep-versions, --idle");
             }
             RetentionPolicy policy = new RetentionPolicy(
                     maxAge.isEmpty() ? Duration.ZERO : OptionValues.age(maxAge, "--max-age"),
                     OptionValues.positive(maxCommits, "--max-commits"),
-                    OptionValues.positive(keepVersions, "--keep-versions"));
+                    OptionValues.positive(keepVersions, "--keep-versions"),
+                    idle.isEmpty() ? Duration.ZERO : OptionValues.age(idle, "--idle"));
             session.client().history().setRetention(namespace, policy);
+            // An earlier release ignores the field.
+            if (!policy.idle().isZero()
+                    && session.client()
+                            .history()
+                            .retention(namespace)
+                            .policy()
+                            .idle()
+                            .isZero()) {
+                throw new UsageError(
+                        "the cluster does not support --idle, and set only the other rules; upgrade all members");
+            }
             if (session.isJson()) {
                 session.output().line(json(session.client().history().retention(namespace), List.of()));
             } else {
@@ -110,7 +130,7 @@ public final class RetentionCommand {
 
     /** Returns the timelines forked from main, oldest fork first. Their descendants retain no more of its history. */
     private static List<Timeline> holders(StatehouseClient client, Retention retention) {
-        if (retention.policy().equals(RetentionPolicy.NONE)) {
+        if (!retention.policy().removesHistory()) {
             return List.of();
         }
         return client.inNamespace(retention.namespace()).timelines().list().stream()
@@ -130,7 +150,11 @@ public final class RetentionCommand {
         if (policy.keepVersions() > 0) {
             rules.add("the last " + policy.keepVersions() + " versions of each key");
         }
-        return rules.isEmpty() ? "everything" : String.join(", ", rules);
+        if (policy.idle().isZero()) {
+            return rules.isEmpty() ? "everything" : String.join(", ", rules);
+        }
+        return (rules.isEmpty() ? "all history" : String.join(", ", rules)) + "; conversations expire after "
+                + OptionValues.age(policy.idle()) + " without a write";
     }
 
     private static JsonLine json(Retention retention, List<Timeline> holders) {
@@ -142,6 +166,9 @@ public final class RetentionCommand {
                 .number("keep_versions", policy.keepVersions())
                 .number("floor_ts", retention.floorTs())
                 .number("read_ts", retention.readTs());
+        if (!policy.idle().isZero()) {
+            line = line.number("idle_ms", policy.idle().toMillis());
+        }
         List<JsonLine> held = holders.stream()
                 .map(holder -> new JsonLine().text("timeline", holder.name()).number("fork_ts", holder.forkTs()))
                 .toList();

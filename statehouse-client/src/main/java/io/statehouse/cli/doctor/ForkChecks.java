@@ -36,7 +36,7 @@ final class ForkChecks {
         byNamespace.forEach((namespace, old) -> {
             RetentionPolicy policy = policies.apply(namespace);
             Instant kept = now.minus(policy.maxAge()).minus(KEPT_MAX);
-            List<Timeline> holding = policy.equals(RetentionPolicy.NONE)
+            List<Timeline> holding = !policy.removesHistory()
                     ? List.of()
                     : old.stream()
                             .filter(timeline -> timeline.createdAt().isBefore(kept))

@@ -66,6 +66,9 @@ public final class NamespaceService {
                 .and("max_age_ms", set.policy().maxAgeMillis())
                 .and("max_commits", set.policy().maxCommits())
                 .and("keep_versions", set.policy().keepVersions());
+        if (set.policy().idleMillis() != 0) {
+            subject = subject.and("idle_ms", set.policy().idleMillis());
+        }
         return propose(caller, subject, new SetRetention(id, set.namespace(), set.policy()));
     }
 

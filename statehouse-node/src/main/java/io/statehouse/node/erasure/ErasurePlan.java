@@ -280,6 +280,8 @@ final class ErasurePlan {
             }
             if (agent.id().equals(SharedAgents.TOOLS)) {
                 calls.merge(new SessionCall(id, event.key()), hasOnlyCommitment(commit, event), Boolean::logicalOr);
+            } else if (agent.id().equals(StoredApproval.REQUESTS)) {
+                addExpiredApproval(event.key(), id);
             } else if (ReviewKeys.isOfLabel(event.key()) && (withNames || event instanceof KeyEvent.EntryPut)) {
                 labelTotals.add(event.key());
             } else if (ReviewKeys.isOfSession(event.key())) {
@@ -348,6 +350,17 @@ final class ErasurePlan {
             }
             after = page.next();
         } while (after != null);
+    }
+
+    /** Adds a session's approval that idle expiry has deleted, which a scan no longer finds. */
+    private void addExpiredApproval(Key key, String session) {
+        String prefix = StoredApproval.requestKey(namespace, "").name();
+        List<StoredEntry> versions = key.name().startsWith(prefix) ? versions(key) : List.of();
+        if (!versions.isEmpty()
+                && versions.getFirst().isTombstone()
+                && versions.stream().anyMatch(request -> session.equals(text(document(request.value()), "session")))) {
+            dependents.add(approvalKeys(key.name().substring(prefix.length())));
+        }
     }
 
     /** An erased approval grants nothing, so it can go entirely. */

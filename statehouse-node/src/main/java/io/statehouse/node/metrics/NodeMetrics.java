@@ -44,6 +44,9 @@ public final class NodeMetrics implements AutoCloseable {
             .description("Bytes of the values of transactions that were committed through this node")
             .register(registry);
 
+    private final Counter expiredConversations = Counter.builder("statehouse.expired.conversations")
+            .description("Idle sessions and adapter threads that this node deleted as the leader")
+            .register(registry);
     private final LogMetrics logMetrics = new LogMetrics(registry);
     private final Map<String, AtomicInteger> openStreams = new ConcurrentHashMap<>();
     private final Map<String, Counter> streamMessages = new ConcurrentHashMap<>();
@@ -107,6 +110,10 @@ public final class NodeMetrics implements AutoCloseable {
     /** Counts a commit that was sent but got no response. */
     public void outcomeUnknown() {
         unknown.increment();
+    }
+
+    public void conversationsExpired(int count) {
+        expiredConversations.increment(count);
     }
 
     public void rpcEnded(String rpc, String status, Duration took) {

@@ -281,6 +281,11 @@ public final class StateMachine implements AutoCloseable {
         return Floors.find(store, timeline, namespace).from(Floors.oldest(store, timeline, namespace));
     }
 
+    /** Returns the namespaces whose conversations expire, each with its idle time in milliseconds. */
+    public SortedMap<String, Long> idleTimes() {
+        return Floors.idleTimes(store);
+    }
+
     /** Returns the timeline with this name, or null if the namespace has none. Main is never returned. */
     public @Nullable LiveTimeline timeline(String namespace, String name) {
         return Timelines.find(store, namespace, name);

@@ -51,10 +51,12 @@ public final class RetentionCodec {
                 .setMaxAgeMs(policy.maxAgeMillis())
                 .setMaxCommits(policy.maxCommits())
                 .setKeepVersions(policy.keepVersions())
+                .setIdleMs(policy.idleMillis())
                 .build();
     }
 
     static RetentionLimits toPolicy(RetentionRules rules) {
-        return new RetentionLimits(rules.getMaxAgeMs(), rules.getMaxCommits(), rules.getKeepVersions());
+        return new RetentionLimits(
+                rules.getMaxAgeMs(), rules.getMaxCommits(), rules.getKeepVersions(), rules.getIdleMs());
     }
 }

@@ -1,5 +1,6 @@
 package io.statehouse.statemachine.command;
 
+import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.RetentionLimits;
 import io.statehouse.statemachine.TxnId;
@@ -13,6 +14,13 @@ public record SetRetention(TxnId txnId, String namespace, RetentionLimits policy
         rules.notNegative("max_commits", policy.maxCommits());
         rules.notNegative("keep_versions", policy.keepVersions());
         rules.atMost("retentionAgeMax", Limits.TTL_MAX.toMillis(), policy.maxAgeMillis());
+        rules.notNegative("idle_ms", policy.idleMillis());
+        rules.atMost("retentionAgeMax", Limits.TTL_MAX.toMillis(), policy.idleMillis());
+    }
+
+    @Override
+    public int featureLevel() {
+        return policy.idleMillis() == 0 ? FeatureLevel.FIRST : FeatureLevel.IDLE_EXPIRY;
     }
 
     @Override

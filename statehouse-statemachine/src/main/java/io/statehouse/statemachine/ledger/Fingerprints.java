@@ -77,6 +77,8 @@ public final class Fingerprints {
 
     private static ByteWriter add(ByteWriter out, SettingCommand setting) {
         return switch (setting) {
+            case SetRetention set
+            when set.policy().idleMillis() != 0 -> out.put(COMMAND_AS_LOGGED).put(LogCodec.encodeRequest(set));
             case SetRetention set ->
                 out.put(SET_RETENTION)
                         .put(KeyCodec.ofNamespace(TimelineId.MAIN, set.namespace()))

@@ -1,7 +1,6 @@
 package io.statehouse.statemachine.retention;
 
 import io.statehouse.statemachine.CommitTs;
-import io.statehouse.statemachine.RetentionLimits;
 import io.statehouse.statemachine.codec.EntryCodec;
 import io.statehouse.statemachine.codec.HoldCodec;
 import io.statehouse.statemachine.codec.HoldCodec.Hold;
@@ -58,8 +57,7 @@ final class RetentionStep {
 
     /** Whether deleted timelines have left holds to be released. Without a policy nothing is erased, so they wait. */
     static boolean isReleaseDue(byte[] namespace, Retained retained, Rows rows) {
-        return !retained.policy().equals(RetentionLimits.NONE)
-                && rows.first(Table.META, HoldCodec.releases(namespace)) != null;
+        return retained.policy().removesHistory() && rows.first(Table.META, HoldCodec.releases(namespace)) != null;
     }
 
     Retained retained() {

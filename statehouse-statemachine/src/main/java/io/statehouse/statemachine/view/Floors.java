@@ -9,13 +9,30 @@ import io.statehouse.statemachine.codec.RetentionCodec;
 import io.statehouse.statemachine.codec.TimelineCodec;
 import io.statehouse.statemachine.state.Lineage;
 import io.statehouse.statemachine.state.Retained;
+import io.statehouse.statemachine.storage.KeyRange;
+import io.statehouse.statemachine.storage.Row;
 import io.statehouse.statemachine.storage.Rows;
 import io.statehouse.statemachine.storage.Table;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Reads retention floors, the oldest commits as of which namespaces and their timelines can be read. */
 public final class Floors {
     private Floors() {}
+
+    /** Returns the namespaces whose conversations expire, each with its idle time in milliseconds. */
+    public static SortedMap<String, Long> idleTimes(Rows rows) {
+        SortedMap<String, Long> times = new TreeMap<>();
+        byte[] main = KeyCodec.ofTimeline(TimelineId.MAIN);
+        for (Row row : rows.all(Table.RETENTION, KeyRange.ofPrefix(main))) {
+            long millis = RetentionCodec.decode(row.value()).policy().idleMillis();
+            if (millis > 0) {
+                times.put(KeyCodec.lastText(row.key(), main.length), millis);
+            }
+        }
+        return times;
+    }
 
     /** Returns the retention state of a namespace. A timeline other than main keeps everything that was written on it. */
     public static Retained find(Rows rows, TimelineId timeline, String namespace) {

@@ -58,6 +58,7 @@ public final class ModelComparison {
             compareWithReplay(past);
         }
         compareWallTimes();
+        assertThat(state.idleTimes()).isEqualTo(model.idleTimes());
         compareJournals();
         for (TxnId id : ids) {
             assertThat(state.fate(id)).isEqualTo(model.fate(id));

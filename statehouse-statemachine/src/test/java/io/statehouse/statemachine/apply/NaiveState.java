@@ -67,6 +67,7 @@ public final class NaiveState {
             new TreeSet<>(Comparator.comparingLong(Deadline::millis).thenComparing(Deadline::key, BY_BYTES));
     private final NaiveReplies replies;
     private final NaiveTokens tokens = new NaiveTokens();
+    private final Map<String, Long> idleTimes = new HashMap<>();
     private final NaiveQuotas quotas = new NaiveQuotas();
     private final NaiveParts parts;
     private final NaiveErasure erasure;
@@ -167,8 +168,8 @@ public final class NaiveState {
             case CommitTransaction commit -> decide(commit);
             case BulkCommit bulk -> throw new IllegalArgumentException("the model takes the transaction itself");
             case SystemCommand system -> new Reply.Done();
-            case SetRetention set -> valid(set, valid -> new Reply.RetentionSet());
             case SetHorizon set -> valid(set, this::set);
+            case SetRetention set -> valid(set, this::set);
             case SetQuota set -> valid(set, this::set);
             case CreateTimeline create -> valid(create, valid -> change(valid, timelines::create));
             case DeleteTimeline delete -> valid(delete, valid -> change(valid, timelines::delete));
@@ -229,6 +230,16 @@ public final class NaiveState {
             return new Reply.Invalid("horizon", "requires feature level " + set.featureLevel());
         }
         horizon.ageMillis = set.ageMillis();
+        return new Reply.RetentionSet();
+    }
+
+    Map<String, Long> idleTimes() {
+        return idleTimes;
+    }
+
+    private Reply set(SetRetention set) {
+        idleTimes.put(set.namespace(), set.policy().idleMillis());
+        idleTimes.remove(set.namespace(), 0L);
         return new Reply.RetentionSet();
     }
 

@@ -255,7 +255,13 @@ public final class RandomLog {
         return new SetRetention(
                 random.nextInt(5) == 0 && !made.isEmpty() ? anyMade().txnId() : freshId(),
                 random.nextInt(20) == 0 ? "" : hostile(4),
-                new RetentionLimits(rule(30 * BATCH_MILLIS_MAX), rule(40), rule(5)));
+                retentionLimits());
+    }
+
+    private RetentionLimits retentionLimits() {
+        long age = rule(30 * BATCH_MILLIS_MAX);
+        long commits = rule(40);
+        return new RetentionLimits(age, commits, rule(5), age % 2 == 0 ? commits : 0);
     }
 
     private SetQuota setQuota() {

@@ -1,6 +1,7 @@
 package io.statehouse.node.agent.lease;
 
 import io.statehouse.node.agent.method.IdempotencyKey;
+import io.statehouse.node.agent.method.Keyspace;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.proto.agent.LeaseContract.Fence;
 import io.statehouse.proto.agent.ReservedKeys;
@@ -22,11 +23,11 @@ public final class LeaseConditions {
         return call.agent(ReservedKeys.LEASES).key(ReservedKeys.LEASE_HELD + resource);
     }
 
-    static Key token(MethodCall call, String resource) {
+    public static Key token(Keyspace call, String resource) {
         return call.agent(ReservedKeys.LEASES).key(ReservedKeys.LEASE_TOKEN + resource);
     }
 
-    static Key queue(MethodCall call, String resource) {
+    public static Key queue(Keyspace call, String resource) {
         return call.agent(ReservedKeys.LEASES).key(ReservedKeys.LEASE_QUEUE + IdempotencyKey.hash(resource));
     }
 

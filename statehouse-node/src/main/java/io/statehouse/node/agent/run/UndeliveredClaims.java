@@ -2,6 +2,7 @@ package io.statehouse.node.agent.run;
 
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
+import io.statehouse.node.agent.method.Keyspace;
 import io.statehouse.node.agent.method.ToolCallKey;
 import io.statehouse.node.agent.session.EventKeys;
 import io.statehouse.node.agent.session.Pauses;
@@ -14,6 +15,7 @@ import io.statehouse.proto.agent.RunContract.NewPause;
 import io.statehouse.proto.agent.RunContract.PauseKind;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.view.NamedEntry;
+import io.statehouse.statemachine.view.StateView;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It outlives runs and pauses, so that a new message cannot repeat an effect whose outcome is unknown.
  */
 public final class UndeliveredClaims {
+    private static final String PREFIX = LayerKeys.CALL + "claim/";
     private static final int PER_TOOL_MAX = 1_000;
 
     /** The most obsolete entries that one decision deletes. */
@@ -39,6 +42,15 @@ public final class UndeliveredClaims {
 
     /** A claim with its current record. {@code step} is the first event key of the call that made it. */
     public record Claim(String step, ToolRecord record) {}
+
+    /** Returns whether a session has a claim that is running, or whose outcome is unknown. */
+    public static boolean hasUnsettled(Keyspace space, StateView view, String sessionId) {
+        return Keys.entries(view, EventKeys.of(space, sessionId).agent(), PREFIX, PER_TOOL_MAX).stream()
+                .map(entry -> entry.name().substring(entry.name().lastIndexOf('/') + 1))
+                .map(name ->
+                        ToolRecord.of(view.find(space.agent(ReservedKeys.TOOLS).key(name))))
+                .anyMatch(record -> record != null && !record.isSettled());
+    }
 
     public void add(ToolRecord record, String step) {
         change.put(key(record.tool(), record.key()), DocumentBuilder.string(step));
@@ -103,6 +115,6 @@ public final class UndeliveredClaims {
     }
 
     private static String prefix(String tool) {
-        return LayerKeys.CALL + "claim/" + EventKeys.hash(tool) + "/";
+        return PREFIX + EventKeys.hash(tool) + "/";
     }
 }

@@ -2,7 +2,6 @@ package io.statehouse.node.agent.session;
 
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keyspace;
-import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.reserved.LayerKeys;
 import io.statehouse.node.timeline.SessionIndexKeys;
 import io.statehouse.proto.agent.EventContract.TotalsBy;
@@ -26,7 +25,7 @@ public record EventKeys(Agent agent) {
     }
 
     /** Returns the list of all event sessions of the namespace. */
-    static Key catalogue(MethodCall call) {
+    static Key catalogue(Keyspace call) {
         return call.agent(ReservedKeys.SESSION_CATALOG).key("all");
     }
 
@@ -94,5 +93,10 @@ public record EventKeys(Agent agent) {
     /** Returns the key that exists if appends must name the writer's lease. */
     Key guarded() {
         return agent.key("guarded");
+    }
+
+    /** Returns the key that is deleted together with the document when the session expires. It never has a value. */
+    Key expired() {
+        return agent.key("expired");
     }
 }

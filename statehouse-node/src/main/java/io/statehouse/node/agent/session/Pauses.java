@@ -120,7 +120,7 @@ public final class Pauses {
     }
 
     /** Returns the index key of a pause, given its key in the session. */
-    static Key indexKey(MethodCall call, String sessionId, Key pause) {
+    static Key indexKey(Keyspace call, String sessionId, Key pause) {
         return call.agent(ReservedKeys.PAUSES)
                 .key(indexPrefix(sessionId) + pause.name().substring(LayerKeys.PAUSE.length()));
     }

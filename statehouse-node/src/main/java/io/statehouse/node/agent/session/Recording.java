@@ -41,6 +41,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -130,7 +131,9 @@ public final class Recording {
             Function<StateView, Decisions.Step<T>> decide,
             BiFunction<Decisions.Done, @Nullable Recorded, T> resultOf,
             BiFunction<Decisions.Done, StateView, T> retried) {
-        T result = call.commit(decide, done -> resultOf.apply(done, batch == null ? null : resultOf(done)), retried);
+        Supplier<T> commit =
+                () -> call.commit(decide, done -> resultOf.apply(done, batch == null ? null : resultOf(done)), retried);
+        T result = batch == null ? commit.get() : ExpiredSessions.restarting(call, batch.request.sessionId(), commit);
         if (isCreated) {
             SessionIndexer.catchUp(call);
         }

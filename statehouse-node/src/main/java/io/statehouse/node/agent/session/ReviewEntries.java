@@ -2,6 +2,7 @@ package io.statehouse.node.agent.session;
 
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
+import io.statehouse.node.agent.method.Keyspace;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.totals.CallLog;
 import io.statehouse.node.agent.totals.CountedCall;
@@ -21,12 +22,12 @@ import java.util.stream.Stream;
 
 /** Finds the entries of the indexes and the call log that one page of a purge must delete. The daily totals stay. */
 final class ReviewEntries {
-    private final MethodCall call;
+    private final Keyspace call;
     private final StateView view;
     private final String sessionId;
     private long readBytes;
 
-    ReviewEntries(MethodCall call, StateView view, String sessionId) {
+    ReviewEntries(Keyspace call, StateView view, String sessionId) {
         this.call = call;
         this.view = view;
         this.sessionId = sessionId;

@@ -17,7 +17,6 @@ import io.statehouse.proto.agent.SessionContract.WriterPolicy;
 import io.statehouse.proto.agent.Word;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.TimelineId;
-import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.json.JsonNode.JsonObject;
 import io.statehouse.statemachine.state.StoredEntry;
@@ -39,46 +38,50 @@ public final class SessionDocuments {
     static <T> Decisions.Step.Proposed<T> creation(MethodCall call, StateView view, CreateSession request, String id) {
         EventKeys keys = EventKeys.of(call, id);
         StoredEntry before = view.find(keys.session());
-        if (before != null && before.isTombstone()) {
+        if (ExpiredSessions.isExpired(view, keys)) {
+            ExpiredSessions.requireEmpty(view, keys, id);
+        } else if (before != null && before.isTombstone()) {
             // The old events may still exist, and would become those of the new session.
             throw MethodCall.ruleBroken("event session " + id + " was deleted; an id is used once", "deleted");
-        }
-        if (before != null) {
+        } else if (before != null) {
             throw MethodCall.ruleBroken("event session " + id + " exists");
         }
-        WriterPolicy writers = Objects.requireNonNullElse(request.writers(), WriterPolicy.APPEND);
-        JsonBytes session = document(id, request.name(), request.labels(), DocumentBuilder.time(call.nowMillis(view)))
-                .with("writers", writers.word())
-                .toJson();
-        List<KeyOperation> operations = new ArrayList<>();
-        operations.add(new KeyOperation.Put(keys.session(), session));
-        operations.add(IdLists.append(EventKeys.catalogue(call), id));
-        if (writers != WriterPolicy.APPEND) {
-            operations.add(new KeyOperation.Put(keys.guarded(), session));
-        }
-        return new Decisions.Step.Proposed<>(operations, List.of(new CommitCondition.VersionEquals(keys.session(), 0)));
+        return start(call, view, request, id);
     }
 
-    /**
-     * Like {@link #creation}, but also starts a session again whose keys have all been purged. Versions never restart, so
-     * its sequence numbers continue.
-     */
+    /** Like {@link #creation}, but also starts a session again whose keys have all been purged. */
     static <T> Decisions.Step.Proposed<T> creationOrRestart(
             MethodCall call, StateView view, SessionSeed seed, String id) {
         EventKeys keys = EventKeys.of(call, id);
+        var request = new CreateSession(id, seed.name(), seed.labels(), WriterPolicy.APPEND);
+        return view.find(keys.session()) == null || SessionRemoval.isEmpty(view, keys)
+                ? start(call, view, request, id)
+                : creation(call, view, request, id);
+    }
+
+    /** Versions never restart, so the sequence numbers of a session that starts again continue. */
+    private static <T> Decisions.Step.Proposed<T> start(
+            MethodCall call, StateView view, CreateSession request, String id) {
+        EventKeys keys = EventKeys.of(call, id);
         StoredEntry before = view.find(keys.session());
-        if (before == null || !SessionRemoval.isEmpty(view, keys)) {
-            return creation(call, view, new CreateSession(id, seed.name(), seed.labels(), WriterPolicy.APPEND), id);
+        WriterPolicy writers = Objects.requireNonNullElse(request.writers(), WriterPolicy.APPEND);
+        DocumentBuilder document = document(
+                        id, request.name(), request.labels(), DocumentBuilder.time(call.nowMillis(view)))
+                .with("writers", writers.word());
+        if (before != null) {
+            document.with(FIRST_SEQUENCE, firstSequence(view, keys));
         }
-        DocumentBuilder session = document(id, seed.name(), seed.labels(), DocumentBuilder.time(call.nowMillis(view)))
-                .with(FIRST_SEQUENCE, firstSequence(view, keys));
+        JsonBytes session = document.toJson();
         List<KeyOperation> operations = new ArrayList<>();
-        operations.add(new KeyOperation.Put(keys.session(), session.toJson()));
-        if (call.timeline().equals(TimelineId.MAIN)) {
+        operations.add(new KeyOperation.Put(keys.session(), session));
+        if (before != null && call.timeline().equals(TimelineId.MAIN)) {
             // An erasure leaves the session in the index, which would keep the new one from being indexed.
             operations.addAll(new SessionIndex(view, EventKeys.catalogue(call)).remove(id));
         }
         operations.add(IdLists.append(EventKeys.catalogue(call), id));
+        if (writers != WriterPolicy.APPEND) {
+            operations.add(new KeyOperation.Put(keys.guarded(), session));
+        }
         return new Decisions.Step.Proposed<>(operations, List.of(Keys.unchanged(keys.session(), before)));
     }
 
@@ -88,7 +91,7 @@ public final class SessionDocuments {
         return session == null ? Keys.version(view, keys.events()) + 1 : firstSequence(session);
     }
 
-    private static long firstSequence(DocumentBuilder session) {
+    static long firstSequence(DocumentBuilder session) {
         return Math.max(1, session.number(FIRST_SEQUENCE));
     }
 

@@ -35,10 +35,16 @@ public final class SessionMethods {
     private static SessionInfo create(MethodCall call, CreateSession request) {
         String given = request.id();
         String id = given == null || given.isEmpty() ? call.newId() : given;
-        SessionInfo created = call.commit(
-                view -> SessionDocuments.creation(call, view, request, id),
-                done -> SessionDocuments.describe(
-                        MethodCall.written(done), 0, DocumentBuilder.time(done.wallMillis()), null));
+        SessionInfo created = ExpiredSessions.restarting(
+                call,
+                id,
+                () -> call.commit(
+                        view -> SessionDocuments.creation(call, view, request, id),
+                        done -> SessionDocuments.describe(
+                                MethodCall.written(done),
+                                SessionDocuments.firstSequence(MethodCall.written(done)) - 1,
+                                DocumentBuilder.time(done.wallMillis()),
+                                null)));
         SessionIndexer.catchUp(call);
         return created;
     }

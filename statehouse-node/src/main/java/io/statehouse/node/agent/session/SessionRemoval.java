@@ -5,6 +5,7 @@ import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Field;
 import io.statehouse.node.agent.method.Keys;
+import io.statehouse.node.agent.method.Keyspace;
 import io.statehouse.node.agent.method.Method;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.decision.Decisions;
@@ -103,6 +104,15 @@ public final class SessionRemoval {
         Outcome outcome =
                 purge(call, id, 0, view -> !Keys.hasValue(view, keys.session()), call.endOfWait(PURGE_TIME.toMillis()));
         return ContractCodec.raw(ContractCodec.encode(new Purge(outcome != Outcome.UNFINISHED)));
+    }
+
+    /** Deletes the remaining keys of an expired session, for as long as the caller allows. */
+    static void finishExpiry(MethodCall call, String id) {
+        EventKeys keys = EventKeys.of(call, id);
+        Predicate<StateView> isExpired = view -> ExpiredSessions.isExpired(view, keys);
+        if (purge(call, id, 0, isExpired, call.endOfWait(PURGE_TIME.toMillis())) == Outcome.UNFINISHED) {
+            throw Refusals.notReady("event session " + id + " has expired and is still being deleted");
+        }
     }
 
     /** Withdraws the unused approvals of a deleted session, one bounded commit at a time. */
@@ -226,7 +236,8 @@ public final class SessionRemoval {
         }
     }
 
-    private static Decisions.Step<None> deletePage(MethodCall call, StateView view, String id, long number) {
+    /** Returns the commit that deletes the next page of a session's keys, with their index entries. */
+    static Decisions.Step<None> deletePage(Keyspace call, StateView view, String id, long number) {
         EventKeys keys = EventKeys.of(call, id);
         // One more than a page tells whether this is the last.
         List<Key> page = liveKeys(view, keys, PAGE_KEYS + 1);

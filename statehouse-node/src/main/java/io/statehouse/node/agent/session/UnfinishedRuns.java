@@ -2,7 +2,6 @@ package io.statehouse.node.agent.session;
 
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.Keyspace;
-import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.view.NamedEntry;
@@ -26,12 +25,12 @@ public final class UnfinishedRuns {
     /** A run with the id of its session. */
     public record Indexed(String sessionId, StoredRun run) {}
 
-    public static Key indexKey(MethodCall call, String sessionId, String runHash) {
+    public static Key indexKey(Keyspace call, String sessionId, String runHash) {
         return call.agent(ReservedKeys.RUNS).key(Pauses.indexPrefix(sessionId) + runHash);
     }
 
     /** Returns the unfinished runs of a session, in no particular order. */
-    public static List<StoredRun> of(MethodCall call, StateView view, String sessionId) {
+    public static List<StoredRun> of(Keyspace call, StateView view, String sessionId) {
         return Keys.entries(view, call.agent(ReservedKeys.RUNS), Pauses.indexPrefix(sessionId), PER_SESSION_MAX)
                 .stream()
                 .map(entry -> find(call, view, entry))

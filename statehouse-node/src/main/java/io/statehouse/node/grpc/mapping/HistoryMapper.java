@@ -215,7 +215,8 @@ public final class HistoryMapper {
                 new RetentionLimits(
                         policy.getMaxAgeMs(),
                         ApiMapper.unsigned(policy.getMaxCommits()),
-                        ApiMapper.unsigned(policy.getKeepVersions())));
+                        ApiMapper.unsigned(policy.getKeepVersions()),
+                        policy.getIdleMs()));
     }
 
     public static GetRetentionResponse retention(NamespaceService.Kept kept) {
@@ -231,6 +232,7 @@ public final class HistoryMapper {
                 .setMaxAgeMs(policy.maxAgeMillis())
                 .setMaxCommits(policy.maxCommits())
                 .setKeepVersions(policy.keepVersions())
+                .setIdleMs(policy.idleMillis())
                 .build();
     }
 

@@ -9,6 +9,7 @@ import io.statehouse.node.agent.method.IdempotencyKey;
 import io.statehouse.node.security.SecuredNode;
 import io.statehouse.proto.v1.AccessRole;
 import io.statehouse.raft.Member;
+import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.raft.server.SoloLog;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.Grant;
@@ -58,6 +59,8 @@ abstract class RunFixture {
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final StateMachine machine = StateMachine.open(new TreeStore(), Limits.DEFAULT);
+    private final ReplicatedLog log =
+            SoloLog.open(new Member("n1", "127.0.0.1:1", "127.0.0.1:1"), machine, clock, new SplittableRandom(1));
     private SecuredNode node;
     private String writer;
     private String operator;
@@ -70,8 +73,7 @@ abstract class RunFixture {
     void startNode() {
         // The node takes the later of its own time and the log's.
         clock.pass(Duration.ofDays(36_500));
-        node = new SecuredNode(
-                SoloLog.open(new Member("n1", "127.0.0.1:1", "127.0.0.1:1"), machine, clock, new SplittableRandom(1)));
+        node = new SecuredNode(log);
         operator = node.token(SecuredNode.BOOTSTRAP, "root", AccessRole.ACCESS_ROLE_ADMIN, Grant.EVERYWHERE);
         writer = node.token(operator, "agent", AccessRole.ACCESS_ROLE_WRITER, Grant.EVERYWHERE);
     }
@@ -354,6 +356,14 @@ abstract class RunFixture {
     void pass(Duration time) {
         clock.pass(time);
         call("runs.heartbeat", "{'worker':'clock','lease_ms':1}");
+    }
+
+    ReplicatedLog log() {
+        return log;
+    }
+
+    String connectAsOperator(String path, String members) {
+        return post(operator, path, "'txnId':'" + UUID.randomUUID() + "'," + members);
     }
 
     StateView view() {

@@ -1,0 +1,31 @@
+package io.statehouse.node.expiry;
+
+import java.util.HexFormat;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Reverses the escaping with which adapters turn a thread's id into a name. */
+final class ThreadIds {
+    private static final Pattern ESCAPE = Pattern.compile("%(25|2F|40)");
+
+    private ThreadIds() {}
+
+    /** Returns the ids that an agent's name can stand for. Adapters escape a reserved first character in one of two ways. */
+    static List<String> of(String agent) {
+        return agent.startsWith("%")
+                ? List.of(
+                        agent,
+                        agent.substring(1),
+                        ESCAPE.matcher(agent).replaceFirst(escape -> character(escape.group(1))))
+                : List.of(agent);
+    }
+
+    /** Decodes one segment of a name with slashes. */
+    static String ofSegment(String segment) {
+        return ESCAPE.matcher(segment).replaceAll(escape -> character(escape.group(1)));
+    }
+
+    private static String character(String hex) {
+        return Character.toString(HexFormat.fromHexDigits(hex));
+    }
+}

@@ -1,0 +1,205 @@
+package io.statehouse.node.agent.runs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.statehouse.node.agent.method.Keys;
+import io.statehouse.node.expiry.ManualSweep;
+import io.statehouse.node.reserved.StoredApproval;
+import io.statehouse.statemachine.Agent;
+import io.statehouse.statemachine.command.CommitOrigin;
+import io.statehouse.statemachine.command.CommitTransaction;
+import io.statehouse.statemachine.command.KeyOperation;
+import io.statehouse.statemachine.command.Reply;
+import io.statehouse.statemachine.view.StateView;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The expiry of idle sessions with their runs and approvals. */
+class SessionExpiryTest extends RunFixture {
+    private static final Duration IDLE = Duration.ofMinutes(10);
+
+    @Test
+    void leaderLeavesOnlyTotalsAndSpendingOfGuardedTurns() {
+        approvedTurn("indexed");
+        IntStream.range(0, 63).forEach(number -> call("events.create_session", "{'id':'other" + number + "'}"));
+        approvedTurn("unindexed");
+        call("events.create_session", "{'id':'leased','writers':'fenced'}");
+        call("events.open_writer", "{'id':'leased','writer':'w'}");
+        List<String> totals = live().stream()
+                .filter(key -> key.matches("@run-review (sums|times)/.*|@spending (spent|gate|usage)/.*|@budgets .*"))
+                .toList();
+        pass(Duration.ofDays(31));
+        double before = metric("statehouse_expired_conversations_total");
+
+        assertThat(connectAsOperator("HistoryService/SetRetention", "'policy':{'idleMs':600000}"))
+                .startsWith("{}");
+
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(() -> assertThat(live().stream()
+                                .filter(key -> !totals.contains(key) && !key.startsWith("@workers"))
+                                .map(key -> key.replaceAll("\\d{4}-\\d\\d-\\d\\d", "DAY")))
+                        .containsExactly("@event-sessions all", "@event-sessions indexed", "@run-review calls/DAY"));
+        assertThat(live()).containsAll(totals).anyMatch(key -> key.startsWith("@spending spent/"));
+        assertThat(metric("statehouse_expired_conversations_total") - before).isGreaterThanOrEqualTo(66);
+    }
+
+    @Test
+    void unfinishedWorkKeepsItsSessionAndItsThreadInAnotherNamespace() {
+        pausedForApproval("pending", "r");
+        start("abandoned", "r");
+        pauseWithoutRun("released", "a");
+        Attempt unknown = start("unknown", "r");
+        unknown.execute("t1", "unknown");
+        unknown.release("completed");
+        call("events.create_session", "{'id':'leased','writers':'fenced'}");
+        call("events.open_writer", "{'id':'leased','writer':'w','ttl_ms':3600000}");
+        approvedTurn("done");
+        call("approval.request", "{'id':'open','action':'pay','arguments':{},'session':'done'}");
+        String threads = namespace() + "-threads";
+        Stream.of("pending", "done")
+                .forEach(id -> commit(new CommitTransaction(
+                        ManualSweep.newId(),
+                        List.of(new KeyOperation.Put(
+                                new Agent(threads, id).key("span"),
+                                parse(object("'first':1,'next':1")).toJson())),
+                        List.of(),
+                        List.of(),
+                        CommitOrigin.NONE)));
+        pass(IDLE);
+
+        ManualSweep.pass(log(), threads, IDLE);
+        ManualSweep.pass(log(), namespace(), IDLE);
+
+        assertThat(Stream.of("pending", "abandoned", "released", "unknown", "leased", "done")
+                        .filter(id -> !exists(id)))
+                .containsExactly("done");
+        assertThat(ManualSweep.liveKeys(view(), threads)).containsExactly("pending span");
+        assertThat(approval("open").text("status")).isEqualTo("pending");
+        assertThat(verdict(start("done", "again", user("ada")).begin("t2", key("done", "done"))))
+                .isEqualTo("reuse");
+    }
+
+    @Test
+    void userWhoReturnsDuringTheRemovalStartsAnEmptySession() {
+        for (String id : List.of("recorded", "created")) {
+            for (int batch = 0; batch < 10; batch++) {
+                record(id, 50);
+            }
+            pass(IDLE);
+            commit(ManualSweep.planSession(log(), namespace(), id, IDLE).orElseThrow());
+            assertThat(attempt("events.read", "{'id':'" + id + "'}")).contains("not found");
+        }
+        CommitTransaction late =
+                ManualSweep.planSession(log(), namespace(), "recorded", IDLE).orElseThrow();
+
+        start("recorded", "r");
+
+        assertThat(commit(late)).isFalse();
+        assertThat(call("events.totals", "{'id':'recorded'}").number("events")).isOne();
+        assertThat(call("events.create_session", "{'id':'created'}").number("first_sequence"))
+                .isGreaterThan(500);
+        assertThat(live())
+                .filteredOn(key -> key.startsWith("@events:created"))
+                .containsExactly("@events:created session");
+    }
+
+    @Test
+    void erasureFindsTheHistoryOfExpiredApprovals() {
+        approvedTurn("s");
+        for (String session : List.of("s", "other")) {
+            call("approval.request", "{'id':'of-$','action':'pay','arguments':{},'session':'$'}".replace("$", session));
+            decide("of-" + session, "refused");
+        }
+        StateView before = view();
+        pass(IDLE);
+        ManualSweep.pass(log(), namespace(), IDLE);
+        assertThat(live()).noneMatch(key -> key.startsWith("@approvals"));
+
+        assertThat(connectAsOperator(
+                        "ErasureService/Erase", "'reason':'test','targets':[{'kind':'SESSION','name':'s'}]"))
+                .contains("receipt");
+
+        await().untilAsserted(() -> assertThat(Stream.of("pay@s-t1", "of-s", "of-other")
+                        .filter(id -> Keys.hasValue(before, StoredApproval.requestKey(namespace(), id))))
+                .containsExactly("of-other"));
+    }
+
+    /** The model is a count of events, the time since the last write, and the run that has not ended. */
+    @Test
+    void sessionExpiresExactlyWhenTheModelSaysSoDespiteRacingWrites() {
+        Random random = ManualSweep.random(SessionExpiryTest.class);
+        int events = 0;
+        long idleMinutes = 0;
+        Attempt unfinished = null;
+        for (int step = 0; step < 80; step++) {
+            int minutes = random.nextInt(15);
+            pass(Duration.ofMinutes(minutes));
+            idleMinutes += minutes;
+            Optional<CommitTransaction> planned = ManualSweep.planSession(log(), namespace(), "s", IDLE);
+            assertThat(planned.isPresent())
+                    .isEqualTo(events > 0 && unfinished == null && idleMinutes >= IDLE.toMinutes());
+            boolean isRaced = random.nextBoolean();
+            if (isRaced && unfinished != null) {
+                unfinished.release("completed");
+                unfinished = null;
+            } else if (isRaced) {
+                unfinished = random.nextBoolean() ? start("s", "r" + step) : null;
+                record("s", 1);
+                events++;
+            }
+            idleMinutes = isRaced ? 0 : idleMinutes;
+            if (planned.isPresent()) {
+                assertThat(commit(planned.get())).isEqualTo(!isRaced);
+                events = isRaced ? events : 0;
+            }
+            assertThat(exists("s") ? payloads("s", "note").size() : 0).isEqualTo(events);
+        }
+    }
+
+    private void approvedTurn(String session) {
+        asOperator("budget.set", "{'budget':'agent:a','period':'day','money':'10'}");
+        Attempt run = start(session, "r", user("ada"));
+        String reservation = call("budget.reserve", "{'agent':'a','session':'" + session + "','money':'1'}")
+                .text("id");
+        call(
+                "budget.settle",
+                "{'id':'$','money':'1','record':{'session_id':'%s','events':[{'key':'response','type':'llm_response','payload':{'key':'response','agent':'a','run':'r'},'metadata':{'model':'m'}}]}}"
+                        .formatted(session)
+                        .replace("$", reservation));
+        run.begin("t1", APPROVAL, key(session, session));
+        decide(run.idOf("t1"), "approved");
+        run.execute("t1", "succeeded", APPROVAL, key(session, session));
+        run.release("completed");
+    }
+
+    private void record(String session, int count) {
+        String events = Stream.generate(() -> event(UUID.randomUUID().toString(), "note"))
+                .limit(count)
+                .collect(Collectors.joining(","));
+        call("events.record", "{'session_id':'%s','create':{},'events':[%s]}".formatted(session, events));
+    }
+
+    private boolean commit(CommitTransaction transaction) {
+        return log().propose(transaction).join() instanceof Reply.Committed;
+    }
+
+    private boolean exists(String session) {
+        return Keys.hasValue(view(), agent("@events:" + session).key("session"));
+    }
+
+    private List<String> live() {
+        return ManualSweep.liveKeys(view(), namespace());
+    }
+
+    private String namespace() {
+        return agent("").namespace();
+    }
+}

@@ -1,0 +1,324 @@
+package io.statehouse.node.expiry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.Keys;
+import io.statehouse.statemachine.Agent;
+import io.statehouse.statemachine.FeatureLevel;
+import io.statehouse.statemachine.JsonBytes;
+import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.Limits;
+import io.statehouse.statemachine.LogPosition;
+import io.statehouse.statemachine.RetentionLimits;
+import io.statehouse.statemachine.apply.StateMachine;
+import io.statehouse.statemachine.command.Command;
+import io.statehouse.statemachine.command.CommitOrigin;
+import io.statehouse.statemachine.command.CommitTransaction;
+import io.statehouse.statemachine.command.KeyOperation;
+import io.statehouse.statemachine.command.LoggedBatch;
+import io.statehouse.statemachine.command.RaiseFeatureLevel;
+import io.statehouse.statemachine.command.Reply;
+import io.statehouse.statemachine.command.SetRetention;
+import io.statehouse.statemachine.command.Stamp;
+import io.statehouse.statemachine.json.JsonWriter;
+import io.statehouse.statemachine.state.StoredEntry;
+import io.statehouse.statemachine.storage.TreeStore;
+import io.statehouse.statemachine.view.StateView;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The sweep of adapter threads, one step at a time on a state machine. */
+class ThreadExpiryTest {
+    private static final String NAMESPACE = "chats";
+    private static final long IDLE = 100_000;
+    private static final int SMALL_COMMIT = 5;
+
+    private final StateMachine machine = StateMachine.open(new TreeStore(), Limits.DEFAULT);
+    private long now = 1_800_000_000_000L;
+    private long index;
+
+    ThreadExpiryTest() {
+        execute(new RaiseFeatureLevel(FeatureLevel.LATEST));
+        execute(policy(IDLE));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void idleThreadLeavesNoKeyAndARecentOneKeepsAll(SampleThread layout) {
+        IntStream.rangeClosed(1, 12).forEach(number -> write(layout.message("old", number)));
+        now++;
+        write(layout.message("recent", 1));
+        now += IDLE - 1;
+
+        assertThat(pass(SMALL_COMMIT).stream().mapToInt(Removal::conversations).sum())
+                .isOne();
+        assertThat(live())
+                .containsExactlyInAnyOrderElementsOf(layout.message("recent", 1).stream()
+                        .map(line -> line.substring(0, line.lastIndexOf(' ')))
+                        .toList());
+        assertThat(pass(SMALL_COMMIT)).isEmpty();
+    }
+
+    @Test
+    void threadAboveTheLimitOfATransactionGoesInOneCommit() {
+        for (int first = 1; first < 1_200; first += 400) {
+            write(IntStream.range(first, first + 400)
+                    .boxed()
+                    .flatMap(number -> SampleThread.CHAT_MEMORY.message("long", number).stream())
+                    .toList());
+        }
+        now += IDLE;
+
+        assertThat(pass(IdleThreads.KEYS_MAX)).hasSize(1);
+        assertThat(live()).isEmpty();
+    }
+
+    @Test
+    void markOfAThreadThatItsSaverDeletedExpires() {
+        write(List.of("t deleted true"));
+        execute(new CommitTransaction(
+                ManualSweep.newId(),
+                List.of(new KeyOperation.Delete(key("t h//"))),
+                List.of(),
+                List.of(),
+                CommitOrigin.NONE));
+        now += IDLE;
+
+        pass(SMALL_COMMIT);
+
+        assertThat(live()).isEmpty();
+    }
+
+    @Test
+    void keysOfApplicationsStay() {
+        write(List.of(
+                "cart items 1",
+                "cart items/0000000000000000001 {'sku':7}",
+                "bridge span {'meters':80}",
+                "game turns 4",
+                "account deleted true",
+                "conversations c {'title':'mine'}",
+                "index a 'b'",
+                "log/a/b line {}",
+                "app users/ada {}",
+                "app state {}",
+                "app sessions/ada/login {'state':1}",
+                "a/b 1/events 3",
+                "thread c/note 1",
+                "thread profile {}",
+                "mine profile {}"));
+        write(SampleThread.OPENAI_AGENTS.message("mine", 1));
+        List<String> own = live();
+        write(SampleThread.LANGGRAPH.message("thread", 1));
+        now += IDLE;
+
+        pass(SMALL_COMMIT);
+
+        assertThat(live()).isEqualTo(own);
+    }
+
+    @Test
+    void interruptsUnknownOutcomesActiveSubagentsAndForkedMessagesStay() {
+        write(SampleThread.LANGGRAPH.message("asks", 1));
+        write(SampleThread.OPENCLAW.message("crashed", 1));
+        write(SampleThread.CLAUDE.message("delegates", 1));
+        write(SampleThread.PYDANTIC_AI.message("forked", 1).subList(1, 3));
+        write(List.of("asks w//0000000000000000001/task/-3 {}", "crashed calls/a/b {}", "log/forked/x state 'shared'"));
+        now += IDLE;
+        write(List.of("project delegates/sub {'log':1,'summary':null}"));
+
+        assertThat(pass(SMALL_COMMIT)).isEmpty();
+    }
+
+    @Test
+    void userWhoReturnsDuringARemovalListsNoOldCheckpoint() {
+        IntStream.rangeClosed(1, 12).forEach(number -> write(SampleThread.LANGGRAPH.message("t", number)));
+        now += IDLE;
+        execute(Objects.requireNonNull(plan(sweep(SMALL_COMMIT))).transaction());
+        write(SampleThread.LANGGRAPH.message("t", 13));
+
+        pass(SMALL_COMMIT);
+
+        assertThat(live())
+                .filteredOn(key -> key.matches("t [0ch]/.*"))
+                .containsExactly("t c//0000000000000000013", "t h//");
+        assertThat(Keys.version(machine.view(), key("t deleted")))
+                .as("fences earlier readers")
+                .isOne();
+    }
+
+    @Test
+    void removingThePolicyStopsAPass() {
+        write(SampleThread.LANGGRAPH.message("t", 1));
+        now += IDLE;
+        NamespaceSweep sweep = sweep(SMALL_COMMIT);
+
+        execute(policy(0));
+
+        assertThat(plan(sweep)).isNull();
+    }
+
+    @Test
+    void idleTimeNeedsItsFeatureLevelAndIdentifiesARetry() {
+        SetRetention set = policy(1);
+        execute(set);
+
+        assertThat(set.neededLevel()).isEqualTo(FeatureLevel.IDLE_EXPIRY);
+        assertThat(policy(0).neededLevel()).isEqualTo(FeatureLevel.FIRST);
+        assertThat(execute(new SetRetention(set.txnId(), NAMESPACE, policy(2).policy())))
+                .isNotInstanceOf(Reply.RetentionSet.class);
+    }
+
+    /** The model of a thread: the numbers of its current conversation's messages, and the time of the last. */
+    private static final class Model {
+        final List<Long> messages = new ArrayList<>();
+        long writtenMillis;
+    }
+
+    /** Writes land between a plan and its commit, and leaders change between any two commits. */
+    @ParameterizedTest
+    @EnumSource
+    void threadIsWholeOrGoneAndGoesOnlyWhenIdle(SampleThread layout) {
+        Random random = ManualSweep.random(ThreadExpiryTest.class);
+        Map<String, Model> threads = Map.of("t0", new Model(), "t1", new Model());
+        NamespaceSweep sweep = sweep(SMALL_COMMIT);
+        int expired = 0;
+        int conflicts = 0;
+        for (int step = 0; step < 300; step++) {
+            now += random.nextLong(IDLE);
+            sweep = random.nextInt(4) == 0 ? sweep(SMALL_COMMIT) : sweep;
+            sweep.startIfDue(IDLE, now);
+            Removal removal = plan(sweep);
+            if (random.nextInt(3) == 0) {
+                String id = "t" + random.nextInt(threads.size());
+                Model thread = Objects.requireNonNull(threads.get(id));
+                for (int count = random.nextInt(7); count >= 0; count--) {
+                    thread.messages.add(Keys.version(
+                                    machine.view(), key(layout.message(id, 0).getFirst()))
+                            + 1);
+                    write(layout.message(id, thread.messages.getLast()));
+                }
+                thread.writtenMillis = now;
+            }
+            if (removal != null && execute(removal.transaction()) instanceof Reply.Conflict conflict) {
+                sweep.refused(conflict);
+                conflicts++;
+            }
+            for (Map.Entry<String, Model> entry : threads.entrySet()) {
+                expired += hasJustExpired(layout, entry.getKey(), entry.getValue()) ? 1 : 0;
+            }
+        }
+        now += IDLE;
+        pass(SMALL_COMMIT);
+        // Removing a marker after its user has returned counts as a write.
+        now += IDLE;
+        pass(SMALL_COMMIT);
+
+        assertThat(live()).isEmpty();
+        assertThat(List.of(expired, conflicts)).doesNotContain(0);
+    }
+
+    private boolean hasJustExpired(SampleThread layout, String id, Model thread) {
+        if (thread.messages.isEmpty()) {
+            return false;
+        }
+        if (isVisible(layout, id, thread.messages.getLast())) {
+            assertThat(thread.messages)
+                    .allMatch(number -> Keys.hasValue(
+                            machine.view(), key(layout.message(id, number).get(1))));
+            return false;
+        }
+        assertThat(now - thread.writtenMillis).isGreaterThanOrEqualTo(IDLE);
+        thread.messages.clear();
+        return true;
+    }
+
+    /** Returns whether the adapter would find a conversation. */
+    private boolean isVisible(SampleThread layout, String id, long newest) {
+        StateView view = machine.view();
+        List<String> lines = layout.message(id, newest);
+        StoredEntry head = view.find(key(lines.getFirst()));
+        StoredEntry cleared = view.find(key(id + " cleared"));
+        boolean hasHead = head != null && !head.isTombstone();
+        return switch (layout) {
+            case LANGGRAPH4J -> Keys.hasValue(view, key(lines.getLast()));
+            case CHAT_MEMORY ->
+                hasHead
+                        && !Objects.requireNonNull(Keys.document(head))
+                                .items("items")
+                                .isEmpty();
+            // This adapter reads the items even if the list's key is deleted.
+            case OPENAI_AGENTS ->
+                Keys.hasValue(view, key(lines.getLast()))
+                        && (cleared == null
+                                || cleared.value() == null
+                                || Long.parseLong(JsonWriter.text(DocumentBuilder.node(cleared.value()))) < newest);
+            default -> hasHead;
+        };
+    }
+
+    private NamespaceSweep sweep(int keysMax) {
+        var sweep = new NamespaceSweep(NAMESPACE, keysMax, ManualSweep::newId);
+        sweep.startIfDue(IDLE, now);
+        return sweep;
+    }
+
+    private @Nullable Removal plan(NamespaceSweep sweep) {
+        Removal removal = null;
+        while (removal == null && sweep.isRunning()) {
+            removal = sweep.next(machine);
+        }
+        return removal;
+    }
+
+    private List<Removal> pass(int keysMax) {
+        NamespaceSweep sweep = sweep(keysMax);
+        List<Removal> removals = new ArrayList<>();
+        for (Removal removal = plan(sweep); removal != null; removal = plan(sweep)) {
+            assertThat(execute(removal.transaction())).isInstanceOf(Reply.Committed.class);
+            removals.add(removal);
+        }
+        return removals;
+    }
+
+    private List<String> live() {
+        return ManualSweep.liveKeys(machine.view(), NAMESPACE);
+    }
+
+    private static SetRetention policy(long idle) {
+        return new SetRetention(ManualSweep.newId(), NAMESPACE, new RetentionLimits(0, 0, 0, idle));
+    }
+
+    private static Key key(String line) {
+        String[] words = line.split(" ", 3);
+        return new Agent(NAMESPACE, words[0]).key(words[1]);
+    }
+
+    private void write(List<String> lines) {
+        List<KeyOperation> puts = new ArrayList<>();
+        for (String line : lines) {
+            String json = line.split(" ", 3)[2].replace('\'', '"');
+            puts.add(new KeyOperation.Put(key(line), JsonBytes.ofTrusted(json.getBytes(StandardCharsets.UTF_8))));
+        }
+        assertThat(execute(new CommitTransaction(ManualSweep.newId(), puts, List.of(), List.of(), CommitOrigin.NONE)))
+                .isInstanceOf(Reply.Committed.class);
+    }
+
+    private Reply execute(Command command) {
+        index++;
+        return machine.execute(
+                        new LogPosition(1, index),
+                        new LoggedBatch(new Stamp(now, new byte[16]), 1, index, List.of(command)))
+                .getFirst();
+    }
+}
