@@ -3,6 +3,7 @@ package io.statehouse.raft.disk;
 import io.statehouse.proto.address.HostPort;
 import io.statehouse.raft.ConnectionFailure;
 import io.statehouse.raft.ExitCode;
+import io.statehouse.raft.Listening;
 import io.statehouse.raft.LogException;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.MemberCalls;
@@ -74,8 +75,10 @@ final class IdentityLink implements IdentityProbe {
     /** The server that holds the Raft port during cluster formation. */
     static final class FormingPort implements AutoCloseable {
         private final Server server;
+        private final HostPort address;
 
-        private FormingPort(Server server) {
+        private FormingPort(Server server, HostPort address) {
+            this.address = address;
             this.server = server;
         }
 
@@ -86,7 +89,8 @@ final class IdentityLink implements IdentityProbe {
                                 .maxInboundMessageSize(RESPONSE_BYTES_MAX)
                                 .addService(service(response))
                                 .build()
-                                .start());
+                                .start(),
+                        HostPort.parse(self.raftAddress()));
             } catch (IOException e) {
                 throw new StartRefusedException(
                         ExitCode.ALREADY_RUNNING,
@@ -104,7 +108,9 @@ final class IdentityLink implements IdentityProbe {
         public void close() {
             server.shutdownNow();
             try {
-                if (!server.awaitTermination(PORT_FREE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                // Termination also waits for accepted connections, which do not keep Ratis from listening.
+                if (!server.awaitTermination(PORT_FREE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                        && Listening.at(address) == Listening.PORT_IN_USE) {
                     throw new StartRefusedException(
                             ExitCode.ALREADY_RUNNING,
                             "the Raft port was not released within " + PORT_FREE_TIMEOUT.toSeconds() + " s");
