@@ -11,7 +11,6 @@ import io.statehouse.statemachine.view.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Finds free places for this node's reservations.
  *
  * <p>A reservation holds a numbered place in each budget: a key with a TTL, so it frees its amounts without a call. Places are
- * reused, which bounds the number of key names. The search starts at a random place, so nodes rarely choose the same one, and
+ * reused, which bounds the number of key names. The search starts at the hash of the id, so nodes rarely choose the same one, and
  * an account doubles its places when they are crowded, so it takes a few reads.
  */
 final class Places {
@@ -47,17 +46,17 @@ final class Places {
     }
 
     Search search(String reservationId) {
-        return new Search(new SplittableRandom(reservationId.hashCode()));
+        return new Search(reservationId.hashCode());
     }
 
     /** The choices of one request. It is synchronized because a decision can outlast a request that times out. */
     final class Search implements AutoCloseable {
         private final List<Key> chosen = new ArrayList<>();
-        private final SplittableRandom random;
+        private final int hash;
         private boolean isClosed;
 
-        private Search(SplittableRandom random) {
-            this.random = random;
+        private Search(int hash) {
+            this.hash = hash;
         }
 
         synchronized Choice choose(Keyspace call, StateView view, Account.Place at, int stored) {
@@ -65,7 +64,7 @@ final class Places {
                 throw Refusals.notReady("the request has ended");
             }
             for (int count = Math.max(1, stored); ; count = Math.min(MAX, 2 * count)) {
-                int start = random.nextInt(count);
+                int start = Math.floorMod(hash, count);
                 int probes = count == MAX ? MAX : Math.min(count, PROBES_MAX);
                 for (int probe = 0; probe < probes; probe++) {
                     int number = (start + probe) % count + 1;
