@@ -115,6 +115,10 @@ class HorizonTest extends HorizonSession {
         CommitTs put = session.put(NOTE, "v");
         delete(NOTE);
         TimelineId fork = commands.fork(NAMESPACE, TimelineId.MAIN, put);
+        Key unseen = ADA.key("after-fork");
+        session.put(unseen, "v");
+        delete(unseen);
+        session.put(CLOCK, "not inherited");
         pass(3);
         assertThat(state.horizon().droppedNames()).isZero();
         commands.execute(new DeleteTimeline(new TxnId("end"), NAMESPACE, fork, CommitOrigin.NONE));

@@ -286,7 +286,9 @@ class RewindTest {
     private static void goOnAlike(StateMachine rewound, StateMachine then, List<LoggedBatch> next) {
         long index = BATCHES;
         // The level in force never falls, so the store that was taken back has that of its end.
-        var raise = new LoggedBatch(next.getFirst().stamp(), 0, 0, List.of(new RaiseFeatureLevel(FeatureLevel.LATEST)));
+        // Log time must not advance first, or the two would commit an expiry at different levels.
+        var raise =
+                new LoggedBatch(new Stamp(0, new byte[16]), 0, 0, List.of(new RaiseFeatureLevel(FeatureLevel.LATEST)));
         for (LoggedBatch batch : Stream.concat(Stream.of(raise), next.stream()).toList()) {
             LogPosition position = new LogPosition(2, index++);
             assertThat(rewound.execute(position, batch)).isEqualTo(then.execute(position, batch));
