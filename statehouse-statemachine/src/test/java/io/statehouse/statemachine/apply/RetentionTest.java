@@ -283,7 +283,7 @@ class RetentionTest {
 
     @Test
     void aPolicyThatIsNoneIsRefusedByName() {
-        assertThat(set("a", new RetentionLimits(0, 0, 0, -1))).isEqualTo(new Reply.Invalid("idle_ms", "is negative"));
+        assertThat(set("i", new RetentionLimits(0, 0, 0, -1))).isEqualTo(new Reply.Invalid("idle_ms", "is negative"));
         assertThat(set("a", new RetentionLimits(-1, 0, 0))).isEqualTo(new Reply.Invalid("max_age_ms", "is negative"));
         assertThat(set("b", new RetentionLimits(0, -1, 0))).isEqualTo(new Reply.Invalid("max_commits", "is negative"));
         assertThat(set("c", new RetentionLimits(0, 0, -1)))
