@@ -27,7 +27,7 @@ def set_policies(node: Node, *, bounded: bool) -> None:
     for namespace in (RUNS, THREADS):
         node.control("retention", "set", namespace, "--max-age", "7d", *(["--idle", "7d"] if bounded else []))
     if bounded:
-        node.control("cluster", "horizon", "7d")
+        node.control("cluster", "horizon", "30d")
 
 
 def check_residue(options: argparse.Namespace, clock: Clock) -> bool:
