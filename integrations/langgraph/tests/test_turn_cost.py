@@ -104,7 +104,9 @@ def test_finished_task_is_stored_while_its_sibling_still_runs(saver, monkeypatch
 
     monkeypatch.setattr(saver, "put_writes", observed)
     graph = StateGraph(MessagesState).add_node("quick", lambda _: {"messages": ["early result"]}).add_node(slow)
-    graph.add_edge(START, "quick").add_edge(START, "slow").compile(checkpointer=saver).invoke({"messages": []}, CHAT)
+    graph.add_edge(START, "quick").add_edge(START, "slow")
+    # No earlier checkpoint is then left to take the writes along.
+    graph.compile(checkpointer=saver).invoke({"messages": []}, CHAT, durability="sync")
 
 
 def test_messages_are_converted_again_only_after_an_edit(monkeypatch):
