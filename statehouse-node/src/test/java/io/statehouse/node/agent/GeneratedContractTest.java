@@ -43,8 +43,14 @@ class GeneratedContractTest {
     @Test
     void methodReferenceIsCurrent() throws IOException {
         String page = "docs/agent-methods.md";
-        assertCurrent(
-                page, new MethodReference(CONTRACT, untyped()).update(Files.readString(Contract.ROOT.resolve(page))));
+        assertCurrent(page, new MethodReference(CONTRACT).update(Files.readString(Contract.ROOT.resolve(page))));
+    }
+
+    @Test
+    void compatibilityReferenceIsCurrent() throws IOException {
+        String page = "docs/compatibility-api.md";
+        String text = Files.readString(Contract.ROOT.resolve(page));
+        assertCurrent(page, MethodReference.updateCompatibility(text, untyped()));
     }
 
     private static Map<String, Method> untyped() {

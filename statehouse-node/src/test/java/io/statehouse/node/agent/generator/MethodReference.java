@@ -10,25 +10,23 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Writes the generated part of {@code docs/agent-methods.md}. */
+/** Writes the generated parts of {@code docs/agent-methods.md} and {@code docs/compatibility-api.md}. */
 public final class MethodReference {
     private static final String START = "<!-- generated -->\n";
     private static final String END = "<!-- /generated -->\n";
 
     private final Contract contract;
-    private final Map<String, Method> untyped;
 
     /** The records that the page has named, with their descriptions. */
     private final Map<String, String> named = new TreeMap<>();
 
-    public MethodReference(Contract contract, Map<String, Method> untyped) {
+    public MethodReference(Contract contract) {
         this.contract = contract;
-        this.untyped = untyped;
     }
 
     /** Returns the page with the text between its markers replaced. */
     public String update(String page) {
-        StringBuilder out = new StringBuilder(page.substring(0, page.indexOf(START) + START.length()));
+        StringBuilder out = new StringBuilder();
         out.append("| method | role | parameters | result |\n|---|---|---|---|\n");
         contract.methods()
                 .forEach((name, method) -> out.append("| `%s` | %s | %s | %s |\n"
@@ -39,7 +37,12 @@ public final class MethodReference {
                                 type(method.result(), false))));
         out.append("\n## Types\n\n");
         named.forEach((name, members) -> out.append("- **%s**: %s\n".formatted(name, members)));
-        out.append("\n## Compatibility API\n\n");
+        return withGenerated(page, out);
+    }
+
+    /** Like {@link #update}, for the methods that the contract does not describe. */
+    public static String updateCompatibility(String page, Map<String, Method> untyped) {
+        StringBuilder out = new StringBuilder();
         for (boolean isWrite : List.of(false, true)) {
             out.append(untyped.entrySet().stream()
                     .filter(method -> method.getValue().isWrite() == isWrite)
@@ -49,7 +52,11 @@ public final class MethodReference {
                                     String.join(", ", method.getValue().params())))
                     .collect(Collectors.joining(", ", isWrite ? "- Writer: " : "- Reader: ", "\n")));
         }
-        return out + page.substring(page.indexOf(END));
+        return withGenerated(page, out);
+    }
+
+    private static String withGenerated(String page, CharSequence text) {
+        return page.substring(0, page.indexOf(START) + START.length()) + text + page.substring(page.indexOf(END));
     }
 
     /** Parameters are spelled out, because their positions matter. A result refers to the record that it extends. */
