@@ -19,7 +19,16 @@ from statehouse.runs._hosted import hosted_servers
 from statehouse.runs._ignore import Ignore
 from statehouse.runs._matching import Matcher
 from statehouse.runs._reporting import stored_form
-from statehouse.runs.binding import ModelReply, ModelRequest, RunScope, ToolResult, call_part, resuming, text_part
+from statehouse.runs.binding import (
+    ModelReply,
+    ModelRequest,
+    RunScope,
+    ToolResult,
+    call_part,
+    refuse_in_rerun,
+    resuming,
+    text_part,
+)
 from statehouse.testing.reruns import rerun_each
 
 SECRET = "sk-" + "a1B2" * 12
@@ -104,6 +113,17 @@ def test_live_tool_that_never_ran_is_reported(db, caplog):
 
     assert statuses(rerun_all(agent.record("a"), task, model="live", live=["lookup", "lokup"])) == ["minor"]
     assert re.findall(r"live names (\w+)", caplog.text) == ["lokup"]
+
+
+def test_live_tool_of_a_subagent_without_a_recorder_is_not_reported(db, caplog):
+    agent = Agent(db)
+
+    def task(run):
+        agent.task(run)
+        agent.house.tool_call(run.id, "c", "clerk", {}).run(lambda: refuse_in_rerun("orders"), ToolResult, str)
+
+    assert rerun_all(agent.record("a"), task, model="live", live=["clerk", "orders", "other"]).passed
+    assert re.findall(r"live names (\w+)", caplog.text) == ["other"]
 
 
 def test_empty_selection_is_one_failing_test():

@@ -14,6 +14,7 @@ import {
   type RerunInput,
   type RunOptions,
   RunScope,
+  refuseIfGuarded,
   rerunAll,
   rerunEach,
   textPart,
@@ -168,6 +169,18 @@ test("a live tool that never ran is reported", async (t) => {
   assert.match(String(await rerunAll(recordings, withTool, { model: "live" })), /additional call to lookup/);
   assert.ok((await rerunAll(recordings, withTool, { model: "live", live: ["lookup", "lokup"] })).passed);
   assert.deepEqual(String(warn.mock.calls.map((one) => one.arguments[0])).match(/live names \w+/g), ["live names lokup"]);
+});
+
+test("a live tool of a subagent without a recorder is not reported", async (t) => {
+  const [{ house, recordings, task }, warn] = [await setUp(), t.mock.method(process, "emitWarning", () => undefined)];
+  const subagent = () => String(refuseIfGuarded("orders", ""));
+  const withTool = async (run: RerunInput) => {
+    await task(run);
+    const call = house.toolCall(run.id, { id: "c", name: "clerk", arguments: {} });
+    await call.run(subagent, (content) => ({ content, status: "ok" }));
+  };
+  assert.ok((await rerunAll(recordings, withTool, { model: "live", live: ["clerk", "orders", "other"] })).passed);
+  assert.deepEqual(String(warn.mock.calls.map((one) => one.arguments[0])).match(/live names \w+/g), ["live names other"]);
 });
 
 test("an empty selection is one failing test", async () => {

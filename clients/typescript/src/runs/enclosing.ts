@@ -65,6 +65,8 @@ function findGuard(name: string): EnclosingGuard | undefined {
     }
   }
   const [rerun, [nearest]] = [currentRerun.getStore(), recorders];
+  // No recorder may see this call, and the tool would then be reported as unused.
+  rerun?.permitTool(name);
   if (nearest === undefined) {
     rerun?.checkUnrecorded(name);
     return undefined;

@@ -186,7 +186,7 @@ export class Rerun {
   }
 
   /** Returns whether a tool may really run. */
-  protected permitTool(tool: string): boolean {
+  permitTool(tool: string): boolean {
     if (!this.scope.live.has(tool) || this.guarded.has(tool)) {
       return false;
     }

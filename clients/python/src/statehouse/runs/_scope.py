@@ -399,6 +399,9 @@ def refuse_in_rerun(tool: str) -> None:
     rerun = current_rerun()
     if rerun and (tool in rerun._guarded or enclosing_recorder() is None):
         rerun._check_unrecorded(tool)
+    if rerun:
+        # No recorder sees this call, so the tool would be reported as unused.
+        rerun._permit_tool(tool)
 
 
 @contextmanager
