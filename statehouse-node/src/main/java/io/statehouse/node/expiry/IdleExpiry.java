@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -37,7 +38,7 @@ public final class IdleExpiry implements AutoCloseable {
     private final Thread thread =
             Thread.ofPlatform().name("statehouse-idle-expiry").daemon().unstarted(this::run);
     private final Map<String, NamespaceSweep> sweeps = new HashMap<>();
-    private volatile boolean isClosed;
+    private final CountDownLatch closed = new CountDownLatch(1);
 
     /** @param expired is told the number of conversations that each commit has removed */
     public IdleExpiry(ReplicatedLog log, Supplier<TxnId> ids, IntConsumer expired) {
@@ -52,7 +53,7 @@ public final class IdleExpiry implements AutoCloseable {
 
     @Override
     public void close() {
-        isClosed = true;
+        closed.countDown();
         thread.interrupt();
         try {
             thread.join(WAIT_MAX.toMillis());
@@ -63,8 +64,7 @@ public final class IdleExpiry implements AutoCloseable {
 
     private void run() {
         try {
-            while (!isClosed) {
-                Thread.sleep(POLL);
+            while (!closed.await(POLL.toMillis(), TimeUnit.MILLISECONDS)) {
                 sweepWhileDue();
             }
         } catch (InterruptedException e) {
@@ -75,7 +75,7 @@ public final class IdleExpiry implements AutoCloseable {
     private void sweepWhileDue() throws InterruptedException {
         try {
             boolean hasWorked = true;
-            while (hasWorked && !isClosed && log.leadership().role() == ClusterView.Role.LEADER) {
+            while (hasWorked && closed.getCount() > 0 && log.leadership().role() == ClusterView.Role.LEADER) {
                 hasWorked = takeTurns();
             }
         } catch (ExecutionException | TimeoutException | LogException e) {
@@ -119,6 +119,6 @@ public final class IdleExpiry implements AutoCloseable {
             }
         }
         // Callers get at least half of the time.
-        Thread.sleep(Duration.ofNanos(System.nanoTime() - began));
+        boolean unused = closed.await(System.nanoTime() - began, TimeUnit.NANOSECONDS);
     }
 }
