@@ -38,6 +38,7 @@ async function setUp(isPriced = true) {
     );
   await ask("b", "hi");
   await ask("a", "hi", OPTIONS);
+  await house.flush();
   model.calls = 0;
   return {
     db,
