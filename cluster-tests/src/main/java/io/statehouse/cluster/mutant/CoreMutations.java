@@ -124,9 +124,12 @@ final class CoreMutations {
                     "M21",
                     "now and then the rows of a batch are forgotten, and it is acknowledged",
                     List.of(new Change(PUBLISHER, "publish", CoreMutations::forgetRows)),
-                    SIMULATION), new Mutation("M26", "a retry of a hollow commit is taken for a new transaction",
-List.of(new Change(CORE + "ledger.HollowIds", "refusal", (self, arguments, original) -> null)),
-Trap.inTest(CORE + "apply.HollowRetryTest", "retryOfAHollowCommitIsNeverAppliedAgain")));
+                    SIMULATION),
+            new Mutation(
+                    "M26",
+                    "a retry of a hollow commit is taken for a new transaction",
+                    List.of(new Change(CORE + "ledger.HollowIds", "refusal", (self, arguments, original) -> null)),
+                    Trap.inTest(CORE + "apply.HollowRetryTest", "retryOfAHollowCommitIsNeverAppliedAgain")));
 
     private static @Nullable Object keepInMemory(@Nullable Object self, @Nullable Object[] arguments, Original original)
             throws Throwable {
