@@ -88,7 +88,10 @@ class NotifyCase {
             await(expected);
 
             assertThat(invalid).isEmpty();
-            assertThat(acknowledged).isEqualTo(expected);
+            // Nobody uses the granted approval, which is reported after 30 seconds.
+            assertThat(acknowledged)
+                    .filteredOn(subject -> !subject.equals("approval.unused refund"))
+                    .containsExactlyInAnyOrderElementsOf(expected);
             assertThat(attempts.values())
                     .allSatisfy(ids -> assertThat(Set.copyOf(ids)).hasSize(1));
             assertThat(attempts.values()).as("the interrupted delivery").anyMatch(ids -> ids.size() > 1);
