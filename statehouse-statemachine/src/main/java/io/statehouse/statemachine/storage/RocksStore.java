@@ -54,7 +54,7 @@ public final class RocksStore implements Store {
 
     private final GarbageMeter garbage = new GarbageMeter(new StoredRows());
     private final Compactor compactor;
-    private final RecentHeads heads = new RecentHeads();
+    private final RowCache cache = new RowCache(this::read);
     private final WriteOptions withoutLog = new WriteOptions().setDisableWAL(true);
 
     /** Guarded by its own monitor: the open snapshots, which must be released before the database is closed. */
@@ -177,10 +177,13 @@ public final class RocksStore implements Store {
 
     @Override
     public byte @Nullable [] get(Table table, byte[] key) {
+        requireOpen();
+        return cache.get(table, key);
+    }
+
+    private byte @Nullable [] read(Table table, byte[] key) {
         try {
-            RocksDB open = database();
-            byte[] recent = heads.get(table, key);
-            return recent == null ? open.get(handle(table), key) : recent;
+            return database().get(handle(table), key);
         } catch (RocksDBException e) {
             throw failed("cannot read table " + table, e);
         }
@@ -265,11 +268,12 @@ public final class RocksStore implements Store {
             if (isLarge) {
                 unit.replay(new NativeRows(batch, tables));
             }
+            cache.beforeWrite(unit);
             database().write(withoutLog, batch);
         } catch (RocksDBException e) {
             throw failed("cannot write a unit of " + unit.rowCount() + " rows", e);
         }
-        unit.replay(heads);
+        cache.afterWrite(unit);
         compactor.add(replaced);
     }
 
@@ -347,11 +351,15 @@ public final class RocksStore implements Store {
     }
 
     private RocksDB database() {
+        requireOpen();
+        return database;
+    }
+
+    private void requireOpen() {
         if (isClosed) {
             // Using a closed RocksDB handle would crash the process.
             throw new StoreFailedException("the database was used after it was closed");
         }
-        return database;
     }
 
     private ColumnFamilyHandle handle(Table table) {

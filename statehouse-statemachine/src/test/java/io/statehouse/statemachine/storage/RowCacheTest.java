@@ -7,18 +7,19 @@ import io.statehouse.statemachine.RandomSeed;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class RecentHeadsTest {
+class RowCacheTest {
     /** Enough that many keys share a slot. */
     private static final int KEYS = 10_000;
 
-    private static final List<Table> TABLES = List.of(Table.HEADS, Table.KEYS);
+    private static final List<Table> TABLES = List.of(Table.HEADS, Table.KEYS, Table.META, Table.VERSIONS);
 
     @Test
     void aStoreAnswersWhatWasWrittenLastWhateverItRemembers(@TempDir Path directory) {
-        Random random = RandomSeed.random(RecentHeadsTest.class);
+        Random random = RandomSeed.random(RowCacheTest.class);
         try (Store rocks = RocksStore.open(directory);
                 Store model = new TreeStore();
                 WriteUnit first = changes(random, model);
@@ -32,6 +33,45 @@ class RecentHeadsTest {
                     }
                 }
             }
+        }
+    }
+
+    @Test
+    void slowReaderDoesNotCacheADeletedRow() {
+        try (Store store = new TreeStore();
+                WriteUnit put = new WriteUnit(store);
+                WriteUnit delete = new WriteUnit(store)) {
+            put.put(Table.HEADS, key(1), key(2));
+            store.write(put);
+            delete.delete(Table.HEADS, key(1));
+            var cache = new AtomicReference<RowCache>();
+            cache.set(new RowCache((table, key) -> {
+                byte[] value = store.get(table, key);
+                cache.get().beforeWrite(delete);
+                store.write(delete);
+                cache.get().afterWrite(delete);
+                return value;
+            }));
+
+            assertThat(cache.get().get(Table.HEADS, key(1))).isEqualTo(key(2));
+            assertThat(cache.get().get(Table.HEADS, key(1))).isNull();
+        }
+    }
+
+    /** A reader that finds rows erased must also find the floor that rose in the same write. */
+    @Test
+    void rowIsVisibleAsSoonAsTheDatabaseHasIt() {
+        try (Store store = new TreeStore();
+                WriteUnit unit = new WriteUnit(store)) {
+            RowCache cache = new RowCache(store::get);
+            unit.put(Table.RETENTION, key(1), key(2));
+            assertThat(cache.get(Table.RETENTION, key(1))).isNull();
+
+            cache.beforeWrite(unit);
+            assertThat(cache.get(Table.RETENTION, key(1))).isNull();
+            store.write(unit);
+
+            assertThat(cache.get(Table.RETENTION, key(1))).isEqualTo(key(2));
         }
     }
 
