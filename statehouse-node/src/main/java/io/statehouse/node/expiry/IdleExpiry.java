@@ -40,7 +40,7 @@ public final class IdleExpiry implements AutoCloseable {
     private final Map<String, NamespaceSweep> sweeps = new HashMap<>();
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    /** @param expired is told the number of conversations that each commit has removed */
+    /** @param expired receives the number of conversations that each commit has removed */
     public IdleExpiry(ReplicatedLog log, Supplier<TxnId> ids, IntConsumer expired) {
         this.ids = ids;
         this.log = log;
