@@ -1,4 +1,4 @@
-"""Commits and reads on multiplexed streams behave like unary calls."""
+"""Commits, reads and agent methods on multiplexed streams behave like unary calls."""
 
 import asyncio
 import gc
@@ -15,7 +15,9 @@ from relay import Relay
 from wire import open_stream, record_streamed, wait_for
 
 from statehouse import AsyncClient, Client, Conflict, OutcomeUnknown, Put, Retry, Unauthenticated, _http2, _wire
+from statehouse._streams import _AGENT_METHODS
 from statehouse.adapter import lingering, read_snapshot
+from statehouse.exceptions import Refused
 
 PATIENT = Retry(try_timeout=60)
 
@@ -37,6 +39,22 @@ def test_busy_client_moves_to_the_streams(db, streamed):
     streamed.clear()
     assert [one.value for one in db.get_many("ada", ["plan", "none"])] == [1, None]
     assert streamed[0].HasField("states")
+
+
+def test_frequent_agent_methods_use_the_commit_stream(db, streamed):
+    assert open_stream(db).methods == _AGENT_METHODS
+    db.budgets.set("agent:ada", calls=1)
+    db.budgets.settle(db.budgets.reserve(agent="ada"))
+    with pytest.raises(Refused, match="0 of 1 calls left"):
+        db.budgets.reserve(agent="ada")
+    assert [one.execute.method for one in streamed] == ["budget.reserve", "budget.settle", "budget.reserve"]
+
+
+def test_agent_methods_stay_unary_if_the_node_lists_none(db, streamed):
+    open_stream(db).methods = frozenset()
+    db.budgets.set("agent:ada", calls=1)
+    assert db.budgets.reserve(agent="ada").id
+    assert streamed == []
 
 
 def test_historical_reads_and_large_commits_stay_unary(db, streamed):

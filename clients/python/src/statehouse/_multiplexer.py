@@ -48,6 +48,8 @@ class Multiplexer:
         self.is_closed: bool = False
         self.has_extensions: bool = False
         """Whether the node accepts batches of commits and multi-key reads, which 0.1 does not."""
+        self.methods: frozenset[str] = frozenset()
+        """The agent methods that the node accepts on this stream."""
         self._method = method
         self._can_batch = "batch" in method.request.DESCRIPTOR.fields_by_name
         self._call = _http2.Call("https" if tls else "http", address, method.path, metadata)
@@ -212,6 +214,7 @@ class Multiplexer:
                 self._last_used = time.monotonic()
                 if not self.has_been_ready:
                     self.has_extensions = not response.HasField("error")
+                    self.methods = frozenset(getattr(response, "methods", ()))
                     self.has_been_ready = True
                 elif deliver := self._waiting.pop(response.number, None):
                     answered.append((deliver, response))

@@ -35,10 +35,14 @@ _PAUSE_SECONDS = 10.0
 
 _FORMS = {
     _wire.COMMIT.path: (_wire.COMMIT_STREAM, "commit"),
+    _wire.EXECUTE.path: (_wire.COMMIT_STREAM, "execute"),
     _wire.GET_STATE.path: (_wire.READ_STREAM, "get"),
     _wire.GET_STATES.path: (_wire.READ_STREAM, "states"),
 }
 """The stream of each unary method, and the field that carries its request."""
+
+_AGENT_METHODS = {"budget.reserve", "budget.settle", "budget.release", "events.record", "guard.finish", "runs.release"}
+"""The agent methods for which a stream is worth opening."""
 
 
 LINGER: ContextVar[float] = ContextVar("statehouse_linger", default=0.0)
@@ -136,6 +140,8 @@ class Streams:
             return None
         if method is _wire.GET_STATES and not stream.has_extensions:
             return None
+        if method is _wire.EXECUTE and request.method not in stream.methods:
+            return None
         streamed = kind.request(timeout_ms=max(int(1000 * timeout), 1), **{field: request})
         linger = min(LINGER.get(), timeout / 2) if method is _wire.COMMIT and stream.has_extensions else 0.0
         return Exchange(self, slot, stream, streamed, linger)
@@ -180,6 +186,8 @@ class Streams:
 def _is_streamable(method: Method, request: Any) -> bool:
     if method is _wire.COMMIT:
         is_supported = request.HasField("transaction")
+    elif method is _wire.EXECUTE:
+        is_supported = request.method in _AGENT_METHODS
     else:
         options = request.options
         is_supported = not (options.consistency or options.txn_id or options.WhichOneof("at"))

@@ -3,8 +3,11 @@ package io.statehouse.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import io.statehouse.node.contract.V1Client;
+import io.statehouse.proto.v1.AgentRequest;
+import io.statehouse.proto.v1.AgentServiceGrpc;
 import io.statehouse.proto.v1.CommitRequest;
 import io.statehouse.proto.v1.CommitStreamServiceGrpc;
 import io.statehouse.proto.v1.ErrorCode;
@@ -126,7 +129,47 @@ class CommitStreamTest extends NativeSession {
         stream.onCompleted();
         end.join();
 
-        assertThat(answers).containsExactly(StreamedAnswer.getDefaultInstance());
+        assertThat(answers).singleElement().satisfies(answer -> {
+            assertThat(answer.getOutcomeCase()).isEqualTo(StreamedAnswer.OutcomeCase.OUTCOME_NOT_SET);
+            assertThat(answer.getMethodsList()).contains("budget.reserve");
+        });
+    }
+
+    @Test
+    void agentMethodsHaveSeparateOutcomes() {
+        AgentRequest set = call("budget.set", "{'budget':'agent:a','period':'day','calls':1}");
+        AgentRequest reserve = call("budget.reserve", "{'agent':'a'}");
+        var unary = AgentServiceGrpc.newBlockingStub(client.stub().getChannel());
+        var unused = unary.execute(set);
+        StreamObserver<StreamedCommit> stream = open();
+        stream.onNext(batch(List.of(
+                execute(1, reserve),
+                execute(2, set),
+                execute(3, call("budget.reserve", "{")),
+                request(4, put("k", "1")).toBuilder().setExecute(reserve).build(),
+                request(5, put("k", "1")))));
+        stream.onCompleted();
+        end.join();
+
+        assertThat(answers.stream().map(answer -> answer.getNumber() + " " + answer.getOutcomeCase()))
+                .containsExactlyInAnyOrder("1 EXECUTED", "2 ERROR", "3 ERROR", "4 ERROR", "5 COMMITTED");
+        assertThat(answers)
+                .as("a unary retry gets the streamed response")
+                .extracting(StreamedAnswer::getExecuted)
+                .contains(unary.execute(reserve));
+    }
+
+    private AgentRequest call(String method, String params) {
+        return AgentRequest.newBuilder()
+                .setNamespace(namespace)
+                .setMethod(method)
+                .setParams(ByteString.copyFromUtf8(params.replace('\'', '"')))
+                .setTxnId(UUID.randomUUID().toString())
+                .build();
+    }
+
+    private static StreamedCommit execute(long number, AgentRequest call) {
+        return StreamedCommit.newBuilder().setNumber(number).setExecute(call).build();
     }
 
     @Test

@@ -33,6 +33,11 @@ record AgentEndpoint(Calls calls, AgentEngine engine, JsonGuard guard, WaiterThr
         respond(request, observer, true);
     }
 
+    /** Runs an Execute request that arrived on a stream. */
+    CompletableFuture<AgentResponse> executeStreamed(CallContext caller, AgentRequest request) {
+        return begin(caller, request, true).thenApply(AgentEndpoint::response);
+    }
+
     private void respond(AgentRequest request, StreamObserver<AgentResponse> observer, boolean mayWrite) {
         CallContext caller = Calls.caller();
         calls.respond(observer, () -> begin(caller, request, mayWrite), AgentEndpoint::response);

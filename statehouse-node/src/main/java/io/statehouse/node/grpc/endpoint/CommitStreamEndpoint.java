@@ -12,6 +12,7 @@ import io.statehouse.node.grpc.stream.CallStream;
 import io.statehouse.node.grpc.stream.OpenStreams;
 import io.statehouse.node.limit.LimitGuard;
 import io.statehouse.node.service.StateService;
+import io.statehouse.proto.v1.AgentResponse;
 import io.statehouse.proto.v1.CommitResponse;
 import io.statehouse.proto.v1.CommitStreamServiceGrpc;
 import io.statehouse.proto.v1.StreamedAnswer;
@@ -22,8 +23,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Handles the bidirectional stream that multiplexes commits. */
-record CommitStreamEndpoint(StateService state, ReplicatedLog log, ApiMapper api, OpenStreams streams)
+/** Handles the bidirectional stream that multiplexes commits and the frequent agent methods. */
+record CommitStreamEndpoint(
+        StateService state, ReplicatedLog log, ApiMapper api, StreamedMethods methods, OpenStreams streams)
         implements CommitStreamServiceGrpc.AsyncService {
     private static final int BATCH_MAX = 32;
 
@@ -37,8 +39,10 @@ record CommitStreamEndpoint(StateService state, ReplicatedLog log, ApiMapper api
     private void take(CallContext caller, StreamedCommit message, CallStream<StreamedCommit, StreamedAnswer> stream) {
         List<StreamedCommit> batch = message.getBatchList();
         if (message.getSerializedSize() == 0) {
-            stream.respond(StreamedAnswer.getDefaultInstance());
-        } else if (batch.isEmpty() || batch.size() > BATCH_MAX || message.hasCommit()) {
+            stream.respond(StreamedAnswer.newBuilder()
+                    .addAllMethods(StreamedMethods.NAMES)
+                    .build());
+        } else if (batch.isEmpty() || batch.size() > BATCH_MAX || message.hasCommit() || message.hasExecute()) {
             // An invalid batch is refused as one request.
             serve(caller, message, stream);
         } else {
@@ -52,7 +56,8 @@ record CommitStreamEndpoint(StateService state, ReplicatedLog log, ApiMapper api
         long number = request.getNumber();
         var unused = begin(caller, request, stream).whenComplete((response, failure) -> {
             StreamedAnswer result = response(number, response, failure);
-            streams.ended("Commit", arrived, result.hasError() ? result.getError() : null);
+            streams.ended(
+                    request.hasExecute() ? "Execute" : "Commit", arrived, result.hasError() ? result.getError() : null);
             if (stream.isQuiet()) {
                 stream.respondInline(List.of(result));
             } else {
@@ -61,7 +66,7 @@ record CommitStreamEndpoint(StateService state, ReplicatedLog log, ApiMapper api
         });
     }
 
-    private CompletableFuture<CommitResponse> begin(
+    private CompletableFuture<StreamedAnswer.Builder> begin(
             CallContext caller, StreamedCommit request, CallStream<StreamedCommit, StreamedAnswer> stream) {
         long bytes = (long) request.getSerializedSize() + CallStream.REQUEST_BYTES;
         String account = caller.authority().account();
@@ -70,40 +75,57 @@ record CommitStreamEndpoint(StateService state, ReplicatedLog log, ApiMapper api
         } catch (ServiceException refusal) {
             return CompletableFuture.failedFuture(refusal);
         }
-        return commit(caller, request, stream)
+        return dispatch(caller, request, stream)
                 .whenComplete((response, failure) -> streams.requestBytes().release(account, bytes));
     }
 
-    private CompletableFuture<CommitResponse> commit(
+    private CompletableFuture<StreamedAnswer.Builder> dispatch(
             CallContext caller, StreamedCommit request, CallStream<StreamedCommit, StreamedAnswer> stream) {
         try {
             stream.requireNotEnding();
             LimitGuard.atMost("streamedBatchMax", BATCH_MAX, request.getBatchCount());
             if (request.getBatchCount() > 0) {
-                throw Refusals.invalid("batch", "cannot be nested or combined with commit");
+                throw Refusals.invalid("batch", "cannot be nested or combined with commit or execute");
             }
-            if (!request.getCommit().hasTransaction()) {
-                throw Refusals.invalid("transaction", "is not set");
-            }
-            CallContext committer = streams.caller(caller, request.getTimeoutMs());
-            CommitTransaction transaction = api.transaction(request.getCommit());
-            return (stream.isQuiet()
-                            ? state.commitInline(committer, transaction)
-                            : state.commit(committer, transaction))
-                    .thenApply(ResultMapper::commit);
+            return request.hasExecute()
+                    ? execute(caller, request, stream).thenApply(StreamedAnswer.newBuilder()::setExecuted)
+                    : commit(caller, request, stream).thenApply(StreamedAnswer.newBuilder()::setCommitted);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    private static StreamedAnswer response(
-            long number, @Nullable CommitResponse response, @Nullable Throwable failure) {
-        StreamedAnswer.Builder result = StreamedAnswer.newBuilder().setNumber(number);
-        if (response != null) {
-            return result.setCommitted(response).build();
+    private CompletableFuture<CommitResponse> commit(
+            CallContext caller, StreamedCommit request, CallStream<StreamedCommit, StreamedAnswer> stream) {
+        if (!request.getCommit().hasTransaction()) {
+            throw Refusals.invalid("transaction", "is not set");
         }
-        return result.setError(
-                        StatusMapper.toError(failure == null ? new NullPointerException("no response") : failure))
+        CallContext committer = streams.caller(caller, request.getTimeoutMs());
+        CommitTransaction transaction = api.transaction(request.getCommit());
+        return (stream.isQuiet() ? state.commitInline(committer, transaction) : state.commit(committer, transaction))
+                .thenApply(ResultMapper::commit);
+    }
+
+    private CompletableFuture<AgentResponse> execute(
+            CallContext caller, StreamedCommit request, CallStream<StreamedCommit, StreamedAnswer> stream) {
+        if (request.hasCommit()) {
+            throw Refusals.invalid("execute", "cannot be combined with commit");
+        }
+        stream.requireRoom();
+        long deadline = streams.caller(caller, request.getTimeoutMs()).deadlineNanos();
+        // Unlike a commit, it keeps the stream's hop, so it can continue with the next leader.
+        var context = new CallContext(caller.authority(), caller.hop(), deadline, caller.hangUp(), caller.threads());
+        return methods.execute(context, request.getExecute());
+    }
+
+    private static StreamedAnswer response(
+            long number, StreamedAnswer.@Nullable Builder response, @Nullable Throwable failure) {
+        if (response != null) {
+            return response.setNumber(number).build();
+        }
+        return StreamedAnswer.newBuilder()
+                .setNumber(number)
+                .setError(StatusMapper.toError(failure == null ? new NullPointerException("no response") : failure))
                 .build();
     }
 }

@@ -71,11 +71,13 @@ public record Endpoints(
                 past.namespaces(),
                 version.getVersion());
         var parts = new LargeValueService(state, log, dependencies.policy(), guard);
+        var agent = new AgentEndpoint(calls, agents.engine(), json, agents.waiters());
+        var methods = new StreamedMethods(agent, dependencies.shares().calls());
         return List.of(
                 StatehouseServiceGrpc.bindService(new StateEndpoint(calls, services, reads, api, homes, version)),
                 HistoryServiceGrpc.bindService(new HistoryEndpoint(calls, leader, past, limits, threads, starts)),
                 WatchServiceGrpc.bindService(watches),
-                CommitStreamServiceGrpc.bindService(new CommitStreamEndpoint(state, log, api, streams)),
+                CommitStreamServiceGrpc.bindService(new CommitStreamEndpoint(state, log, api, methods, streams)),
                 ReadStreamServiceGrpc.bindService(new ReadStreamEndpoint(state, reads, streams)),
                 ClusterServiceGrpc.bindService(cluster),
                 AdminServiceGrpc.bindService(new AdminEndpoint(services.backups(), limits, threads)),
@@ -93,7 +95,7 @@ public record Endpoints(
                 McpServiceGrpc.bindService(new McpEndpoint(calls, mcp(log), state, agents.waiters())),
                 MemberServiceGrpc.bindService(
                         new MemberEndpoint(calls, cluster, services.cluster(), services.health(), forwarding.peers())),
-                AgentServiceGrpc.bindService(new AgentEndpoint(calls, agents.engine(), json, agents.waiters())));
+                AgentServiceGrpc.bindService(agent));
     }
 
     private McpServer mcp(ReplicatedLog log) {

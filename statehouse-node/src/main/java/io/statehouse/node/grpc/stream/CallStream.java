@@ -135,7 +135,7 @@ public final class CallStream<Q, A extends MessageLite> implements StreamObserve
     }
 
     /** Throws if the caller has too many unconsumed responses, on this stream or on others. */
-    void requireRoom() throws ServiceException {
+    public void requireRoom() throws ServiceException {
         if (bytes != null) {
             bytes.requireRoom();
         }

@@ -1,0 +1,40 @@
+package io.statehouse.node.grpc.endpoint;
+
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.limit.FairShareLimiter;
+import io.statehouse.proto.agent.BudgetContract;
+import io.statehouse.proto.agent.GuardContract;
+import io.statehouse.proto.agent.RunContract;
+import io.statehouse.proto.agent.RunLifecycleContract;
+import io.statehouse.proto.v1.AgentRequest;
+import io.statehouse.proto.v1.AgentResponse;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Serves agent methods on the commit stream.
+ *
+ * @param calls the limit of unary calls, which applies because each of these requests occupies a virtual thread
+ */
+record StreamedMethods(AgentEndpoint agents, FairShareLimiter calls) {
+    /** The frequent methods that do not wait. A stream cannot cancel a single request. */
+    static final List<String> NAMES = List.of(
+            BudgetContract.RESERVE.name(),
+            BudgetContract.SETTLE.name(),
+            BudgetContract.RELEASE.name(),
+            RunContract.RECORD.name(),
+            GuardContract.FINISH.name(),
+            RunLifecycleContract.RELEASE.name());
+
+    CompletableFuture<AgentResponse> execute(CallContext caller, AgentRequest request) {
+        if (!NAMES.contains(request.getMethod())) {
+            throw Refusals.invalid("method", "is not served on a stream; call it with Execute");
+        }
+        String account = caller.authority().account();
+        calls.take(account, 1);
+        return CompletableFuture.completedFuture(request)
+                .thenCompose(admitted -> agents.executeStreamed(caller, admitted))
+                .whenComplete((response, failure) -> calls.release(account, 1));
+    }
+}
