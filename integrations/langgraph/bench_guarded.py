@@ -1,7 +1,8 @@
 """./scripts/bench langgraph guarded [OPTIONS]   A recorded, guarded turn compared with PostgreSQL and DBOS.
 
 The peer is LangGraph's PostgreSQL saver with quorum commit, and a DBOS workflow per payment. It records no model calls and has
-no budget. Ratios are medians of alternating rounds. The first run installs DBOS.
+no budget. Ratios are medians of alternating rounds. Server CPU counts all nodes and PostgreSQL processes of the machine,
+idle ones too. The first run installs DBOS.
 """
 
 import argparse
@@ -22,13 +23,14 @@ from langgraph.checkpoint.memory import InMemorySaver
 from langgraph.checkpoint.postgres import PostgresSaver
 
 from bench_payments import AGENT, Model, guarded_agent, last_commit, pay, require_payments
-from bench_servers import nodes, postgresql
+from bench_servers import nodes, postgresql, server_cpu
 from bench_turns import TURNS, Conversation
 from langgraph_checkpoint_statehouse import StatehouseSaver
 from statehouse import Client
 
 DBOS_VERSION = "3.9.0"
 PEER, GUARDED = "PostgreSQL and DBOS", "saver and middleware"
+COLUMNS = ("ms", "client CPU", "server CPU", "JIT CPU", "commits", "÷ the peer")
 
 
 class Round(NamedTuple):
@@ -36,6 +38,8 @@ class Round(NamedTuple):
 
     elapsed: float
     cpu: float
+    servers: float
+    jit: float
     commits: float
 
 
@@ -80,12 +84,14 @@ def converse(db: Client, agent: Any, length: int) -> Round:
     conversation = Conversation(length)
     inputs = conversation.inputs()
     agent.invoke(next(inputs), conversation.config)
-    before = last_commit(db)
+    before, cpu_before = last_commit(db), server_cpu()
     for one in inputs:
         state = agent.invoke(one, conversation.config)
+    spent = server_cpu() - cpu_before
+    servers, jit = (micros / 1000 / TURNS for micros in (spent["nodes"] + spent["postgres"], spent["jit"]))
     require_payments(TURNS + 1)
     elapsed, cpu = map(median, zip(*conversation.checked(state), strict=True))
-    return Round(elapsed, cpu, (last_commit(db) - before) / TURNS)
+    return Round(elapsed, cpu, servers, jit, (last_commit(db) - before) / TURNS)
 
 
 def main(arguments: Sequence[str]) -> None:
@@ -115,8 +121,8 @@ def main(arguments: Sequence[str]) -> None:
             converse(db, agents[GUARDED], 0)
         for length in lengths:
             rounds = [{name: converse(db, one, length) for name, one in agents.items()} for _ in range(options.rounds)]
-            print(f"{f'{length} messages':22}{'ms':>8}{'client CPU ms':>15}{'commits':>9}{'÷ the peer':>12}")
+            print(f"{f'{length} messages':22}" + "".join(f"{title:>12}" for title in COLUMNS))
             for name in agents:
-                elapsed, cpu, commits = map(median, zip(*(one[name] for one in rounds), strict=True))
+                figures = map(median, zip(*(one[name] for one in rounds), strict=True))
                 ratio = median(one[name].elapsed / one[PEER].elapsed for one in rounds)
-                print(f"{name:22}{elapsed:8.1f}{cpu:15.1f}{round(commits, 1) or '-':>9}{ratio:12.2f}", flush=True)
+                print(f"{name:22}" + "".join(f"{one:12.1f}" for one in figures) + f"{ratio:12.2f}", flush=True)
