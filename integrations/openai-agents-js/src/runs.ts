@@ -18,6 +18,9 @@ const CALLBACK_SPANS = new Set(["function", "guardrail", "agent", "handoff"]);
 /** By `usage` object, which a run shares with its agent tools, and then by session. */
 const families = new WeakMap<object, Map<string, Set<View>>>();
 
+/** The reads in flight, each with the versions that runs with the same `usage` have written since it began. */
+const reads = new Set<{ readonly usage: object; readonly session: string; readonly written: Set<number> }>();
+
 /** The last queued write of each session that has writes in flight. */
 const queues = new Map<string, Promise<unknown>>();
 
@@ -34,11 +37,23 @@ export class Runs {
     return run && this.views.get(run);
   }
 
-  /** Records that a run has read a version. */
-  recordRead(run: RunContext, version: number): void {
-    const view = this.views.get(run) ?? this.register(run);
-    view.seen = Math.max(view.seen, version);
-    view.known ??= version;
+  /** Awaits a run's read and records its version. Credits the writes that parallel agent tools made meanwhile. */
+  async recordRead<T extends { readonly version: number }>(run: RunContext, response: Promise<T>): Promise<T> {
+    const read = { usage: run.usage, session: this.session, written: new Set<number>() };
+    reads.add(read);
+    try {
+      const entry = await response;
+      let { version } = entry;
+      while (read.written.has(version + 1)) {
+        version++;
+      }
+      const view = this.views.get(run) ?? this.register(run);
+      view.seen = Math.max(view.seen, version);
+      view.known ??= version;
+      return entry;
+    } finally {
+      reads.delete(read);
+    }
   }
 
   /**
@@ -55,6 +70,11 @@ export class Runs {
       if (view.seen === version - 1) {
         view.seen = version;
         view.known = view === own ? undefined : view.known === version - 1 ? version : view.known;
+      }
+    }
+    for (const read of reads) {
+      if (read.usage === run?.usage && read.session === this.session) {
+        read.written.add(version);
       }
     }
   }

@@ -104,10 +104,8 @@ export class StatehouseSession
 
   /** Returns the latest `limit` items, or all of them, oldest first. */
   async getItems(limit?: number, run?: RunContext): Promise<AgentInputItem[]> {
-    const span = await this.db.get<Span>(this.agent, SPAN);
-    if (run !== undefined) {
-      this.runs.recordRead(run, span.version);
-    }
+    const response = this.db.get<Span>(this.agent, SPAN);
+    const span = await (run === undefined ? response : this.runs.recordRead(run, response));
     return this.latest(span, limit);
   }
 

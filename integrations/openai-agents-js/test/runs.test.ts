@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Agent, MemorySession, run, type Session, setTracingDisabled, type Tool, tool } from "@openai/agents";
+import { Agent, MemorySession, RunContext, run, type Session, setTracingDisabled, type Tool, tool } from "@openai/agents";
 import { assistantMessage, functionCall, modelResponder, ScriptedModel } from "@openai/agents/testing";
 import { z } from "zod";
 import { SessionChanged, StatehouseSession } from "../src/index.js";
@@ -43,6 +43,24 @@ test("parallel agent tools may share the session", async () => {
   );
   assert.equal((await run(calling(...tools), "Ask", { session })).finalOutput, "Done.");
   assert.equal((await session.getItems()).length, 10);
+});
+
+test("an agent tool may write during its sibling's read", async () => {
+  const opened = { ...options(), sessionId: "s" };
+  const [reading, writing] = [new RunContext(), new RunContext()];
+  writing.usage = reading.usage;
+  const writer = new StatehouseSession(opened);
+  let write: Promise<void> | undefined;
+  const delayResponse: typeof fetch = async (...request) => {
+    const response = await fetch(...request);
+    write ??= writer.addItems(said("first"), writing);
+    await write;
+    return response;
+  };
+  const reader = new StatehouseSession({ ...opened, fetch: delayResponse });
+  await reader.getItems(undefined, reading);
+  await reader.addItems(said("second"), reading);
+  assert.deepEqual(await writer.getItems(), said("first", "second"));
 });
 
 for (const [name, act] of Object.entries({

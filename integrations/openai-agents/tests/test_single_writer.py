@@ -1,6 +1,7 @@
 """A run is rejected only if another run overtook it, and the record of its tools survives."""
 
 import asyncio
+from contextlib import nullcontext
 from typing import Any
 
 import pytest
@@ -17,6 +18,26 @@ async def test_parallel_agent_tools_may_share_the_session(worker: Any, same_obje
     boss = scripted(call("a", "1", input="?") + call("b", "2", input="?"), say("Done."), tools=tools)
     assert (await Runner.run(boss, "Ask", session=session)).final_output == "Done."
     assert len(await session.get_items()) == 10
+
+
+@pytest.mark.parametrize("request_name", ["_head", "_entries"])
+@pytest.mark.parametrize("is_sibling", [True, False])
+async def test_only_a_sibling_may_write_during_a_read(worker: Any, request_name: str, is_sibling: bool) -> None:
+    reader, writer = worker(), worker()
+    reading = RunContextWrapper(None)
+    writing = RunContextWrapper(None, usage=reading.usage) if is_sibling else RunContextWrapper(None)
+    request = getattr(reader, request_name)
+
+    async def delay_response(*arguments: Any) -> Any:
+        response = await request(*arguments)
+        await writer.add_items(said("first"), wrapper=writing)
+        return response
+
+    setattr(reader, request_name, delay_response)
+    await reader.get_items(wrapper=reading)
+    with nullcontext() if is_sibling else pytest.raises(SessionChanged):
+        await reader.add_items(said("second"), wrapper=reading)
+    assert texts(await writer.get_items()) == (["first", "second"] if is_sibling else ["first"])
 
 
 @pytest.mark.parametrize("action", ["add", "pop", "clear", "run"])

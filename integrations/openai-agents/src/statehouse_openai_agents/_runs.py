@@ -1,7 +1,8 @@
 """Tracks which revision of a session each run has seen, for the single-writer check."""
 
 import threading
-from collections.abc import Hashable, Mapping
+from collections.abc import Hashable, Iterator, Mapping
+from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from typing import Any, ClassVar
@@ -21,6 +22,21 @@ class Run:
     unanswered: list[str] = field(default_factory=list)
     """The keys of the run's input messages, until it stores a response to them."""
 
+    def credit(self, changes: Mapping[str, tuple[int, int]]) -> None:
+        """Advances the run's versions past a write that it caused."""
+        for key, (before, after) in changes.items():
+            # Otherwise another writer came in between, and the run must stay behind.
+            if self.versions[key] == before:
+                self.versions[key] = after
+
+
+@dataclass(eq=False)
+class _Read:
+    """A read in flight, and the writes that runs with the same `usage` have made since it began."""
+
+    wrapper: RunContextWrapper[Any]
+    writes: list[Mapping[str, tuple[int, int]]] = field(default_factory=list)
+
 
 _ENCLOSING_MAX = 32
 _enclosing: ContextVar[tuple[ReferenceType[Run], ...]] = ContextVar("statehouse_enclosing_runs", default=())
@@ -35,6 +51,7 @@ class Runs:
 
     def __init__(self) -> None:
         self._runs: WeakKeyDictionary[RunContextWrapper[Any], Run] = WeakKeyDictionary()
+        self._reads: set[_Read] = set()
 
     @classmethod
     def of(cls, session: Hashable) -> "Runs":
@@ -45,6 +62,21 @@ class Runs:
     def get(self, wrapper: RunContextWrapper[Any] | None) -> Run | None:
         """Returns the run of a context, if it has read the session."""
         return None if wrapper is None else self._runs.get(wrapper)
+
+    @contextmanager
+    def reading(self, wrapper: RunContextWrapper[Any]) -> Iterator[None]:
+        """Encloses a read and its `record_read`, and then credits the writes that parallel agent tools made meanwhile."""
+        read = _Read(wrapper)
+        with self._mutex:
+            self._reads.add(read)
+        try:
+            yield
+            with self._mutex:
+                for changes in read.writes:
+                    self._runs[wrapper].credit(changes)
+        finally:
+            with self._mutex:
+                self._reads.remove(read)
 
     def record_read(self, reader: object, wrapper: RunContextWrapper[Any], versions: Mapping[str, int]) -> None:
         """Records what a run has read. Must be called in the run's own task."""
@@ -68,7 +100,7 @@ class Runs:
             for context, run in list(self._runs.items()):
                 shares_usage = wrapper is not None and context.usage is wrapper.usage
                 if shares_usage or (run in enclosing and run.reader() is writer):
-                    for key, (before, after) in changes.items():
-                        # Otherwise another writer came in between, and the run must stay behind.
-                        if run.versions[key] == before:
-                            run.versions[key] = after
+                    run.credit(changes)
+            for read in self._reads:
+                if wrapper is not None and read.wrapper.usage is wrapper.usage:
+                    read.writes.append(changes)

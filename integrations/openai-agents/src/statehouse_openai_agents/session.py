@@ -104,11 +104,8 @@ class StatehouseSession(AsyncAdapter, SessionABC):
         limit = resolve_session_limit(limit, self.session_settings)
         if window is not None:
             window.limit = limit
-        head = await self._head()
-        items = _items(await self._entries(head, limit))
-        if wrapper is not None:
-            self._runs.record_read(self, wrapper, head.versions)
-        return items
+        head = await (self._head() if wrapper is None else self._head_for_run(wrapper))
+        return _items(await self._entries(head, limit))
 
     _windowed_get_items = get_items
 
@@ -132,7 +129,7 @@ class StatehouseSession(AsyncAdapter, SessionABC):
 
         await await_session_mutation(clear())
         if wrapper is not None:
-            self._runs.record_read(self, wrapper, (await self._head()).versions)
+            await self._head_for_run(wrapper)
 
     async def forget(self, *, reason: str, runs_namespace: str | None = None) -> Sequence[Erasure]:
         """Erases the session and its recorded runs from all history. Needs the operator role, and cannot be undone.
@@ -339,6 +336,13 @@ class StatehouseSession(AsyncAdapter, SessionABC):
         items, cleared, popped = await self._db.get_many(self._agent, _HEAD_KEYS, at=at)
         versions = {"items": items.version, "cleared": cleared.version, "popped": popped.version}
         return _Head(versions, cleared.value or 0, items.read_ts)
+
+    async def _head_for_run(self, wrapper: RunContextWrapper[Any]) -> _Head:
+        """Reads the head and records that the run has seen it."""
+        with self._runs.reading(wrapper):
+            head = await self._head()
+            self._runs.record_read(self, wrapper, head.versions)
+        return head
 
     async def _entries(self, head: _Head, limit: int | None) -> list[Entry]:
         """Reads the latest visible items, oldest first."""
