@@ -22,6 +22,13 @@ from statehouse.erasure import Target
 CHAT = thread("chat")
 
 
+@pytest.fixture(scope="module")
+def address():
+    """A node of its own, because an erasure by another package's tests would invalidate the cache."""
+    with Cluster(1, IN_MEMORY) as node:
+        yield node.addresses
+
+
 @pytest.fixture
 def other(address, namespace):
     """Another worker, without a cache."""
