@@ -9,7 +9,7 @@ from contextlib import ExitStack
 from datetime import timedelta
 from pathlib import Path
 
-from soak_cluster import ROOT, Clock, Node
+from soak_cluster import ROOT, Clock, Node, wait_until
 from soak_desk import REGULAR, Desk
 from soak_report import COMMITS, MIB, STORE, Report
 from soak_residue import check_residue, set_policies
@@ -62,6 +62,7 @@ class Soak:
                 self._desk.converse(REGULAR)
                 self._desk.converse_and_erase()
                 self._clock.advance_log(self._db, timedelta(days=DAYS) / self._options.rounds)
+                self._await_maintenance()
                 self._idle()
                 self._sample(round_)
                 if round_ % restart_every == restart_every - 1:
@@ -103,6 +104,19 @@ class Soak:
     def _burst(self, worker: Worker) -> None:
         for _ in range(self._options.tasks):
             worker.task()
+
+    def _await_maintenance(self) -> None:
+        """Waits for the erasure's disk cleanup and for the archive's base.
+
+        Both process the whole store. At this pace they would overlap more of the next burst as the store grows, and a
+        sample would see the Raft log before or after its purge by chance.
+        """
+        self._desk.await_clean_disks()
+        recently = time.time() + (self._clock.offset - timedelta(hours=1)).total_seconds()
+        wait_until(
+            lambda: any(node.metric("statehouse_archive_base_timestamp_seconds") > recently for node in self._nodes),
+            "a new base in the archive",
+        )
 
     def _idle(self) -> None:
         """Writes once per flush, which produces the smallest files."""

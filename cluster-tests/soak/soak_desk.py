@@ -72,6 +72,14 @@ class Desk:
         self._threads.pop()
         self._saver.forget_user(user, reason="soak test")
 
+    def await_clean_disks(self) -> None:
+        """Waits until every member has removed the erased users from its disk."""
+        for namespace in (RUNS, THREADS):
+            erasures = self._db.with_options(namespace=namespace).erasures
+            receipt = erasures.wait_clean(erasures.list()[-1].number)
+            if not receipt.is_clean:
+                raise TimeoutError(f"the disk cleanup did not finish: {receipt}")
+
     def delete_all(self) -> None:
         """Deletes every conversation, as an application must where idle ones do not expire."""
         for thread in self._threads:
