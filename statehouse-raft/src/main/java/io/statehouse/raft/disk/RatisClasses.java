@@ -17,6 +17,7 @@ final class RatisClasses {
     static final List<String> PATCHED = List.of(
             "org.apache.ratis.server.impl.FollowerState",
             "org.apache.ratis.server.impl.LeaderElection",
+            "org.apache.ratis.server.impl.LeaderStateImpl",
             "org.apache.ratis.server.raftlog.segmented.BufferedWriteChannel",
             "org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog",
             "org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogWorker",
