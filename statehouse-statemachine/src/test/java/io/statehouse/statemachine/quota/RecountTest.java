@@ -7,17 +7,22 @@ import io.statehouse.proto.storage.v1.CommittedEvent;
 import io.statehouse.proto.storage.v1.CommittedOperation;
 import io.statehouse.proto.storage.v1.EntryRow;
 import io.statehouse.proto.storage.v1.JournalRow;
+import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.LogPosition;
 import io.statehouse.statemachine.RandomSeed;
 import io.statehouse.statemachine.Sha256;
 import io.statehouse.statemachine.StateDigest;
 import io.statehouse.statemachine.apply.RandomLog;
 import io.statehouse.statemachine.apply.StateMachine;
+import io.statehouse.statemachine.command.Command;
+import io.statehouse.statemachine.command.LoggedBatch;
+import io.statehouse.statemachine.command.RaiseFeatureLevel;
 import io.statehouse.statemachine.storage.Cursor;
 import io.statehouse.statemachine.storage.KeyRange;
 import io.statehouse.statemachine.storage.Table;
 import io.statehouse.statemachine.storage.TreeStore;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,7 +39,13 @@ class RecountTest {
     void run() {
         RandomLog log = new RandomLog(RandomSeed.random(RecountTest.class));
         for (int index = 0; index < BATCHES; index++) {
-            state.execute(new LogPosition(1, index), log.batch(COMMANDS));
+            LoggedBatch batch = log.batch(COMMANDS);
+            if (index == BATCHES / 2) {
+                // Later events have a nonce, whatever the seed.
+                List<Command> raise = List.of(new RaiseFeatureLevel(FeatureLevel.LATEST));
+                batch = new LoggedBatch(batch.stamp(), batch.proposerId(), batch.batchId(), raise);
+            }
+            state.execute(new LogPosition(1, index), batch);
         }
     }
 
@@ -44,7 +55,9 @@ class RecountTest {
         try (Cursor cursor = store.ascending(Table.JOURNAL, KeyRange.all())) {
             while (cursor.advance()) {
                 JournalRow row = JournalRow.parseFrom(cursor.value());
-                chain = Sha256.of(chain, row.getEvent().toByteArray());
+                byte[] event = row.getEvent().toByteArray();
+                boolean hasNonce = !CommittedEvent.parseFrom(event).getNonce().isEmpty();
+                chain = Sha256.of(chain, hasNonce ? Sha256.of(event) : event);
                 assertThat(row.getChainHash().toByteArray()).isEqualTo(chain);
                 assertCommitments(row);
             }
