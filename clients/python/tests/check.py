@@ -189,7 +189,9 @@ def main() -> None:
         pins.update(ROOT, {python: [one for one in PACKAGES if fits(one, python)] for python in pins.PYTHONS})
     elif chosen.oldest or chosen.newest:
         end, resolution = ("oldest", "lowest-direct") if chosen.oldest else ("newest", "highest")
-        enter(home.with_name(f"{home.name}-{end}"), ["pytest"], [f"--resolution={resolution}", f"--editable={CLIENT}"])
+        # Not the dev group, because grpcio-tools would choose the versions. A skipped test fails ./scripts/test --all.
+        tools = ["pytest", "duckdb", "opentelemetry-api", "genai-prices; python_version >= '3.11'"]
+        enter(home.with_name(f"{home.name}-{end}"), tools, [f"--resolution={resolution}", f"--editable={CLIENT}"])
         checks.tests([CLIENT], ["--ignore=tests/test_made.py", *for_pytest])
     else:
         fitting = [one for one in PACKAGES if fits(one)]
