@@ -23,6 +23,7 @@ final class RepeatedReplies {
                 || reply instanceof Reply.Aborted
                 || reply instanceof Reply.IdExpired
                 || isUsedAgain(first, reply)
+                || isReuseDetectedLate(first, reply)
                 || isRecalled(first, reply);
     }
 
@@ -35,6 +36,14 @@ final class RepeatedReplies {
                         || reply instanceof Reply.LimitExceeded
                         || reply instanceof Reply.RetentionSet
                         || reply instanceof Reply.NotApplicable);
+    }
+
+    /**
+     * An erasure removes a commit's fingerprint, so another request under its id passes for a retry until the stored reply
+     * expires. The request that made the commit is never refused.
+     */
+    private static boolean isReuseDetectedLate(Reply first, Reply reply) {
+        return first instanceof Reply.Committed committed && committed.isReplayed() && reply instanceof Reply.IdReused;
     }
 
     /** The journal does not tell of an operation that made no version. */
