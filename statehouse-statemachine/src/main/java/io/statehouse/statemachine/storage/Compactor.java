@@ -124,7 +124,17 @@ public final class Compactor {
         return old.isEmpty()
                 || (compactRange(table, first, range.to(), bottommost)
                         && !isClosed
+                        && rewriteSkipped(table, old)
                         && Collections.disjoint(old, files(table).namesIn(range)));
+    }
+
+    /**
+     * Rewrites those of the files that are still in use. RocksDB skips a file that spans a range without a key in it, and
+     * would do so on every retry.
+     */
+    private synchronized boolean rewriteSkipped(Table table, Set<String> names) {
+        return files(table).firstKeys(names).stream()
+                .allMatch(key -> compactRange(table, key, key, BottommostLevelCompaction.kForce) && !isClosed);
     }
 
     /** Returns the names of the SST files in use, or none if the store is closed. */

@@ -63,8 +63,20 @@ final class TableFiles {
     Set<String> namesIn(KeyRange range) {
         return all().stream()
                 .filter(file -> overlaps(file, range))
-                .map(file -> file.fileName().substring(file.fileName().lastIndexOf('/') + 1))
+                .map(TableFiles::name)
                 .collect(Collectors.toSet());
+    }
+
+    /** Returns the smallest key of each named file that is in use. */
+    List<byte[]> firstKeys(Set<String> names) {
+        return all().stream()
+                .filter(file -> names.contains(name(file)))
+                .map(SstFileMetaData::smallestKey)
+                .toList();
+    }
+
+    private static String name(SstFileMetaData file) {
+        return file.fileName().substring(file.fileName().lastIndexOf('/') + 1);
     }
 
     boolean isAnyBeingCompacted() {

@@ -79,6 +79,22 @@ class ScrubTest {
         }
     }
 
+    @Test
+    void aFileThatSpansARangeWithoutAKeyInItDoesNotStallTheScrub() {
+        try (var store = RocksStore.open(directory)) {
+            put(store, 5, KEY);
+            scrub(store, rows(5, 5));
+            // As when retention rewrites an old commit while new ones arrive.
+            put(store, 1, KEY);
+            put(store, 9, KEY);
+            store.flush();
+
+            Scrub scrub = store.scrub(Map.of(Table.JOURNAL, List.of(rows(5, 5))));
+
+            assertThat(scrub.compact()).isTrue();
+        }
+    }
+
     private static void put(RocksStore store, int row, byte[] value) {
         try (var unit = new WriteUnit(store)) {
             unit.put(Table.JOURNAL, new byte[] {(byte) row}, value);
