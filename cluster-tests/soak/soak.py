@@ -154,6 +154,9 @@ class Soak:
         node.start(self._members)
         node.await_ready()
         self.report.add("restart, s", round_, time.monotonic() - start)
+        # If that node was the leader, the next requests pay for the failover, which says nothing about growth.
+        self._workers[0].task()
+        self._workers[0].latencies.clear()
 
     def _verify(self, node: Node) -> None:
         db = self._connect(node)
