@@ -1,9 +1,12 @@
 package io.statehouse.cluster.simulation;
 
+import io.statehouse.statemachine.apply.NaiveState;
 import io.statehouse.statemachine.command.Command;
 import io.statehouse.statemachine.command.Reply;
+import io.statehouse.statemachine.command.ResolveTransaction;
 import io.statehouse.statemachine.command.SystemCommand;
 import io.statehouse.statemachine.ledger.ReplyLedger;
+import java.util.List;
 
 /** What a replica may answer to a command that it has applied before. */
 final class RepeatedReplies {
@@ -13,7 +16,7 @@ final class RepeatedReplies {
     private RepeatedReplies() {}
 
     /** Whether it is the first reply, or says that this is forgotten. */
-    static boolean isRight(Command command, Reply first, Reply reply) {
+    static boolean isRight(NaiveState model, Command command, Reply first, Reply reply) {
         if (command instanceof SystemCommand) {
             return reply.equals(new Reply.Done());
         }
@@ -23,7 +26,8 @@ final class RepeatedReplies {
                 || reply instanceof Reply.Aborted
                 || reply instanceof Reply.IdExpired
                 || isUsedAgain(first, reply)
-                || isReuseDetectedLate(first, reply)
+                || (model.hasForgottenRequest(command.txnId()) && isReuseDetectedLate(first, reply))
+                || isResolvedWithoutNumber(model, command, first, reply)
                 || isRecalled(first, reply);
     }
 
@@ -44,6 +48,17 @@ final class RepeatedReplies {
      */
     private static boolean isReuseDetectedLate(Reply first, Reply reply) {
         return first instanceof Reply.Committed committed && committed.isReplayed() && reply instanceof Reply.IdReused;
+    }
+
+    /** A stored reply has the number of a new erasure or timeline as its version; one rebuilt from the journal has none. */
+    private static boolean isResolvedWithoutNumber(NaiveState model, Command command, Reply first, Reply reply) {
+        if (!(command instanceof ResolveTransaction) || !(first instanceof Reply.Committed stored)) {
+            return false;
+        }
+        var commit = model.commits.get((int) stored.commitTs().value() - 1);
+        return commit.events().isEmpty()
+                && !model.isHollow(stored.commitTs())
+                && reply.equals(new Reply.Committed(stored.commitTs(), stored.wallMillis(), List.of(), true));
     }
 
     /** The journal does not tell of an operation that made no version. */

@@ -13,7 +13,6 @@ import io.statehouse.statemachine.codec.LogCodec;
 import io.statehouse.statemachine.command.Command;
 import io.statehouse.statemachine.command.LoggedBatch;
 import io.statehouse.statemachine.command.Reply;
-import io.statehouse.statemachine.command.ResolveTransaction;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.event.KeyEvent;
 import io.statehouse.statemachine.journal.JournalQuery.Scope;
@@ -267,8 +266,7 @@ final class Simulation {
         List<Reply> first = repliesByIndex.getOrDefault(index, List.of());
         for (int i = 0; i < replies.size(); i++) {
             require(
-                    RepeatedReplies.isRight(commands.get(i), first.get(i), replies.get(i))
-                            || isResolvedWithoutNumber(commands.get(i), first.get(i), replies.get(i)),
+                    RepeatedReplies.isRight(model, commands.get(i), first.get(i), replies.get(i)),
                     "a reply to an entry delivered again",
                     replies.get(i) + " after " + first.get(i));
             if (replies.get(i) instanceof Reply.Committed committed && !model.isHollow(committed.commitTs())) {
@@ -278,17 +276,6 @@ final class Simulation {
                 require(made.equals(commands.get(i).txnId()), "a reply to an entry delivered again", committed);
             }
         }
-    }
-
-    /** A stored reply has the number of a new erasure or timeline as its version; one rebuilt from the journal has none. */
-    private boolean isResolvedWithoutNumber(Command command, Reply first, Reply reply) {
-        if (!(command instanceof ResolveTransaction) || !(first instanceof Reply.Committed stored)) {
-            return false;
-        }
-        var commit = model.commits.get((int) stored.commitTs().value() - 1);
-        return commit.events().isEmpty()
-                && !model.isHollow(stored.commitTs())
-                && reply.equals(new Reply.Committed(stored.commitTs(), stored.wallMillis(), List.of(), true));
     }
 
     private void install(SimulatedReplica target, SimulatedReplica source) {

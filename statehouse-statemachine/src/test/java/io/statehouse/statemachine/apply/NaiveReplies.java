@@ -13,9 +13,11 @@ import io.statehouse.statemachine.command.SettingCommand;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.state.CommitRanges;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Which transaction ids have a reply, and what a repetition is answered, as simply as possible. */
@@ -24,6 +26,7 @@ final class NaiveReplies {
 
     private final Map<TxnId, Kept> kept = new HashMap<>();
     private final Map<TxnId, Kept> committed = new HashMap<>();
+    private final Set<TxnId> withoutRequest = new HashSet<>();
     private final Limits limits;
     private final List<CommittedTransaction> commits;
     private long logMillis;
@@ -52,7 +55,12 @@ final class NaiveReplies {
                 && known.reply() instanceof Reply.Committed reply
                 && reply.commitTs().equals(commit.commitTs())) {
             kept.put(commit.txnId(), new Kept(null, known.wallMillis(), reply));
+            withoutRequest.add(commit.txnId());
         }
+    }
+
+    boolean hasForgottenRequest(TxnId id) {
+        return withoutRequest.contains(id);
     }
 
     void raise(int to) {

@@ -107,6 +107,11 @@ public final class NaiveState {
         replies.refusedTimes = state.horizon().idTimes();
     }
 
+    /** Whether an erasure ever removed the fingerprint from the reply that was stored under this id. */
+    public boolean hasForgottenRequest(TxnId id) {
+        return replies.hasForgottenRequest(id);
+    }
+
     public boolean isHollow(CommitTs at) {
         return NaiveHorizon.isHollow(commits.get((int) at.value() - 1));
     }
