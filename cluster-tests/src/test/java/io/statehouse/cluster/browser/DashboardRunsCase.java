@@ -39,6 +39,8 @@ class DashboardRunsCase extends BrowserCase {
 
     private static final String CALLS =
             "performance.getEntriesByType('resource').filter(one => one.name.includes('/statehouse.v1.'))";
+    private static final String LISTED =
+            "[...document.querySelectorAll('.row-conversation b')].map(id => id.innerText).join()";
 
     private PythonScript agent;
     private List<Object> original;
@@ -106,14 +108,12 @@ class DashboardRunsCase extends BrowserCase {
         checkPage("home", HEALTHY);
 
         open("?status=paused&by=support&period=24");
-        browser.awaitSettled();
-        assertThat(listed()).isEqualTo("ticket-1019,ticket-1012");
+        awaitScanned("ticket-1019,ticket-1012");
         open("?q=customer%3Dlena");
         browser.awaitSettled();
         assertThat(listed()).isEqualTo("ticket-1015");
         open("?q=1012&status=errors");
-        browser.awaitSettled();
-        assertThat(listed()).isEqualTo("ticket-1012");
+        awaitScanned("ticket-1012");
         open("?q=ticket-10");
         browser.awaitSettled();
         assertThat(listed()).as("once each, although they also have threads").hasSize(4 * "ticket-1007,".length() - 1);
@@ -126,7 +126,12 @@ class DashboardRunsCase extends BrowserCase {
     }
 
     private String listed() {
-        return browser.eval("[...document.querySelectorAll('.row-conversation b')].map(id => id.innerText).join()");
+        return browser.eval(LISTED);
+    }
+
+    /** Waits for exactly these ids. On a busy machine a scan of all conversations can time out, and the page retries. */
+    private void awaitScanned(String ids) {
+        browser.awaitTrue(LISTED + " === " + Json.of(ids).text());
     }
 
     @Test
