@@ -45,9 +45,10 @@ async def send(customer: str, thread: str, message_id: str, text: str) -> AsyncI
             async for token in _tokens(customer, thread, message_id, text):
                 events.put_nowait({"token": token})
         except Exception as error:
-            if type(error) not in NOTICES:
+            notice = next((NOTICES[kind] for kind in NOTICES if isinstance(error, kind)), None)
+            if notice is None:
                 _log.exception("message %s in %s failed", message_id, thread)
-            events.put_nowait({"notice": NOTICES.get(type(error), "Something went wrong. Please try again.")})
+            events.put_nowait({"notice": notice or "Something went wrong. Please try again."})
         finally:
             events.put_nowait(None)
 

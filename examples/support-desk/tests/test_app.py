@@ -77,6 +77,17 @@ def test_message_during_a_payment_does_not_displace_it(ticket, customer, monkeyp
     assert "refunded $35" in ticket.answer()
 
 
+def test_held_run_gives_a_notice_and_answers_later(ticket, customer):
+    from desk.agent import house
+
+    house.hold(f"label:user={customer}", reason="audit")
+    [event] = ticket.say(f"Refund {customer}-small")
+    assert "still working" in event["notice"]
+    house.lift(f"label:user={customer}")
+    assert "refunded $35" in ticket.answer()
+    assert bank.payments(f"{customer}-small") == [35]
+
+
 def test_refused_refund_is_answered_and_not_paid(ticket, customer, db):
     ticket.say(f"Refund {customer}-large")
     [request] = db.approvals("").pending()
