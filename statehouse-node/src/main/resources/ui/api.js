@@ -201,6 +201,10 @@ export async function call(name, request, signal, bearer) {
 /** RPCs that accept a consistency level. */
 const WITH_CONSISTENCY = new Set([...ON_ONE_TIMELINE, "commit", "diff", "explain", "namespaces"]);
 
+/** Whether a missing leader can explain an error. Slow queries and the identity provider also cause NOT_READY. */
+export const mayLackLeader = (/** @type {ApiError} */ { kind, message }) =>
+    (kind === "NOT_READY" || kind === "NOT_LEADER") && !/(search for sessions|comparison) timed out|identity provider/.test(message);
+
 /**
  * Sends a request, and falls back to a local read if there is no leader.
  *
@@ -213,7 +217,7 @@ async function withLocalFallback(load) {
         try {
             return await load({});
         } catch (e) {
-            if (!(e instanceof ApiError && (e.kind === "NOT_READY" || e.kind === "NOT_LEADER"))) {
+            if (!(e instanceof ApiError && mayLackLeader(e))) {
                 throw e;
             }
             isLeaderless.value = true;

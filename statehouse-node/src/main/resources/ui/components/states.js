@@ -1,5 +1,5 @@
 /** Loading, empty and error states. */
-import { ApiError, isSignedOut, signOut, unreachableSince } from "../api.js";
+import { ApiError, isLeaderless, isSignedOut, mayLackLeader, signOut, unreachableSince } from "../api.js";
 import { now } from "../hooks.js";
 import { setQuery } from "../router.js";
 import { caller, issuer, personOf, token } from "../token.js";
@@ -48,7 +48,10 @@ function sentence(problem) {
             return `This commit does not exist yet; the latest commit is ${Number(details.latest_commit_ts).toLocaleString("en")}.`;
         case "NOT_READY":
         case "NOT_LEADER":
-            return message.includes("identity provider") ? message : "The cluster has no leader, and this request requires one.";
+            if (message.includes("search for sessions timed out")) {
+                return "The search timed out. Filter by a rare label, or choose all agents and a shorter period.";
+            }
+            return isLeaderless.value && mayLackLeader(problem) ? "The cluster has no leader, and this request requires one." : message;
         case "UNREACHABLE":
             return "This node is not responding.";
         default:

@@ -125,6 +125,25 @@ class DashboardRunsCase extends BrowserCase {
         browser.awaitTrue("location.search.includes('by=support')");
     }
 
+    @Test
+    @Order(1)
+    void scanThatTimesOutNamesTheCauseAndIsRetried() {
+        browser.runBefore("""
+                window.plainFetch = fetch;
+                window.fetch = (url, request) => plainFetch(url, String(request?.body).includes("has_errors")
+                    ? { ...request, headers: { ...request.headers, "Connect-Timeout-Ms": "50" } } : request);""");
+        try {
+            open("?status=errors");
+            browser.await("The search timed out");
+            assertThat(textOf("body")).doesNotContainIgnoringCase("no leader");
+
+            browser.eval("void (window.fetch = plainFetch)");
+            awaitScanned("ticket-1012");
+        } finally {
+            browser.runBefore("");
+        }
+    }
+
     private String listed() {
         return browser.eval(LISTED);
     }
