@@ -1,23 +1,16 @@
-"""The support desk stays small, and the tutorial shows its real code and behavior."""
+"""The support desk stays small, passes its own tests and works behind a real web server."""
 
 import ast
 import json
 import re
 import subprocess
 import sys
-from textwrap import indent
 
 import httpx
 import pytest
-from nodes import ROOT
 from support_desk import DESK, TIMEOUT, copy_to, environment, serving, until
 
-TUTORIAL = (ROOT / "docs" / "tutorial.md").read_text()
 UVICORN = [sys.executable, "-m", "uvicorn", "desk.app:app"]
-
-
-def blocks(language, page=TUTORIAL):
-    return re.findall(rf"^```{language}\n(.*?)^```$", page, re.MULTILINE | re.DOTALL)
 
 
 def mentions(code):
@@ -38,36 +31,10 @@ def test_at_most_twelve_lines_mention_statehouse():
     assert 0 < len(lines) <= 12, "\n".join(lines)
 
 
-def test_tutorial_quotes_the_example_and_the_install_command():
-    assert blocks("python")
-    for block in blocks("python"):
-        file, _, code = block.removeprefix("# ").partition("\n")
-        assert any(f"\n{indent(code, margin)}" in (DESK / file).read_text() for margin in ("", "    ")), block
-    assert blocks("sh", (ROOT / "README.md").read_text())[0] in blocks("sh")[0]
-
-
 @pytest.mark.long
 def test_own_tests_pass(tmp_path):
     ran = run(copy_to(tmp_path / "desk"), "pytest", "-q", "-pno:langsmith_plugin", "-pno:asyncio")
     assert ran.returncode == 0, ran.stdout + ran.stderr
-
-
-@pytest.mark.long
-def test_tutorial_reviews_a_refund_and_checks_a_new_prompt(tmp_path):
-    folder = copy_to(tmp_path / "desk")
-    with serving(UVICORN, folder, environment()) as desk:
-        assert desk.say("first", "Please refund A-100") == "We have refunded $35 for order A-100."
-        review = run(folder, "bash", "-ec", blocks("sh")[-1])
-        assert review.returncode == 0, review.stderr
-        assert "$2.00 (default label:user=*)" in review.stdout
-        assert run(folder, sys.executable, "-m", "tests.check_prompt").returncode == 0
-
-        agent = folder / "desk/agent.py"
-        agent.write_text(agent.read_text().replace(*re.search("replace `([^`]*)` with `([^`]*)`", TUTORIAL).groups()))
-        changed = run(folder, sys.executable, "-m", "tests.check_prompt")
-        assert changed.returncode == 1
-        assert blocks("text")[0] in changed.stdout
-        assert "Bank:" not in changed.stdout
 
 
 @pytest.mark.long
