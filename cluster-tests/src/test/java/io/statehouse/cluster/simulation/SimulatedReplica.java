@@ -1,7 +1,7 @@
 package io.statehouse.cluster.simulation;
 
+import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.LogPosition;
-import io.statehouse.statemachine.apply.RandomLog;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.codec.LogCodec;
 import io.statehouse.statemachine.command.Reply;
@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** One replica: the real state machine on a disk, fed from the log as Raft would. */
 final class SimulatedReplica implements AutoCloseable {
     private final Fuse fuse = new Fuse();
+    private final Limits limits;
     private Disk disk;
     private Store store;
     private StateMachine state;
@@ -21,10 +22,11 @@ final class SimulatedReplica implements AutoCloseable {
     /** What a crash would leave, as this replica tells the log that may be purged up to there. */
     private LogPosition durable = LogPosition.NONE;
 
-    SimulatedReplica(Disk disk) {
+    SimulatedReplica(Disk disk, Limits limits) {
+        this.limits = limits;
         this.disk = disk;
         this.store = fuse.before(disk.open());
-        this.state = StateMachine.open(store, RandomLog.LIMITS);
+        this.state = StateMachine.open(store, limits);
     }
 
     StateMachine state() {
@@ -84,7 +86,7 @@ final class SimulatedReplica implements AutoCloseable {
     private void reopen() {
         fuse.putOut();
         store = fuse.before(disk.open());
-        state = StateMachine.open(store, RandomLog.LIMITS);
+        state = StateMachine.open(store, limits);
         durable = state.applied();
     }
 

@@ -7,7 +7,6 @@ import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.apply.ModelComparison;
 import io.statehouse.statemachine.apply.NaiveState;
-import io.statehouse.statemachine.apply.RandomLog;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.codec.LogCodec;
 import io.statehouse.statemachine.command.Command;
@@ -25,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -38,25 +38,22 @@ import java.util.function.Supplier;
  */
 final class Simulation {
     private static final int REPLICAS = 3;
-    private static final int STEPS = 160;
     private static final int DEATHS_PER_INSTALL = 5;
     private static final int INSTALL_TRIES = 100;
-    private static final int COMMANDS_MAX = 5;
 
     /** The model's questions take longer than all that comes before them, and the rows that answer them are always compared. */
     private static final int ASKED_ONE_IN = 8;
 
     private final long seed;
-    private final boolean hasHorizon;
     private final Random random;
     private final SimulatedLog log = new SimulatedLog();
-    private final RandomLog source;
+    private final Workload workload;
 
     /** Applies each entry at once, and nothing happens to it. */
     private final TreeStore calmRows = new TreeStore();
 
-    private final StateMachine calm = StateMachine.open(calmRows, RandomLog.LIMITS);
-    private final NaiveState model = ModelComparison.model(calm);
+    private final StateMachine calm;
+    private final NaiveState model;
     private final List<SimulatedReplica> replicas = new ArrayList<>();
     private final List<SimulatedWatcher> watchers = new ArrayList<>();
     private final Map<Long, List<Reply>> repliesByIndex = new HashMap<>();
@@ -65,13 +62,14 @@ final class Simulation {
     private long term = 1;
     private int step;
 
-    private Simulation(long seed, Supplier<Disk> disks, boolean hasHorizon) {
-        this.hasHorizon = hasHorizon;
+    private Simulation(long seed, Supplier<Disk> disks, Function<Random, Workload> workloads) {
         this.seed = seed;
         this.random = new Random(seed);
-        this.source = (hasHorizon ? new RandomLog(random).withHorizon() : new RandomLog(random)).withErasures();
+        this.workload = workloads.apply(random);
+        this.calm = StateMachine.open(calmRows, workload.limits());
+        this.model = ModelComparison.model(calm, workload.limits());
         for (int i = 0; i < REPLICAS; i++) {
-            replicas.add(new SimulatedReplica(disks.get()));
+            replicas.add(new SimulatedReplica(disks.get(), workload.limits()));
         }
         for (var scope : List.of(new Scope.Whole(), new Scope.OfAgent(Upkeep.AGENT))) {
             watchers.add(new SimulatedWatcher(model, random, scope));
@@ -84,11 +82,11 @@ final class Simulation {
      * @throws SimulationFailure when a replica disagrees with the model or with another replica
      */
     static Map<String, Integer> run(long seed, Supplier<Disk> disks) {
-        return run(seed, disks, false);
+        return run(seed, disks, random -> new RandomWorkload(random, false));
     }
 
-    static Map<String, Integer> run(long seed, Supplier<Disk> disks, boolean hasHorizon) {
-        var simulation = new Simulation(seed, disks, hasHorizon);
+    static Map<String, Integer> run(long seed, Supplier<Disk> disks, Function<Random, Workload> workloads) {
+        var simulation = new Simulation(seed, disks, workloads);
         try {
             simulation.run();
             return simulation.events;
@@ -107,16 +105,17 @@ final class Simulation {
     }
 
     private void run() {
-        for (step = 0; step < STEPS; step++) {
+        for (step = 0; !workload.isDone(step); step++) {
             act(anyReplica());
         }
+        workload.checkEnd(calm);
         List<ByteBuffer> rows = StoreDump.bytesOf(calmRows);
         for (SimulatedReplica replica : replicas) {
             catchUp(replica);
             require(replica.rows().equals(rows), "rows at the end", "others than without a crash");
         }
         if (random.nextInt(ASKED_ONE_IN) == 0) {
-            new ModelComparison(model, anyReplica().state(), random).compareAll(source.ids());
+            new ModelComparison(model, anyReplica().state(), random).compareAll(workload.ids());
         }
         watchers.forEach(watcher -> watcher.finish(anyReplica()));
         countWhatTimeDid();
@@ -145,21 +144,23 @@ final class Simulation {
 
     private void append() {
         count("append");
-        var batch = random.nextInt(3) == 0 ? upkeep() : source.batch(1 + random.nextInt(COMMANDS_MAX));
+        var batch = workload.next(log.end(), mostAdvanced().state().progress(), this::leader);
         List<Reply> replies = calm.execute(new LogPosition(term, log.end()), batch);
         List<Reply> expected = model.execute(batch);
         requireEqual(replies, expected, "replies at " + log.end());
-        if (hasHorizon) {
+        if (workload.hasHorizon()) {
             model.followHorizon(calm);
         }
+        workload.check(model, replies, this::count);
         repliesByIndex.put(log.end(), replies);
         log.append(term, LogCodec.encode(batch));
     }
 
-    private LoggedBatch upkeep() {
-        List<Command> commands =
-                Upkeep.commands(log.end(), mostAdvanced().state().progress(), source.json());
-        return new LoggedBatch(source.stamp(), 1, log.end(), commands);
+    /** Returns the state of this term's leader, after a read barrier. */
+    private StateMachine leader() {
+        SimulatedReplica leader = replicas.get((int) (term % REPLICAS));
+        catchUp(leader);
+        return leader.state();
     }
 
     private void appendOfRaftsOwn() {
@@ -362,7 +363,7 @@ final class Simulation {
     private void split(List<ByteBuffer> rows) {
         count("split");
         var singles = new TreeStore();
-        try (StateMachine state = StateMachine.open(singles, RandomLog.LIMITS)) {
+        try (StateMachine state = StateMachine.open(singles, workload.limits())) {
             long position = 0;
             for (long index = 0; index < log.end(); index++) {
                 byte[] bytes = log.ever(index).bytes();

@@ -2,6 +2,7 @@ package io.statehouse.cluster.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.statehouse.node.expiry.SampleThread;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
@@ -9,11 +10,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class SimulationTest {
     private static final int TIMES = Integer.getInteger("statehouse.times", 1);
     private static final int SEEDS_IN_MEMORY = Integer.getInteger("statehouse.simulation.seeds", 40 * TIMES);
     private static final int SEEDS_ON_DISK = Integer.getInteger("statehouse.simulation.seeds.on.disk", 3 * TIMES);
+    private static final int SEEDS_PER_LAYOUT = 2 * TIMES;
 
     private final long firstSeed = Long.getLong("statehouse.seed", System.nanoTime() & 0xFFFF_FFFFL);
 
@@ -50,9 +54,28 @@ class SimulationTest {
     void replicasAgreeWithTheModelUnderAHorizon() {
         Map<String, Integer> events = new TreeMap<>();
         for (long seed = firstSeed; seed < firstSeed + SEEDS_IN_MEMORY; seed++) {
-            events.putAll(Simulation.run(seed, MemoryDisk::new, true));
+            events.putAll(Simulation.run(seed, MemoryDisk::new, random -> new RandomWorkload(random, true)));
         }
         assertThat(events).containsKeys("hollow", "dropped", "install");
+    }
+
+    @Tag("cluster")
+    @ParameterizedTest
+    @EnumSource
+    void onlyIdleConversationsExpireUnderAHorizon(SampleThread layout) {
+        Map<String, Integer> events = new TreeMap<>();
+        for (long seed = firstSeed; seed < firstSeed + SEEDS_PER_LAYOUT; seed++) {
+            events.putAll(Simulation.run(seed, MemoryDisk::new, random -> new ConversationWorkload(random, layout)));
+        }
+        assertThat(events)
+                .containsKeys(
+                        "thread expired",
+                        "session expired",
+                        "kept by a run",
+                        "removal raced",
+                        "hollow",
+                        "dropped",
+                        "install");
     }
 
     @Tag("cluster")

@@ -6,6 +6,7 @@ import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.RetentionLimits;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.command.SetRetention;
@@ -16,12 +17,29 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the steps of a sweep when a test says so, and lists what they leave. */
 public final class ManualSweep {
     private static final PageRequest ALL = new PageRequest("", null, PageRequest.ALL, Long.MAX_VALUE);
 
-    private ManualSweep() {}
+    private final NamespaceSweep sweep;
+
+    /** @param keysMax the most keys of a thread that one commit deletes */
+    public ManualSweep(String namespace, int keysMax, Supplier<TxnId> ids) {
+        this.sweep = new NamespaceSweep(namespace, keysMax, ids);
+    }
+
+    /** Starts a pass if one is due, and returns its next commit; null once it has ended. */
+    public @Nullable CommitTransaction next(StateMachine machine, long idleMillis) {
+        sweep.startIfDue(idleMillis, machine.logWallMillis());
+        Removal removal = null;
+        while (removal == null && sweep.isRunning()) {
+            removal = sweep.next(machine);
+        }
+        return removal == null ? null : removal.transaction();
+    }
 
     public static TxnId newId() {
         return new TxnId(UUID.randomUUID().toString());

@@ -1,13 +1,26 @@
 package io.statehouse.node.expiry;
 
+import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.Keys;
+import io.statehouse.statemachine.Agent;
+import io.statehouse.statemachine.JsonBytes;
+import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.command.KeyOperation;
+import io.statehouse.statemachine.json.JsonWriter;
+import io.statehouse.statemachine.state.StoredEntry;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys that each adapter stores, as lines of an agent, a name and a value.
  *
  * <p>{@code $} stands for the thread's id, {@code #} for a message's number as in a list, and {@code ^} for the plain number.
  */
-enum SampleThread {
+public enum SampleThread {
     LANGGRAPH(
             "$ h// {'id':'#','last':{}}",
             "$ i//messages/# 'hi'",
@@ -31,6 +44,8 @@ enum SampleThread {
             "app sessions/ada/$ {'log':1,'state':{},'updated':1.5}", "app/ada/$ 1/events/# {}", "app/ada/$ 1/events ^"),
     PYDANTIC_AI("conversations $ {'revision':'^','log':'$/x'}", "log/$/x $-^ {}", "entries $-^ 'log/$/x'");
 
+    public static final String NAMESPACE = "chats";
+
     private final String lines;
 
     SampleThread(String... lines) {
@@ -38,12 +53,51 @@ enum SampleThread {
     }
 
     /** Returns the writes of one message. The first is the head, and the second the message. */
-    List<String> message(String id, long number) {
+    public List<String> message(String id, long number) {
         String digits = Long.toString(number);
         return lines.replace("$", id)
                 .replace("#", "0".repeat(19 - digits.length()) + digits)
                 .replace("^", digits)
                 .lines()
                 .toList();
+    }
+
+    /** Returns whether the adapter would find a conversation. */
+    public boolean isVisible(Function<Key, @Nullable StoredEntry> store, String id, long newest) {
+        List<String> writes = message(id, newest);
+        StoredEntry head = store.apply(key(writes.getFirst()));
+        StoredEntry cleared = store.apply(key(id + " cleared"));
+        StoredEntry last = store.apply(key(writes.getLast()));
+        boolean hasLast = last != null && !last.isTombstone();
+        boolean hasHead = head != null && !head.isTombstone();
+        return switch (this) {
+            case LANGGRAPH4J -> hasLast;
+            case CHAT_MEMORY ->
+                hasHead
+                        && !Objects.requireNonNull(Keys.document(head))
+                                .items("items")
+                                .isEmpty();
+            // This adapter reads the items even if the list's key is deleted.
+            case OPENAI_AGENTS ->
+                hasLast
+                        && (cleared == null
+                                || cleared.value() == null
+                                || Long.parseLong(JsonWriter.text(DocumentBuilder.node(cleared.value()))) < newest);
+            default -> hasHead;
+        };
+    }
+
+    public static Key key(String line) {
+        String[] words = line.split(" ", 3);
+        return new Agent(NAMESPACE, words[0]).key(words[1]);
+    }
+
+    public static List<KeyOperation> puts(List<String> lines) {
+        List<KeyOperation> puts = new ArrayList<>();
+        for (String line : lines) {
+            String json = line.split(" ", 3)[2].replace('\'', '"');
+            puts.add(new KeyOperation.Put(key(line), JsonBytes.ofTrusted(json.getBytes(StandardCharsets.UTF_8))));
+        }
+        return puts;
     }
 }

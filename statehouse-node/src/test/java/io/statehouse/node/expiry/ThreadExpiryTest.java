@@ -1,13 +1,11 @@
 package io.statehouse.node.expiry;
 
+import static io.statehouse.node.expiry.SampleThread.NAMESPACE;
+import static io.statehouse.node.expiry.SampleThread.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
-import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.FeatureLevel;
-import io.statehouse.statemachine.JsonBytes;
-import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.LogPosition;
 import io.statehouse.statemachine.RetentionLimits;
@@ -21,11 +19,7 @@ import io.statehouse.statemachine.command.RaiseFeatureLevel;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.command.SetRetention;
 import io.statehouse.statemachine.command.Stamp;
-import io.statehouse.statemachine.json.JsonWriter;
-import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.storage.TreeStore;
-import io.statehouse.statemachine.view.StateView;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +33,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The sweep of adapter threads, one step at a time on a state machine. */
 class ThreadExpiryTest {
-    private static final String NAMESPACE = "chats";
     private static final long IDLE = 100_000;
     private static final int SMALL_COMMIT = 5;
 
@@ -232,7 +225,7 @@ class ThreadExpiryTest {
         if (thread.messages.isEmpty()) {
             return false;
         }
-        if (isVisible(layout, id, thread.messages.getLast())) {
+        if (layout.isVisible(machine.view()::find, id, thread.messages.getLast())) {
             assertThat(thread.messages)
                     .allMatch(number -> Keys.hasValue(
                             machine.view(), key(layout.message(id, number).get(1))));
@@ -241,30 +234,6 @@ class ThreadExpiryTest {
         assertThat(now - thread.writtenMillis).isGreaterThanOrEqualTo(IDLE);
         thread.messages.clear();
         return true;
-    }
-
-    /** Returns whether the adapter would find a conversation. */
-    private boolean isVisible(SampleThread layout, String id, long newest) {
-        StateView view = machine.view();
-        List<String> lines = layout.message(id, newest);
-        StoredEntry head = view.find(key(lines.getFirst()));
-        StoredEntry cleared = view.find(key(id + " cleared"));
-        boolean hasHead = head != null && !head.isTombstone();
-        return switch (layout) {
-            case LANGGRAPH4J -> Keys.hasValue(view, key(lines.getLast()));
-            case CHAT_MEMORY ->
-                hasHead
-                        && !Objects.requireNonNull(Keys.document(head))
-                                .items("items")
-                                .isEmpty();
-            // This adapter reads the items even if the list's key is deleted.
-            case OPENAI_AGENTS ->
-                Keys.hasValue(view, key(lines.getLast()))
-                        && (cleared == null
-                                || cleared.value() == null
-                                || Long.parseLong(JsonWriter.text(DocumentBuilder.node(cleared.value()))) < newest);
-            default -> hasHead;
-        };
     }
 
     private NamespaceSweep sweep(int keysMax) {
@@ -299,18 +268,9 @@ class ThreadExpiryTest {
         return new SetRetention(ManualSweep.newId(), NAMESPACE, new RetentionLimits(0, 0, 0, idle));
     }
 
-    private static Key key(String line) {
-        String[] words = line.split(" ", 3);
-        return new Agent(NAMESPACE, words[0]).key(words[1]);
-    }
-
     private void write(List<String> lines) {
-        List<KeyOperation> puts = new ArrayList<>();
-        for (String line : lines) {
-            String json = line.split(" ", 3)[2].replace('\'', '"');
-            puts.add(new KeyOperation.Put(key(line), JsonBytes.ofTrusted(json.getBytes(StandardCharsets.UTF_8))));
-        }
-        assertThat(execute(new CommitTransaction(ManualSweep.newId(), puts, List.of(), List.of(), CommitOrigin.NONE)))
+        assertThat(execute(new CommitTransaction(
+                        ManualSweep.newId(), SampleThread.puts(lines), List.of(), List.of(), CommitOrigin.NONE)))
                 .isInstanceOf(Reply.Committed.class);
     }
 

@@ -7,6 +7,7 @@ import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.CompactedException;
 import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.event.CommittedTransaction;
@@ -42,8 +43,12 @@ public final class ModelComparison {
 
     /** A model for a state machine, which tells it how far back the past is kept. */
     public static NaiveState model(StateMachine state) {
+        return model(state, RandomLog.LIMITS);
+    }
+
+    public static NaiveState model(StateMachine state, Limits limits) {
         return new NaiveState(
-                RandomLog.LIMITS,
+                limits,
                 (timeline, namespace) -> state.retention(timeline, namespace).floor());
     }
 

@@ -116,6 +116,10 @@ public final class NaiveState {
         return NaiveHorizon.isHollow(commits.get((int) at.value() - 1));
     }
 
+    public @Nullable StoredEntry latest(Key key) {
+        return find(key, new CommitTs(commits.size()));
+    }
+
     @Nullable
     StoredEntry find(Key key, CommitTs at) {
         StoredEntry found = null;
