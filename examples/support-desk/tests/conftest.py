@@ -1,3 +1,5 @@
+from importlib import import_module
+
 import pytest
 from fastapi.testclient import TestClient
 from statehouse.testing import new_namespace
@@ -12,6 +14,7 @@ def _environment(statehouse_address, tmp_path_factory):
         patch.setenv("BANK_FILE", str(tmp_path_factory.mktemp("bank") / "bank.db"))
         for name in ("OPENAI_API_KEY", "OPENAI_BASE_URL", "BANK_DELAY"):
             patch.delenv(name, raising=False)
+        import_module("desk.agent")  # a rerun refuses to start before the agent's framework is loaded
         yield
 
 

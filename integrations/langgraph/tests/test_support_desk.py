@@ -32,8 +32,9 @@ def test_at_most_twelve_lines_mention_statehouse():
 
 
 @pytest.mark.long
-def test_own_tests_pass(tmp_path):
-    ran = run(copy_to(tmp_path / "desk"), "pytest", "-q", "-pno:langsmith_plugin", "-pno:asyncio")
+@pytest.mark.parametrize("tests", ["tests", "tests/test_recordings.py"])
+def test_own_tests_pass(tests, tmp_path):
+    ran = run(copy_to(tmp_path / "desk"), "pytest", tests, "-q", "-pno:langsmith_plugin", "-pno:asyncio")
     assert ran.returncode == 0, ran.stdout + ran.stderr
 
 
