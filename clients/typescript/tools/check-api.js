@@ -10,7 +10,13 @@ import { API, SymbolFlags } from "typescript/sync";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 const BASELINE = join(ROOT, "compatibility/api/typescript.txt");
-const PACKAGES = ["clients/typescript", "integrations/langgraph-js", "integrations/openai-agents-js", "integrations/openclaw"];
+const PACKAGES = [
+  "clients/typescript",
+  "integrations/ai-sdk",
+  "integrations/langgraph-js",
+  "integrations/openai-agents-js",
+  "integrations/openclaw",
+];
 const SEPARATOR = "\t";
 const REQUIRES = "requires ";
 

@@ -41,6 +41,7 @@ final class JavaApi {
     private static final String SOURCES = "/src/main/java/io/statehouse/";
     private static final List<String> PUBLIC_PATHS = List.of(
             "statehouse-client" + SOURCES + "client",
+            "statehouse-client" + SOURCES + "client/runs",
             "statehouse-client" + SOURCES + "cli/Statehousectl.java",
             "statehouse-statemachine" + SOURCES + "statemachine/json",
             "statehouse-node" + SOURCES + "node/EmbeddedCluster.java",
