@@ -38,9 +38,9 @@ jobs:
         with:
           node-version: "22"
       - if: matrix.everything
-        run: ./scripts/package target/release
+        run: ./scripts/package --release target/release
       - if: ${{ !matrix.everything }}
-        run: ./scripts/package --programs target/release && ./scripts/package --local target/release
+        run: ./scripts/package --programs target/release && ./scripts/package --release --local target/release
       - name: Install the packages and run the README's examples
         run: ./scripts/check-python --tests clients/python -- -m long tests/test_local_install.py
         env:

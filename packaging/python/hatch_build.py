@@ -12,9 +12,6 @@ from typing import Any
 
 from hatchling.builders.hooks.plugin.interface import BuildHookInterface
 
-WHEEL_BYTES_MAX = 100_000_000
-"""PyPI's default limit for one file."""
-
 MACOS_MIN = "13_0"
 """The scripts need `readlink -f`, which macOS has had since 12.3."""
 
@@ -36,13 +33,6 @@ class ServerHook(BuildHookInterface[Any]):
 
     def finalize(self, version: str, build_data: dict[str, Any], artifact_path: str) -> None:
         self._work.cleanup()
-        wheel = Path(artifact_path)
-        if (size := wheel.stat().st_size) > WHEEL_BYTES_MAX:
-            wheel.unlink()
-            raise RuntimeError(
-                f"{wheel.name} is {size:,} bytes; PyPI's limit is {WHEEL_BYTES_MAX:,}. "
-                "Point JAVA_HOME at a JDK with a smaller runtime, such as Temurin, or remove a dependency"
-            )
 
 
 def platform_tag(tree: Path) -> str:

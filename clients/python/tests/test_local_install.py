@@ -3,6 +3,7 @@
 STATEHOUSE_TEST_PACKAGES names a directory of packages that are already built. Ours are never looked up in a registry.
 """
 
+import io
 import json
 import os
 import re
@@ -11,6 +12,7 @@ import shutil
 import subprocess
 import sys
 import venv
+import zipfile
 from pathlib import Path
 from urllib.parse import urlsplit
 
@@ -81,9 +83,6 @@ def check_example(project, variables, command, agent, key):
 
 @pytest.mark.parametrize("installer", ["pip", "uv"])
 def test_python_packages(installer, packages, project):
-    [wheel] = packages.glob("statehouse_server-*.whl")
-    assert wheel.stat().st_size < 100_000_000
-
     programs = project / ".venv/bin"
     venv.create(programs.parent, with_pip=installer == "pip")
     if installer == "pip":
@@ -147,17 +146,25 @@ def test_server_wheel_has_the_tag_that_auditwheel_finds(packages, build_tools):
     assert set(report["external_libs"]) <= {"libjvm.so"}
 
 
-def test_oversized_server_wheel_fails_the_build(build_tools, tmp_path):
+def test_oversized_server_wheel_builds_but_cannot_be_released(build_tools, tmp_path):
     programs = tmp_path / "server/runtime/bin"
     programs.mkdir(parents=True)
     shutil.copyfile(shutil.which("true"), programs / "java")
-    (programs / "filler").write_bytes(os.urandom(100_000_000))
+    (programs / "filler").write_bytes(os.urandom(85_000_000))
     build = [sys.executable, "-m", "hatchling", "build", "--target=wheel", f"--directory={tmp_path}"]
     variables = build_tools | {"STATEHOUSE_SERVER_TREE": str(tmp_path / "server")}
-    built = subprocess.run(build, cwd=ROOT / "packaging/python", env=variables, capture_output=True, text=True)
-    assert built.returncode != 0
-    assert "limit is 100,000,000" in built.stderr
-    assert not list(tmp_path.glob("*.whl"))
+    subprocess.run(build, cwd=ROOT / "packaging/python", env=variables, check=True)
+    [wheel] = tmp_path.glob("*.whl")
+    checked = subprocess.run([sys.executable, ROOT / "packaging/check_wheel.py", wheel], capture_output=True, text=True)
+    assert checked.returncode != 0
+    assert "limit is 85,000,000" in checked.stderr
+
+
+def test_server_wheel_stores_its_jars_uncompressed(packages):
+    [wheel] = packages.glob("statehouse_server-*.whl")
+    with zipfile.ZipFile(wheel) as files:
+        jars = [zipfile.ZipFile(io.BytesIO(files.read(name))) for name in files.namelist() if name.endswith(".jar")]
+    assert {entry.compress_type for jar in jars for entry in jar.infolist()} == {zipfile.ZIP_STORED}
 
 
 def test_server_wheel_is_built_from_a_git_url(project):
