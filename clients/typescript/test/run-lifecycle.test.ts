@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { TOOL_RESULTS } from "../src/contract.js";
-import { isUnreachable } from "../src/runs/journal.js";
+import { isUnreachable } from "../src/runs/events/journal.js";
 import {
   type CheckedArguments,
   currentCall,

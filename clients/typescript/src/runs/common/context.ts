@@ -1,10 +1,10 @@
 /** The ambient state of a run: the running tool, the session, and what they have read. */
 
 import { AsyncLocalStorage } from "node:async_hooks";
-import type { ReadPlace } from "../ambient.js";
-import { hooks } from "../calls.js";
-import type { Entry } from "../values.js";
-import type { CallInfo } from "./guard.js";
+import type { ReadPlace } from "../../ambient.js";
+import { hooks } from "../../calls.js";
+import type { Entry } from "../../values.js";
+import type { CallInfo } from "../guards/guard.js";
 
 /** A key version that a step read, and the snapshot from which it first read it. */
 export interface KeyRead extends ReadPlace {

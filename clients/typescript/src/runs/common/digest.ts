@@ -1,7 +1,7 @@
 /** Converts values to JSON and computes the digests that all clients agree on. */
 
 import { createHash } from "node:crypto";
-import type { Json } from "../json.js";
+import type { Json } from "../../json.js";
 import { CIRCULAR, orPlaceholder, placeholder } from "./placeholders.js";
 
 /** Leaves room for the event around a value, within the depth that the server accepts. */

@@ -1,7 +1,7 @@
 /** Applies a mask to the values that strings contain: JSON, pieces of JSON, and text in base64. */
 
 import { isUtf8 } from "node:buffer";
-import { decode, encode, type Json } from "../json.js";
+import { decode, encode, type Json } from "../../json.js";
 import { isSame, toJson } from "./digest.js";
 import type { Mask } from "./masking.js";
 

@@ -1,6 +1,6 @@
 /** Applies the application's mask, which may throw, to everything that is recorded. */
 
-import type { Json } from "../json.js";
+import type { Json } from "../../json.js";
 import { isSame, toJson } from "./digest.js";
 import { maskEmbedded } from "./embedded.js";
 import type { Mask } from "./masking.js";

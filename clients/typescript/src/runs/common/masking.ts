@@ -1,6 +1,6 @@
 /** Replaces credentials in known formats before a value is hashed or stored. */
 
-import type { Json } from "../json.js";
+import type { Json } from "../../json.js";
 
 /** Removes secrets from a JSON value. It must keep the value's shape, and leave masked values unchanged. */
 export type Mask = (value: Json) => Json;

@@ -1,8 +1,8 @@
 /** The description of a run, its options, and the errors that end an attempt at it. */
 
-import type { HoldInfo, RunStatus, RunInfo as StoredRun } from "../contract.js";
-import { Fenced, StatehouseError } from "../errors.js";
-import type { Json } from "../json.js";
+import type { HoldInfo, RunStatus, RunInfo as StoredRun } from "../../contract.js";
+import { Fenced, StatehouseError } from "../../errors.js";
+import type { Json } from "../../json.js";
 import { canonical, toJson } from "./digest.js";
 
 const CONTEXT_BYTES_MAX = 64 << 10;

@@ -1,12 +1,12 @@
 /** Model calls outside an agent's main loop: those of summarizers, of subagents without a recorder, and of tools. */
 
-import { Refused } from "../errors.js";
-import type { Json } from "../json.js";
-import { settlement } from "./charges.js";
-import type { Fields } from "./events.js";
+import { Refused } from "../../errors.js";
+import type { Json } from "../../json.js";
+import { settlement } from "../costs/charges.js";
+import type { Fields } from "../events/events.js";
 import { enclosingTools } from "./frames.js";
-import type { Write } from "./journal.js";
-import type { ModelReply, ModelRequest } from "./messages.js";
+import type { Write } from "../events/journal.js";
+import type { ModelReply, ModelRequest } from "../common/messages.js";
 import { ModelStep } from "./model-step.js";
 import type { Run } from "./run.js";
 import { enclosingRuns } from "./scope.js";

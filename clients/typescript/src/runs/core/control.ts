@@ -1,8 +1,8 @@
 /** The results of cancelling runs and holding scopes. */
 
-import type { CallOptions } from "../calls.js";
-import type * as contract from "../contract.js";
-import type { Hold, RunInfo } from "./run-info.js";
+import type { CallOptions } from "../../calls.js";
+import type * as contract from "../../contract.js";
+import type { Hold, RunInfo } from "../common/run-info.js";
 
 /** Options of `cancel` and `hold`. */
 export interface StopOptions extends CallOptions {

@@ -1,6 +1,6 @@
 /** The runs that this process is executing, and whether their recorder serves. */
 
-import type { Calls } from "../calls.js";
+import type { Calls } from "../../calls.js";
 
 interface Run {
   readonly id: string;

@@ -1,12 +1,12 @@
 /** Follows a run from any process. */
 
-import type { CallOptions, Calls } from "../calls.js";
-import type { RunProgress } from "../contract.js";
-import { type SessionEvent, Sessions } from "../sessions.js";
-import { runPayload } from "./events.js";
-import type { Message } from "./messages.js";
-import { longPoll } from "./protocol.js";
-import { type RunInfo, runInfo } from "./run-info.js";
+import type { CallOptions, Calls } from "../../calls.js";
+import type { RunProgress } from "../../contract.js";
+import { type SessionEvent, Sessions } from "../../sessions.js";
+import { runPayload } from "../events/events.js";
+import type { Message } from "../common/messages.js";
+import { longPoll } from "../events/protocol.js";
+import { type RunInfo, runInfo } from "../common/run-info.js";
 
 /** Options for following a run. */
 export interface FollowOptions extends CallOptions {

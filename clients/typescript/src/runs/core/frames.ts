@@ -1,7 +1,7 @@
 /** The tool calls that enclose the calling code. */
 
 import { AsyncLocalStorage } from "node:async_hooks";
-import type { Lane } from "./events.js";
+import type { Lane } from "../events/events.js";
 import type { Run } from "./run.js";
 import type { Settings } from "./settings.js";
 

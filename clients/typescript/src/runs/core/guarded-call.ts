@@ -1,14 +1,14 @@
 /** Asks the server what to do with a guarded call, and does it. */
 
-import type { Params } from "../calls.js";
-import { loadResult } from "../tool-results.js";
-import type { Arguments } from "./arguments.js";
-import { digest, toJson } from "./digest.js";
-import { Effect } from "./effect.js";
-import { resultOf } from "./events.js";
-import { ErrorResult, type Guard, NOT_DONE, NotStarted, type Pause, RunPaused, UNKNOWN } from "./guard.js";
-import { errorText, type ToolResult } from "./messages.js";
-import { type Decision, SERVER_WAIT_MS } from "./protocol.js";
+import type { Params } from "../../calls.js";
+import { loadResult } from "../../tool-results.js";
+import type { Arguments } from "../guards/arguments.js";
+import { digest, toJson } from "../common/digest.js";
+import { Effect } from "../guards/effect.js";
+import { resultOf } from "../events/events.js";
+import { ErrorResult, type Guard, NOT_DONE, NotStarted, type Pause, RunPaused, UNKNOWN } from "../guards/guard.js";
+import { errorText, type ToolResult } from "../common/messages.js";
+import { type Decision, SERVER_WAIT_MS } from "../events/protocol.js";
 import type { ToolEvents } from "./tool-events.js";
 import type { Execution, ToolOutcome, Verdict } from "./tool-request.js";
 

@@ -1,6 +1,6 @@
 /** Stops an attempt at a step boundary: for a hand-back, a cancellation, or a hold on its model calls. */
 
-import { pause } from "../calls.js";
+import { pause } from "../../calls.js";
 
 /** A parallel tool may be waiting for the step that has stopped. */
 const WAIT_MS_MAX = 60_000;

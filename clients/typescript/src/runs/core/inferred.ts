@@ -1,7 +1,7 @@
 /** Infers runs from their steps, for bindings that open no run scope. */
 
-import { dropOldest } from "./context.js";
-import { endsInUserMessage } from "./messages.js";
+import { dropOldest } from "../common/context.js";
+import { endsInUserMessage } from "../common/messages.js";
 import type { RunInput } from "./ownership.js";
 import { DROPPED, inBackground, Run } from "./run.js";
 import { findRun, isResuming } from "./scope.js";

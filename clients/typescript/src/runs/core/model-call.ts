@@ -1,17 +1,17 @@
 /** Records one model call, charges it to the budgets, and reuses a recorded response in a resumed run. */
 
 import { isDeepStrictEqual } from "node:util";
-import { Refused } from "../errors.js";
-import { newId } from "../ids.js";
-import type { Json } from "../json.js";
-import { type Reads, takeWaiting } from "./context.js";
-import { isSame } from "./digest.js";
-import { callDigests, type Fields, type RunEvent } from "./events.js";
+import { Refused } from "../../errors.js";
+import { newId } from "../../ids.js";
+import type { Json } from "../../json.js";
+import { type Reads, takeWaiting } from "../common/context.js";
+import { isSame } from "../common/digest.js";
+import { callDigests, type Fields, type RunEvent } from "../events/events.js";
 import { afterStep, runOfStep } from "./inferred.js";
-import { isAltered } from "./masker.js";
-import type { ModelReply, ModelRequest } from "./messages.js";
+import { isAltered } from "../common/masker.js";
+import type { ModelReply, ModelRequest } from "../common/messages.js";
 import { ModelStep } from "./model-step.js";
-import type { OriginNote } from "./origin.js";
+import type { OriginNote } from "../events/origin.js";
 import { currentLane, type Settings } from "./settings.js";
 
 /** A request can be refused once each for an existing run, a missing run and a restarted session. */

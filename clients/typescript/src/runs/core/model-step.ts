@@ -1,24 +1,24 @@
 /** The events and the reservation of a model call, in the main loop or outside it. */
 
-import { NotFound, QuotaExceeded, Refused } from "../errors.js";
-import type { Json } from "../json.js";
-import { type Charge, chargeOf, settlement } from "./charges.js";
-import { digest } from "./digest.js";
-import { type Fields, type Lane, newEvent, type RunEvent, type Setup } from "./events.js";
-import { mayBeBilled } from "./failures.js";
+import { NotFound, QuotaExceeded, Refused } from "../../errors.js";
+import type { Json } from "../../json.js";
+import { type Charge, chargeOf, settlement } from "../costs/charges.js";
+import { digest } from "../common/digest.js";
+import { type Fields, type Lane, newEvent, type RunEvent, type Setup } from "../events/events.js";
+import { mayBeBilled } from "../costs/failures.js";
 import { enclosingTools } from "./frames.js";
-import type { Journal, Write } from "./journal.js";
-import { isAltered, maskFields, maskMessage, maskMessages } from "./masker.js";
-import { type Bill, errorText, type Message, type ModelReply, type ModelRequest, textPart } from "./messages.js";
-import { hasPlaceholder, orPlaceholder } from "./placeholders.js";
-import type { Asked } from "./replay.js";
+import type { Journal, Write } from "../events/journal.js";
+import { isAltered, maskFields, maskMessage, maskMessages } from "../common/masker.js";
+import { type Bill, errorText, type Message, type ModelReply, type ModelRequest, textPart } from "../common/messages.js";
+import { hasPlaceholder, orPlaceholder } from "../common/placeholders.js";
+import type { Asked } from "./run-path.js";
 import { requestEvents } from "./request-events.js";
-import { currentRerun } from "./rerun.js";
-import { LiveRerun } from "./reruns/live.js";
-import { LiveCall } from "./reruns/live-call.js";
+import { currentRerun } from "../reruns/rerun.js";
+import { LiveRerun } from "../reruns/live.js";
+import { LiveCall } from "../reruns/live-call.js";
 import type { Run } from "./run.js";
 import type { Settings } from "./settings.js";
-import { activeTraceId } from "./trace.js";
+import { activeTraceId } from "../common/trace.js";
 
 /** One model call. Use `run`; a streaming binding calls `begin` and then `finish` or `fail`. */
 export abstract class ModelStep {

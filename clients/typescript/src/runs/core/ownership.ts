@@ -1,16 +1,16 @@
 /** Starts, acquires and releases the record of a run. */
 
-import type { AcquireMode, AcquireRun, ReleaseStatus, RunStart, RunStatus } from "../contract.js";
-import { Fenced, Refused } from "../errors.js";
-import { newId } from "../ids.js";
-import type { Json } from "../json.js";
-import { digest, toJson } from "./digest.js";
-import { RunPaused } from "./guard.js";
+import type { AcquireMode, AcquireRun, ReleaseStatus, RunStart, RunStatus } from "../../contract.js";
+import { Fenced, Refused } from "../../errors.js";
+import { newId } from "../../ids.js";
+import type { Json } from "../../json.js";
+import { digest, toJson } from "../common/digest.js";
+import { RunPaused } from "../guards/guard.js";
 import type { Halt } from "./halt.js";
-import { isUnreachable, type Journal, type Write } from "./journal.js";
-import { errorText, type ModelRequest } from "./messages.js";
-import { type Acquisition, SERVER_WAIT_MS } from "./protocol.js";
-import { RunCancelled, type RunInfo, RunLost, type RunOptions, RunSuperseded, runInfo } from "./run-info.js";
+import { isUnreachable, type Journal, type Write } from "../events/journal.js";
+import { errorText, type ModelRequest } from "../common/messages.js";
+import { type Acquisition, SERVER_WAIT_MS } from "../events/protocol.js";
+import { RunCancelled, type RunInfo, RunLost, type RunOptions, RunSuperseded, runInfo } from "../common/run-info.js";
 import type { Settings } from "./settings.js";
 import { Worker } from "./worker.js";
 

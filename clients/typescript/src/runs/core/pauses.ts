@@ -1,7 +1,7 @@
 /** The pauses of a run that its worker has not moved past. */
 
-import { branchName, type Lane } from "./events.js";
-import type { Pause } from "./guard.js";
+import { branchName, type Lane } from "../events/events.js";
+import type { Pause } from "../guards/guard.js";
 
 interface OpenPause {
   readonly pause: Pause;

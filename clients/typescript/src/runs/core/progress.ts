@@ -1,10 +1,10 @@
 /** Compares the conversation that a framework has stored with a run's events. */
 
-import { digest } from "./digest.js";
-import { callDigests, type RunEvent, stepOf } from "./events.js";
-import type { Log } from "./log.js";
-import type { Message } from "./messages.js";
-import { positionOf } from "./replay.js";
+import { digest } from "../common/digest.js";
+import { callDigests, type RunEvent, stepOf } from "../events/events.js";
+import type { Log } from "../events/log.js";
+import type { Message } from "../common/messages.js";
+import { positionOf } from "./run-path.js";
 
 /** For bindings: a run's place in a conversation. */
 export interface Progress {

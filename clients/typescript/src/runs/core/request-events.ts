@@ -1,12 +1,12 @@
 /** Builds the events of a model request. */
 
-import { delta, userInput } from "./delta.js";
-import { digest } from "./digest.js";
-import { type Fields, laneName, newEvent, type RunEvent, type Setup } from "./events.js";
-import type { Log } from "./log.js";
-import { isAltered } from "./masker.js";
-import type { Message, ModelRequest } from "./messages.js";
-import type { Asked } from "./replay.js";
+import { delta, userInput } from "../events/delta.js";
+import { digest } from "../common/digest.js";
+import { type Fields, laneName, newEvent, type RunEvent, type Setup } from "../events/events.js";
+import type { Log } from "../events/log.js";
+import { isAltered } from "../common/masker.js";
+import type { Message, ModelRequest } from "../common/messages.js";
+import type { Asked } from "./run-path.js";
 
 const USER_EVENTS_MAX = 50;
 

@@ -1,6 +1,6 @@
 /** Installs the bindings' process-wide hooks before a rerun, since only they can stop an agent that has no recorder. */
 
-import { GuardError } from "../guard.js";
+import { GuardError } from "../guards/guard.js";
 
 const installers = new Set<() => void>();
 let hasRecorder = false;

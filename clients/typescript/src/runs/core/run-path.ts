@@ -1,9 +1,9 @@
 /** Decides which recorded responses one attempt at a run reuses, and where it leaves the recorded path. */
 
-import { digest } from "./digest.js";
-import { branchName, callDigests, callIds, type Lane, laneName, type RunEvent, stepOf } from "./events.js";
-import type { Log } from "./log.js";
-import { endsInUserMessage, type Message } from "./messages.js";
+import { digest } from "../common/digest.js";
+import { branchName, callDigests, callIds, type Lane, laneName, type RunEvent, stepOf } from "../events/events.js";
+import type { Log } from "../events/log.js";
+import { endsInUserMessage, type Message } from "../common/messages.js";
 
 /** A model request, as it is compared with recorded ones. */
 export interface Asked {

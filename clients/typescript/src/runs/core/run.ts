@@ -1,18 +1,18 @@
 /** The state that the steps of one run share in this process. */
 
-import { StatehouseError } from "../errors.js";
-import { isOutage } from "./failures.js";
-import { RunPaused } from "./guard.js";
+import { StatehouseError } from "../../errors.js";
+import { isOutage } from "../costs/failures.js";
+import { RunPaused } from "../guards/guard.js";
 import { type Enclosing, Halt, type Step } from "./halt.js";
-import { whenIdle } from "./idle.js";
-import { isUnreachable, type Journal } from "./journal.js";
-import { endsInUserMessage, errorText } from "./messages.js";
+import { whenIdle } from "../common/idle.js";
+import { isUnreachable, type Journal } from "../events/journal.js";
+import { endsInUserMessage, errorText } from "../common/messages.js";
 import { type FinalStatus, inputDigests, type Mode, Ownership, type OwnershipOptions, type RunInput } from "./ownership.js";
 import { OpenPauses } from "./pauses.js";
-import { type Asked, Replay, repeatsTurnWithoutRun } from "./replay.js";
-import { RunHandedBack, RunLost } from "./run-info.js";
+import { type Asked, Replay, repeatsTurnWithoutRun } from "./run-path.js";
+import { RunHandedBack, RunLost } from "../common/run-info.js";
 import type { Settings } from "./settings.js";
-import { warn } from "./warn.js";
+import { warn } from "../common/warn.js";
 
 /** How a run was invoked. */
 export interface Invocation extends OwnershipOptions {

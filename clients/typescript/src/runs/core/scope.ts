@@ -2,11 +2,11 @@
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import { enclosingTools } from "./frames.js";
-import type { Pause } from "./guard.js";
+import type { Pause } from "../guards/guard.js";
 import type { OwnershipOptions } from "./ownership.js";
-import { currentRerun, refuseOutsideRerun } from "./rerun.js";
+import { currentRerun, refuseOutsideRerun } from "../reruns/rerun.js";
 import { type Ending, type Invocation, Run } from "./run.js";
-import type { RunInfo } from "./run-info.js";
+import type { RunInfo } from "../common/run-info.js";
 import type { Settings } from "./settings.js";
 
 /** Options of a run scope. */

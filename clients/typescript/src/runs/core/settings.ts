@@ -1,13 +1,13 @@
 /** The configuration that model calls and tool calls share. */
 
-import type { JsonText } from "../json.js";
-import { runningTool } from "./context.js";
+import type { JsonText } from "../../json.js";
+import { runningTool } from "../common/context.js";
 import type { Duty } from "./duty.js";
-import type { Lane } from "./events.js";
-import type { Guard } from "./guard.js";
-import type { Journals } from "./journals.js";
-import type { Masker } from "./masker.js";
-import type { Price } from "./prices.js";
+import type { Lane } from "../events/events.js";
+import type { Guard } from "../guards/guard.js";
+import type { Journals } from "../events/journals.js";
+import type { Masker } from "../common/masker.js";
+import type { Price } from "../costs/prices.js";
 
 /** The validated options of a recorder. */
 export interface Settings {

@@ -1,20 +1,20 @@
 /** Records one tool call and applies its guard. */
 
-import type { Json } from "../json.js";
-import { Arguments, type CheckedArguments, requireComparable, requireRecordable } from "./arguments.js";
-import { digest, toJson } from "./digest.js";
+import type { Json } from "../../json.js";
+import { Arguments, type CheckedArguments, requireComparable, requireRecordable } from "../guards/arguments.js";
+import { digest, toJson } from "../common/digest.js";
 import { enclosingGuard, violation } from "./enclosing.js";
-import { resultOf } from "./events.js";
+import { resultOf } from "../events/events.js";
 import { enclosingTools } from "./frames.js";
-import { type Guard, type Pause, RunPaused } from "./guard.js";
+import { type Guard, type Pause, RunPaused } from "../guards/guard.js";
 import { GuardedCall } from "./guarded-call.js";
 import { afterStep, runOfStep } from "./inferred.js";
-import type { Masker } from "./masker.js";
-import type { ToolResult } from "./messages.js";
-import { orPlaceholder } from "./placeholders.js";
-import { currentRerun, type Rerun } from "./rerun.js";
-import { recordedError } from "./reruns/errors.js";
-import { LiveRerun } from "./reruns/live.js";
+import type { Masker } from "../common/masker.js";
+import type { ToolResult } from "../common/messages.js";
+import { orPlaceholder } from "../common/placeholders.js";
+import { currentRerun, type Rerun } from "../reruns/rerun.js";
+import { recordedError } from "../reruns/errors.js";
+import { LiveRerun } from "../reruns/live.js";
 import { enclosingRuns, isSameStore } from "./scope.js";
 import { currentLane, type Settings } from "./settings.js";
 import { ToolEvents } from "./tool-events.js";

@@ -1,19 +1,19 @@
 /** Writes the events of one tool call, and runs code as that call. */
 
-import type { Params } from "../calls.js";
-import { type Reads, runningTool } from "./context.js";
-import { digest, toJson } from "./digest.js";
-import { type Fields, type Lane, newEvent, type RunEvent } from "./events.js";
+import type { Params } from "../../calls.js";
+import { type Reads, runningTool } from "../common/context.js";
+import { digest, toJson } from "../common/digest.js";
+import { type Fields, type Lane, newEvent, type RunEvent } from "../events/events.js";
 import { enclosingTools, type Frame, frames } from "./frames.js";
-import { type Pause, RunPaused } from "./guard.js";
-import type { Journal, WithRecord } from "./journal.js";
-import { isAltered } from "./masker.js";
-import { errorText, type ToolResult, toolMessage } from "./messages.js";
-import { hasPlaceholder, isPlaceholder } from "./placeholders.js";
+import { type Pause, RunPaused } from "../guards/guard.js";
+import type { Journal, WithRecord } from "../events/journal.js";
+import { isAltered } from "../common/masker.js";
+import { errorText, type ToolResult, toolMessage } from "../common/messages.js";
+import { hasPlaceholder, isPlaceholder } from "../common/placeholders.js";
 import type { Run } from "./run.js";
 import type { Settings } from "./settings.js";
 import type { ToolRequest } from "./tool-request.js";
-import { activeTraceId } from "./trace.js";
+import { activeTraceId } from "../common/trace.js";
 
 /** Collects events until a commit can carry them, so that a call takes as few commits as possible. */
 export class ToolEvents {

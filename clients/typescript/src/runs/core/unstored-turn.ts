@@ -1,11 +1,11 @@
 /** Rebuilds from the recording the steps of a run that ended before its framework stored them. */
 
-import { danglingCalls } from "./dangling.js";
-import { isSame } from "./digest.js";
-import { callIds } from "./events.js";
-import { maskMessages } from "./masker.js";
-import { type Message, toolMessage } from "./messages.js";
-import type { RunInfo } from "./run-info.js";
+import { danglingCalls } from "../events/dangling.js";
+import { isSame } from "../common/digest.js";
+import { callIds } from "../events/events.js";
+import { maskMessages } from "../common/masker.js";
+import { type Message, toolMessage } from "../common/messages.js";
+import type { RunInfo } from "../common/run-info.js";
 import type { Settings } from "./settings.js";
 
 /**

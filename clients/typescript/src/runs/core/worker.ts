@@ -1,8 +1,8 @@
 /** The lease under which this process owns runs. */
 
 import { hostname } from "node:os";
-import type { Calls } from "../calls.js";
-import { newId } from "../ids.js";
+import type { Calls } from "../../calls.js";
+import { newId } from "../../ids.js";
 
 const HEARTBEATS_PER_LEASE = 3;
 

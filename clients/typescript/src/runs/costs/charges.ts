@@ -1,13 +1,13 @@
 /** Decides what the end of a model call charges to the budgets, and what its event says about the cost. */
 
-import type { Params } from "../calls.js";
-import type { JsonText } from "../json.js";
-import { exact, type Money } from "../sessions.js";
-import type { Write } from "./journal.js";
-import { type Bill, errorText } from "./messages.js";
+import type { Params } from "../../calls.js";
+import type { JsonText } from "../../json.js";
+import { exact, type Money } from "../../sessions.js";
+import type { Write } from "../events/journal.js";
+import { type Bill, errorText } from "../common/messages.js";
 import { listPrice, type Usage } from "./prices.js";
-import type { Settings } from "./settings.js";
-import { warn } from "./warn.js";
+import type { Settings } from "../core/settings.js";
+import { warn } from "../common/warn.js";
 
 /** The number of decimal places that the server accepts. */
 const DECIMALS_MAX = 18;

@@ -1,7 +1,7 @@
 /** Classifies errors by their causes. */
 
-import { StatehouseError } from "../errors.js";
-import { isUnreachable } from "./journal.js";
+import { StatehouseError } from "../../errors.js";
+import { isUnreachable } from "../events/journal.js";
 
 const CAUSES_MAX = 8;
 const CONNECT_CODES =

@@ -1,7 +1,7 @@
 /** Token usage and its price. */
 
-import type { Money } from "../sessions.js";
-import { warn } from "./warn.js";
+import type { Money } from "../../sessions.js";
+import { warn } from "../common/warn.js";
 
 /** The tokens of one model call. `input` includes the cached tokens, and `output` includes the reasoning tokens. */
 export interface Usage {

@@ -1,13 +1,13 @@
 /** Supplies results for the tool calls that a paused or crashed run left in a conversation. */
 
-import { digest, isSame } from "./digest.js";
+import { digest, isSame } from "../common/digest.js";
 import { callDigests, callIds, type RunEvent, resultOf } from "./events.js";
 import type { Log } from "./log.js";
-import { maskMessage } from "./masker.js";
-import { type Message, type Part, type ToolResult, toolMessage } from "./messages.js";
-import { currentRerun } from "./rerun.js";
-import { LiveRerun } from "./reruns/live.js";
-import type { Settings } from "./settings.js";
+import { maskMessage } from "../common/masker.js";
+import { type Message, type Part, type ToolResult, toolMessage } from "../common/messages.js";
+import { currentRerun } from "../reruns/rerun.js";
+import { LiveRerun } from "../reruns/live.js";
+import type { Settings } from "../core/settings.js";
 
 const WAITED =
   "Not executed: the user sent another message while this call waited for approval. Call the tool again if it is still needed.";

@@ -1,8 +1,8 @@
 /** The events of a run, as they are stored. */
 
-import type { Json } from "../json.js";
-import { digest } from "./digest.js";
-import type { Message, ToolResult } from "./messages.js";
+import type { Json } from "../../json.js";
+import { digest } from "../common/digest.js";
+import type { Message, ToolResult } from "../common/messages.js";
 
 /** An agent, and the tool call inside which it runs. The requests of a lane form one conversation. */
 export interface Lane {

@@ -1,18 +1,18 @@
 /** Writes the events of one session, and buffers them while the cluster is unreachable. */
 
-import type { Calls, Params } from "../calls.js";
-import { uploadPayload } from "../commit.js";
-import type { ReadRef, Recorded, RecordingRun } from "../contract.js";
-import { NotFound, OutcomeUnknown, Refused, StatehouseError, Unavailable } from "../errors.js";
-import { newId } from "../ids.js";
-import { encode } from "../json.js";
-import { MAIN } from "../placing.js";
-import { Sessions } from "../sessions.js";
-import type { Reads } from "./context.js";
+import type { Calls, Params } from "../../calls.js";
+import { uploadPayload } from "../../commit.js";
+import type { ReadRef, Recorded, RecordingRun } from "../../contract.js";
+import { NotFound, OutcomeUnknown, Refused, StatehouseError, Unavailable } from "../../errors.js";
+import { newId } from "../../ids.js";
+import { encode } from "../../json.js";
+import { MAIN } from "../../placing.js";
+import { Sessions } from "../../sessions.js";
+import type { Reads } from "../common/context.js";
 import { newEvent, type RunEvent, runPayload } from "./events.js";
 import { Log } from "./log.js";
 import type { AddedEvent } from "./protocol.js";
-import { warn } from "./warn.js";
+import { warn } from "../common/warn.js";
 
 /** A commit's read set holds 1,000 entries; the rest is for the event's causes. */
 const READS_PER_COMMIT = 900;

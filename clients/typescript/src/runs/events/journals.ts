@@ -1,9 +1,9 @@
 /** The recently used sessions of one agent, and the background retry of their buffered writes. */
 
-import type { Calls } from "../calls.js";
-import { dropOldest } from "./context.js";
+import type { Calls } from "../../calls.js";
+import { dropOldest } from "../common/context.js";
 import { Journal, type JournalOwner, refusal } from "./journal.js";
-import { warn } from "./warn.js";
+import { warn } from "../common/warn.js";
 
 const CACHED_SESSIONS_MAX = 256;
 const CACHED_BYTES_MAX = 128 << 20;

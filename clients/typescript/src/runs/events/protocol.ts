@@ -1,8 +1,8 @@
 /** The responses of the server's run and guard methods, with the members that each verdict has. */
 
-import type { CallOptions, Calls } from "../calls.js";
-import type { GuardPauseKind, PausedCall, Reads, RefusalStatus, RunInfo, RunStatus } from "../contract.js";
-import { encode, type Json } from "../json.js";
+import type { CallOptions, Calls } from "../../calls.js";
+import type { GuardPauseKind, PausedCall, Reads, RefusalStatus, RunInfo, RunStatus } from "../../contract.js";
+import { encode, type Json } from "../../json.js";
 import type { Payload } from "./events.js";
 
 /** The response of `runs.acquire`. */

@@ -1,11 +1,11 @@
 /** The validated arguments of a guarded call, and the defaults that its schema added. */
 
-import type { Json } from "../json.js";
-import { digest, isSame, toJson } from "./digest.js";
+import type { Json } from "../../json.js";
+import { digest, isSame, toJson } from "../common/digest.js";
 import { GuardError } from "./guard.js";
-import { hasPlaceholder } from "./placeholders.js";
-import type { Default } from "./protocol.js";
-import type { Settings } from "./settings.js";
+import { hasPlaceholder } from "../common/placeholders.js";
+import type { Default } from "../events/protocol.js";
+import type { Settings } from "../core/settings.js";
 
 type Path = Default["path"];
 type Members = Record<string | number, unknown>;

@@ -2,19 +2,19 @@
 
 import { createHash } from "node:crypto";
 import { hostname } from "node:os";
-import type { Params } from "../calls.js";
-import { StatehouseError } from "../errors.js";
-import { heartbeat } from "../heartbeat.js";
-import { encode } from "../json.js";
-import { storeResult } from "../tool-results.js";
+import type { Params } from "../../calls.js";
+import { StatehouseError } from "../../errors.js";
+import { heartbeat } from "../../heartbeat.js";
+import { encode } from "../../json.js";
+import { storeResult } from "../../tool-results.js";
 import type { Arguments } from "./arguments.js";
-import { digest } from "./digest.js";
+import { digest } from "../common/digest.js";
 import { type Guard, GuardError, UNKNOWN } from "./guard.js";
-import { errorText } from "./messages.js";
-import { isPlaceholder } from "./placeholders.js";
-import type { RunInfo } from "./run-info.js";
-import type { Settings } from "./settings.js";
-import { warn } from "./warn.js";
+import { errorText } from "../common/messages.js";
+import { isPlaceholder } from "../common/placeholders.js";
+import type { RunInfo } from "../common/run-info.js";
+import type { Settings } from "../core/settings.js";
+import { warn } from "../common/warn.js";
 
 const CLAIM_MS = 30_000;
 const SETTLE_AFTER_MS = 30_000;

@@ -1,8 +1,8 @@
 /** The rules under which a tool runs, and the values that a guarded call exchanges with the application. */
 
-import { StatehouseError } from "../errors.js";
-import { canonical, toJson } from "./digest.js";
-import type { RunInfo } from "./run-info.js";
+import { StatehouseError } from "../../errors.js";
+import { canonical, toJson } from "../common/digest.js";
+import type { RunInfo } from "../common/run-info.js";
 
 /** An answer of `reconcile`: the effect did not happen, so the tool may run. */
 export const NOT_DONE: unique symbol = Symbol.for("statehouse.notDone");

@@ -1,6 +1,6 @@
 /** Describes how two JSON values differ. */
 
-import { canonical, isSame } from "./digest.js";
+import { canonical, isSame } from "../common/digest.js";
 
 const SHOWN_MAX = 400;
 

@@ -1,9 +1,9 @@
 /** The errors of a rerun. */
 
 import type { Json } from "../../json.js";
-import { firstDifference } from "../difference.js";
-import type { RunEvent } from "../events.js";
-import type { Log } from "../log.js";
+import { firstDifference } from "./difference.js";
+import type { RunEvent } from "../events/events.js";
+import type { Log } from "../events/log.js";
 
 /**
  * The agent behaved differently than in the recording. `sequence` is the number of the recorded event that differs, or

@@ -1,16 +1,16 @@
 /** The temporary timelines of a rerun. */
 
-import { Calls } from "../calls.js";
-import { put, remove } from "../changes.js";
-import { commit } from "../commit.js";
-import { Compacted } from "../errors.js";
-import { newId } from "../ids.js";
-import type { Json } from "../json.js";
-import type { Options } from "../options.js";
-import { MAIN } from "../placing.js";
-import { type Moment, transaction } from "../requests.js";
-import { Timelines } from "../timelines.js";
-import type { ListedRead } from "./events.js";
+import { Calls } from "../../calls.js";
+import { put, remove } from "../../changes.js";
+import { commit } from "../../commit.js";
+import { Compacted } from "../../errors.js";
+import { newId } from "../../ids.js";
+import type { Json } from "../../json.js";
+import type { Options } from "../../options.js";
+import { MAIN } from "../../placing.js";
+import { type Moment, transaction } from "../../requests.js";
+import { Timelines } from "../../timelines.js";
+import type { ListedRead } from "../events/events.js";
 
 /** The time to live removes the timelines of a rerun whose process died. */
 const TEMPORARY = { ttlMs: 3_600_000, effects: false };

@@ -1,7 +1,7 @@
 /** Finds the MCP servers that a model request lets the provider call, where no guard can intercept their tools. */
 
-import { toJson } from "../digest.js";
-import type { ModelRequest } from "../messages.js";
+import { toJson } from "../common/digest.js";
+import type { ModelRequest } from "../common/messages.js";
 
 type Fields = Readonly<Record<string, unknown>>;
 

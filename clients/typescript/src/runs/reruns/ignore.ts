@@ -1,6 +1,6 @@
 /** Removes the parts of requests and tool calls that a rerun does not compare. */
 
-import type { Message } from "../messages.js";
+import type { Message } from "../common/messages.js";
 
 /** A part of a request, an argument such as `refund.reason`, or the matches of a pattern. */
 export type Ignored = "instructions" | "model" | "tools" | "settings" | "dates" | `${string}.${string}` | RegExp;

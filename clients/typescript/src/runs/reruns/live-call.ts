@@ -1,12 +1,12 @@
 /** A model call of a live rerun. It reaches the provider, and neither the session nor the budgets. */
 
 import type { JsonText } from "../../json.js";
-import { chargeOf } from "../charges.js";
-import { digest, toJson } from "../digest.js";
-import { mayBeBilled } from "../failures.js";
-import { maskMessage } from "../masker.js";
-import { type Bill, endsInUserMessage, type ModelReply, type ModelRequest } from "../messages.js";
-import type { Settings } from "../settings.js";
+import { chargeOf } from "../costs/charges.js";
+import { digest, toJson } from "../common/digest.js";
+import { mayBeBilled } from "../costs/failures.js";
+import { maskMessage } from "../common/masker.js";
+import { type Bill, endsInUserMessage, type ModelReply, type ModelRequest } from "../common/messages.js";
+import type { Settings } from "../core/settings.js";
 import type { LiveRerun } from "./live.js";
 
 /** Reports to the rerun what a `ModelStep` would record. */

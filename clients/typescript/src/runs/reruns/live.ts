@@ -2,12 +2,12 @@
 
 import type { Json } from "../../json.js";
 import type { Options } from "../../options.js";
-import { runningTool } from "../context.js";
-import { digest } from "../digest.js";
-import { type RunEvent, resultOf, stepOf } from "../events.js";
-import { GuardError, RunPaused } from "../guard.js";
-import type { Message, ModelRequest, Part } from "../messages.js";
-import { type Failure, type PlannedCall, type RecordedOutcome, Rerun } from "../rerun.js";
+import { runningTool } from "../common/context.js";
+import { digest } from "../common/digest.js";
+import { type RunEvent, resultOf, stepOf } from "../events/events.js";
+import { GuardError, RunPaused } from "../guards/guard.js";
+import type { Message, ModelRequest, Part } from "../common/messages.js";
+import { type Failure, type PlannedCall, type RecordedOutcome, Rerun } from "./rerun.js";
 import { answerOf, callsIn } from "./baseline.js";
 import { hostedServers } from "./hosted.js";
 import { mapMembers } from "./ignore.js";

@@ -1,6 +1,6 @@
 /** Matches a live rerun's tool calls with the recorded ones, and lists the differences. */
 
-import { isSame } from "../digest.js";
+import { isSame } from "../common/digest.js";
 import { type Ignore, isRecord } from "./ignore.js";
 import type { Action, Difference } from "./report.js";
 

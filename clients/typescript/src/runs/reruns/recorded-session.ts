@@ -1,11 +1,11 @@
 /** Looks up the requests, responses and outcomes in a recording's events. */
 
 import type { Json } from "../../json.js";
-import { callDigests, laneName, type Payload, type RunEvent, stepOf } from "../events.js";
-import type { Pause } from "../guard.js";
-import { Log } from "../log.js";
-import type { Message } from "../messages.js";
-import { positionOf } from "../replay.js";
+import { callDigests, laneName, type Payload, type RunEvent, stepOf } from "../events/events.js";
+import type { Pause } from "../guards/guard.js";
+import { Log } from "../events/log.js";
+import type { Message } from "../common/messages.js";
+import { positionOf } from "../core/run-path.js";
 import { WAITS } from "./baseline.js";
 import { type RecordedError, recordedError } from "./errors.js";
 

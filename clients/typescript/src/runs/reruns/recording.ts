@@ -1,26 +1,26 @@
 /** A recorded conversation, with the values that its steps read. */
 
 import { readFile, writeFile } from "node:fs/promises";
-import type { Statehouse } from "../client.js";
-import type { RunPage } from "../contract.js";
-import { Compacted, NotFound } from "../errors.js";
-import { decode, encode } from "../json.js";
-import { MAIN } from "../placing.js";
-import type { RunFilter } from "../review.js";
-import type { Money } from "../sessions.js";
-import type { Entry } from "../values.js";
-import { type ListedRead, runPayload } from "./events.js";
+import type { Statehouse } from "../../client.js";
+import type { RunPage } from "../../contract.js";
+import { Compacted, NotFound } from "../../errors.js";
+import { decode, encode } from "../../json.js";
+import { MAIN } from "../../placing.js";
+import type { RunFilter } from "../../review.js";
+import type { Money } from "../../sessions.js";
+import type { Entry } from "../../values.js";
+import { type ListedRead, runPayload } from "../events/events.js";
 import type { RecordedValue } from "./forks.js";
-import { masker } from "./masker.js";
-import { type Mask, maskSecrets } from "./masking.js";
+import { masker } from "../common/masker.js";
+import { type Mask, maskSecrets } from "../common/masking.js";
 import { Rerun, type RerunInput, type RerunMode } from "./rerun.js";
-import { Allowance } from "./reruns/allowance.js";
-import { installHooks } from "./reruns/hooks.js";
-import { Ignore, type Ignored } from "./reruns/ignore.js";
-import { LiveRerun } from "./reruns/live.js";
-import type { RecordedEvent } from "./reruns/recorded-session.js";
-import { addUsd, type RerunResult } from "./reruns/report.js";
-import { type RunInfo, type RunOptions, runInfo } from "./run-info.js";
+import { Allowance } from "./allowance.js";
+import { installHooks } from "../core/rerun-hooks.js";
+import { Ignore, type Ignored } from "./ignore.js";
+import { LiveRerun } from "./live.js";
+import type { RecordedEvent } from "./recorded-session.js";
+import { addUsd, type RerunResult } from "./report.js";
+import { type RunInfo, type RunOptions, runInfo } from "../common/run-info.js";
 
 const FORMAT = "statehouse-recording";
 const FOUND_MAX = 10_000;

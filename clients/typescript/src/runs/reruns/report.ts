@@ -1,6 +1,6 @@
 /** The results of reruns, and their text for people. */
 
-import { canonical } from "../digest.js";
+import { canonical } from "../common/digest.js";
 
 /** How a rerun compares. With `minor`, only unguarded calls differ. */
 export type RerunStatus = "same" | "minor" | "different" | "failed" | "error" | "skipped";

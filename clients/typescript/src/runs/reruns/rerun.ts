@@ -1,29 +1,29 @@
 /** Runs an agent against a recording, and stops at the first difference. */
 
 import { AsyncLocalStorage } from "node:async_hooks";
-import { hooks } from "../calls.js";
-import { Unsupported } from "../errors.js";
-import { newId } from "../ids.js";
-import type { Json } from "../json.js";
-import type { Options } from "../options.js";
-import { runningTool } from "./context.js";
-import { canonical, isSame } from "./digest.js";
-import { callDigests, type Lane, laneName, type RunEvent, resultOf } from "./events.js";
+import { hooks } from "../../calls.js";
+import { Unsupported } from "../../errors.js";
+import { newId } from "../../ids.js";
+import type { Json } from "../../json.js";
+import type { Options } from "../../options.js";
+import { runningTool } from "../common/context.js";
+import { canonical, isSame } from "../common/digest.js";
+import { callDigests, type Lane, laneName, type RunEvent, resultOf } from "../events/events.js";
 import { Forks, type RecordedValue } from "./forks.js";
-import { GuardError, type Pause, RunPaused } from "./guard.js";
-import type { Log } from "./log.js";
-import { type Masker, masker } from "./masker.js";
-import { maskSecrets } from "./masking.js";
-import { errorText, type Message, type ToolResult } from "./messages.js";
-import { isPlaceholder } from "./placeholders.js";
-import { type Allowance, SpendingLimitReached } from "./reruns/allowance.js";
-import { Baseline, guardedTools, type Turn, textOf } from "./reruns/baseline.js";
-import { Diverged } from "./reruns/errors.js";
-import type { Ignore } from "./reruns/ignore.js";
-import { type RecordedEvent, RecordedSession } from "./reruns/recorded-session.js";
-import { RerunResult, type RerunStatus } from "./reruns/report.js";
-import type { RunOptions } from "./run-info.js";
-import type { Settings } from "./settings.js";
+import { GuardError, type Pause, RunPaused } from "../guards/guard.js";
+import type { Log } from "../events/log.js";
+import { type Masker, masker } from "../common/masker.js";
+import { maskSecrets } from "../common/masking.js";
+import { errorText, type Message, type ToolResult } from "../common/messages.js";
+import { isPlaceholder } from "../common/placeholders.js";
+import { type Allowance, SpendingLimitReached } from "./allowance.js";
+import { Baseline, guardedTools, type Turn, textOf } from "./baseline.js";
+import { Diverged } from "./errors.js";
+import type { Ignore } from "./ignore.js";
+import { type RecordedEvent, RecordedSession } from "./recorded-session.js";
+import { RerunResult, type RerunStatus } from "./report.js";
+import type { RunOptions } from "../common/run-info.js";
+import type { Settings } from "../core/settings.js";
 
 const ID_PREFIX = "statehouse-rerun-";
 

@@ -1,15 +1,15 @@
 /** The loop that resumes an agent's ready and abandoned runs. */
 
-import { onAbort } from "../aborts.js";
-import { pause } from "../calls.js";
-import { PermissionDenied, Unauthenticated } from "../errors.js";
-import { isUnreachable } from "./journal.js";
-import { errorText } from "./messages.js";
-import { longPoll } from "./protocol.js";
+import { onAbort } from "../../aborts.js";
+import { pause } from "../../calls.js";
+import { PermissionDenied, Unauthenticated } from "../../errors.js";
+import { isUnreachable } from "../events/journal.js";
+import { errorText } from "../common/messages.js";
+import { longPoll } from "../events/protocol.js";
 import { type Resume, type ServeCallbacks, ServedAttempt } from "./served-attempt.js";
-import type { Settings } from "./settings.js";
+import type { Settings } from "../core/settings.js";
 import { untilTerminated } from "./termination.js";
-import { warn } from "./warn.js";
+import { warn } from "../common/warn.js";
 
 const CONCURRENCY = 8;
 const GRACE_MS = 25_000;
