@@ -21,16 +21,16 @@ import {
   resuming,
   type ServeOptions,
 } from "statehouse-client/runs";
-import { messagesOf, outputOf, requestOf } from "./conversion.js";
-import { mark, register, soleRecorder } from "./graphs.js";
-import { stored } from "./in-flight.js";
-import { configurable, currentBranch, followInvocations, inInvocation, resumingWith } from "./invocations.js";
-import { followModels, runMainCall } from "./models.js";
-import { protectTools } from "./nested-tools.js";
-import { Place } from "./places.js";
-import { type Prepared, resumeServed, type ServedGraph } from "./serve.js";
-import { interceptTool, isControlFlow, type ToolOutput } from "./tool-calls.js";
-import { showAsRecorded, throwOrShow } from "./tool-errors.js";
+import { messagesOf, outputOf, requestOf } from "./runs/conversion.js";
+import { mark, register, soleRecorder } from "./runs/graphs.js";
+import { stored } from "./saver/in-flight.js";
+import { configurable, currentBranch, followInvocations, inInvocation, resumingWith } from "./runs/invocations.js";
+import { followModels, runMainCall } from "./runs/models.js";
+import { protectTools } from "./runs/nested-tools.js";
+import { Place } from "./saver/places.js";
+import { type Prepared, resumeServed, type ServedGraph } from "./runs/serve.js";
+import { interceptTool, isControlFlow, type ToolOutput } from "./runs/tool-calls.js";
+import { showAsRecorded, throwOrShow } from "./runs/tool-errors.js";
 
 export type { Prepared, ServedGraph };
 

@@ -15,7 +15,7 @@ import {
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { StatehouseSaver, StatehouseStore } from "../src/index.js";
-import { collect } from "../src/paging.js";
+import { collect } from "../src/saver/paging.js";
 import { embeddings, options } from "./common.js";
 
 const RUNS = {

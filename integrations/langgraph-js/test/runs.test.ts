@@ -5,7 +5,7 @@ import { type BaseCheckpointSaver, emptyCheckpoint, uuid6 } from "@langchain/lan
 import { Statehouse } from "statehouse-client";
 import { expect, test, vi } from "vitest";
 import { StatehouseSaver, StatehouseStore, ThreadTakenOver } from "../src/index.js";
-import { collect } from "../src/paging.js";
+import { collect } from "../src/saver/paging.js";
 import { options } from "./common.js";
 
 const thread = { configurable: { thread_id: "order" } };

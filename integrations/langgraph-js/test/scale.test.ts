@@ -6,10 +6,10 @@ import { Annotation, MessagesAnnotation, START, StateGraph } from "@langchain/la
 import { BaseCheckpointSaver, emptyCheckpoint, MemorySaver } from "@langchain/langgraph-checkpoint";
 import { Statehouse } from "statehouse-client";
 import { expect, test } from "vitest";
-import { Codec } from "../src/codec.js";
+import { Codec } from "../src/common/codec.js";
 import { StatehouseSaver } from "../src/index.js";
-import { dumpChannel, type Segment } from "../src/lists.js";
-import { collect } from "../src/paging.js";
+import { dumpChannel, type Segment } from "../src/saver/lists.js";
+import { collect } from "../src/saver/paging.js";
 import { metered, options } from "./common.js";
 
 const thread = { configurable: { thread_id: "t", checkpoint_ns: "" } };

@@ -6,7 +6,7 @@ import { type BaseCheckpointSaver, emptyCheckpoint, MemorySaver, uuid6 } from "@
 import { LimitExceeded, OutcomeUnknown, Statehouse } from "statehouse-client";
 import { expect, test, vi } from "vitest";
 import { StatehouseSaver, ThreadTakenOver } from "../src/index.js";
-import { collect } from "../src/paging.js";
+import { collect } from "../src/saver/paging.js";
 import { metered, options } from "./common.js";
 
 const thread = { configurable: { thread_id: "t" } };

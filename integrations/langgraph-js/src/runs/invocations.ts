@@ -26,7 +26,7 @@ import {
   RunSuperseded,
 } from "statehouse-client/runs";
 import { requestOf } from "./conversion.js";
-import { FENCE, Fence, TAKE_OVER } from "./fence.js";
+import { FENCE, Fence, TAKE_OVER } from "../saver/fence.js";
 import { type Graph, recordersOf } from "./graphs.js";
 import { storedTurn } from "./stored-turn.js";
 import { catchToolErrors } from "./tool-errors.js";

@@ -1,6 +1,6 @@
 /** Remembers the latest checkpoint of recently used threads, up to a total size. */
 
-import { bytesOf } from "./codec.js";
+import { bytesOf } from "../common/codec.js";
 import type { SegmentItems } from "./lists.js";
 import type { Place } from "./places.js";
 

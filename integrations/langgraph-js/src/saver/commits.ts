@@ -1,7 +1,7 @@
 /** Combines the changes that a run makes in one turn of the event loop, such as a step's writes and its checkpoint. */
 
 import { type Commit, type Condition, type Operation, Refused, type Statehouse } from "statehouse-client";
-import { immediately } from "./platform.js";
+import { immediately } from "../common/platform.js";
 
 /** The operations of one caller, which are applied atomically. */
 export interface Change {

@@ -2,7 +2,7 @@
 
 import type { ChannelVersions, Checkpoint } from "@langchain/langgraph-checkpoint";
 import { type Operation, put } from "statehouse-client";
-import { bytesOf, type Codec } from "./codec.js";
+import { bytesOf, type Codec } from "../common/codec.js";
 import { dumpChannel, type Segment, type SegmentItems } from "./lists.js";
 import { type Place, segmentKey } from "./places.js";
 import type { CheckpointRecord } from "./reader.js";

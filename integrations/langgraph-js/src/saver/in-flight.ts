@@ -6,7 +6,7 @@
  */
 
 import type { Place } from "./places.js";
-import { immediately } from "./platform.js";
+import { immediately } from "../common/platform.js";
 
 /** Bounds the wait of a read while a busy run keeps writing. */
 const WAIT_MS_MAX = 5000;

@@ -1,6 +1,6 @@
 /** Serializes and deserializes only those items of a list that have changed since this process last handled them. */
 
-import { type Codec, jsonText, type Stored, textOf } from "./codec.js";
+import { type Codec, jsonText, type Stored, textOf } from "../common/codec.js";
 import { copy, isSame, UNCOPYABLE } from "./copies.js";
 
 /** A serialized list item. */

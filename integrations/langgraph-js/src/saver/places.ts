@@ -2,7 +2,7 @@
 
 import type { RunnableConfig } from "@langchain/core/runnables";
 import { getCheckpointId } from "@langchain/langgraph-checkpoint";
-import { decodePart, encodePart, LONE_SURROGATE } from "./text.js";
+import { decodePart, encodePart, LONE_SURROGATE } from "../common/text.js";
 
 /** The key that is written when a thread is deleted. */
 export const DELETED = "deleted";

@@ -11,7 +11,7 @@ import {
   writesSortKey,
 } from "@langchain/langgraph-checkpoint";
 import { StatehouseError } from "statehouse-client";
-import type { Codec, Stored } from "./codec.js";
+import type { Codec, Stored } from "../common/codec.js";
 import { itemsOf, type ListItem, listOf, loadItems } from "./list-items.js";
 import type { ChannelValue, Segment, SegmentItems } from "./lists.js";
 import { type Place, segmentKey, threadOf } from "./places.js";

@@ -15,8 +15,8 @@ import {
 } from "@langchain/langgraph-checkpoint";
 import type { Erasure, ForgetOptions, ForgetUserOptions, LabelErasure, Statehouse } from "statehouse-client";
 import { CheckpointCache } from "./cache.js";
-import { Codec } from "./codec.js";
-import { type ConnectionOptions, connect, runsNamespace } from "./connect.js";
+import { Codec } from "../common/codec.js";
+import { type ConnectionOptions, connect, runsNamespace } from "../common/connect.js";
 import { deleteKeys } from "./deletion.js";
 import { deltaHistory } from "./deltas.js";
 import { Fence, TAKE_OVER } from "./fence.js";

@@ -21,7 +21,7 @@ import {
   versionIs,
 } from "statehouse-client";
 import type { Cached, CheckpointCache } from "./cache.js";
-import { bytesOf, type Codec } from "./codec.js";
+import { bytesOf, type Codec } from "../common/codec.js";
 import { type Change, Commits } from "./commits.js";
 import { type Draft, draftOf } from "./draft.js";
 import { ThreadDeleted, ThreadTakenOver } from "./errors.js";

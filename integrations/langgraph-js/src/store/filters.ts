@@ -1,7 +1,7 @@
 /** Evaluates the filters of store searches and namespace listings. */
 
 import type { MatchCondition } from "@langchain/langgraph-checkpoint";
-import { textOf } from "./codec.js";
+import { textOf } from "../common/codec.js";
 
 /** Whether a field matches a condition, which is a value or an object of operators such as `{ $gte: 4 }`. */
 export function matches(value: unknown, condition: unknown): boolean {

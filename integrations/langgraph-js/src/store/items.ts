@@ -2,8 +2,8 @@
 
 import { type Item, JsonPlusSerializer } from "@langchain/langgraph-checkpoint";
 import { type Entry, put, UnserializableValue } from "statehouse-client";
-import { isPlainJson, textOf } from "./codec.js";
-import { decodePart, encodePart } from "./text.js";
+import { isPlainJson, textOf } from "../common/codec.js";
+import { decodePart, encodePart } from "../common/text.js";
 
 /** All items are keys of one agent, so a namespace prefix is a key prefix. */
 export const AGENT = "items";

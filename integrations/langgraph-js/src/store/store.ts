@@ -23,7 +23,7 @@ import {
   type StatehouseOptions,
   versionIs,
 } from "statehouse-client";
-import { type ConnectionOptions, connect } from "./connect.js";
+import { type ConnectionOptions, connect } from "../common/connect.js";
 import { fits, matches } from "./filters.js";
 import { AGENT, contentOf, itemOf, keyOf, namespaceOf, prefixOf, type StoredItem } from "./items.js";
 import { embed, score } from "./vectors.js";

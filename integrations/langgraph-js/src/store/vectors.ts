@@ -1,7 +1,7 @@
 /** Embeds store items and scores them against a query. */
 
 import { type IndexConfig, InMemoryStore, type PutOperation } from "@langchain/langgraph-checkpoint";
-import { fromBase64, toBase64 } from "./text.js";
+import { fromBase64, toBase64 } from "../common/text.js";
 
 /** Returns the vectors of each item as base64 of 32-bit floats, using one call of the model. */
 export async function embed(index: IndexConfig, puts: readonly PutOperation[]): Promise<string[][]> {
