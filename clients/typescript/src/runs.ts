@@ -6,25 +6,8 @@
  */
 
 export type { RunStatus } from "./contract.js";
-export type { CheckedArguments } from "./runs/guards/arguments.js";
-export { type AsideCall, asideCall } from "./runs/core/aside-call.js";
-export { currentCall, currentSession, locateSessionWith } from "./runs/common/context.js";
-export type { CallInFlight, CancelledRun, PlacedHold, StopOptions } from "./runs/core/control.js";
-export type { DanglingCall } from "./runs/events/dangling.js";
+export { type CallInfo, currentCall, currentSession, locateSessionWith } from "./runs/common/context.js";
 export { toJson, toJsonWith } from "./runs/common/digest.js";
-export { hasEnclosingGuard, isInsideRun, refuseIfGuarded } from "./runs/core/enclosing.js";
-export type { FollowOptions, RunUpdate } from "./runs/core/follow.js";
-export {
-  type CallInfo,
-  ErrorResult,
-  type Guard,
-  GuardError,
-  NOT_DONE,
-  NotStarted,
-  type Pause,
-  RunPaused,
-  UNKNOWN,
-} from "./runs/guards/guard.js";
 export { type Mask, maskSecrets } from "./runs/common/masking.js";
 export {
   type Bill,
@@ -39,25 +22,7 @@ export {
   textPart,
   toolMessage,
 } from "./runs/common/messages.js";
-export type { ModelCall } from "./runs/core/model-call.js";
-export { type ModelStep, replyOrPlaceholder } from "./runs/core/model-step.js";
-export { cannotRestore, type Origin } from "./runs/events/origin.js";
-export type { RunInput } from "./runs/core/ownership.js";
 export { orPlaceholder } from "./runs/common/placeholders.js";
-export { listPrice, type Price, type Usage } from "./runs/costs/prices.js";
-export type { Progress } from "./runs/core/progress.js";
-export { withProviderUsage } from "./runs/costs/provider-usage.js";
-export { type AcquiredRun, Recorder, type RecorderOptions, type Source } from "./runs/recorder.js";
-export { type LiveRerunOptions, Recording, type RerunOptions } from "./runs/reruns/recording.js";
-export { isRerun, type RerunInput } from "./runs/reruns/rerun.js";
-export { SpendingLimitReached } from "./runs/reruns/allowance.js";
-export type { Turn } from "./runs/reruns/baseline.js";
-export { type BatchOptions, type RerunTask, rerunAll, rerunEach } from "./runs/reruns/batch.js";
-export { Diverged, RecordedError } from "./runs/reruns/errors.js";
-export { beforeRerun } from "./runs/core/rerun-hooks.js";
-export type { Ignored } from "./runs/reruns/ignore.js";
-export type { Action, Difference, RerunReport, RerunResult, RerunStatus, Transcript } from "./runs/reruns/report.js";
-export type { Ending } from "./runs/core/run.js";
 export {
   checkRunOptions,
   type Hold,
@@ -68,8 +33,45 @@ export {
   type RunOptions,
   RunSuperseded,
 } from "./runs/common/run-info.js";
+export type { Usage } from "./runs/common/usage.js";
+export { isRerun } from "./runs/core/active-rerun.js";
+export { type AsideCall, asideCall } from "./runs/core/aside-call.js";
+export type { CallInFlight, CancelledRun, PlacedHold, StopOptions } from "./runs/core/control.js";
+export { hasEnclosingGuard, isInsideRun, refuseIfGuarded } from "./runs/core/enclosing.js";
+export type { FollowOptions, RunUpdate } from "./runs/core/follow.js";
+export type { ModelCall } from "./runs/core/model-call.js";
+export { type ModelStep, replyOrPlaceholder } from "./runs/core/model-step.js";
+export type { RunInput } from "./runs/core/ownership.js";
+export type { Progress } from "./runs/core/progress.js";
+export { beforeRerun } from "./runs/core/rerun-hooks.js";
+export type { Ending } from "./runs/core/run.js";
 export { currentRun, RunScope, resuming, type ScopeOptions } from "./runs/core/scope.js";
-export type { ServeOptions } from "./runs/serving/serve.js";
-export type { Served } from "./runs/serving/served-attempt.js";
 export { nestedToolCall, type ToolCall } from "./runs/core/tool-call.js";
 export type { ToolOutcome, ToolRequest } from "./runs/core/tool-request.js";
+export { listPrice, type Price } from "./runs/costs/prices.js";
+export { withProviderUsage } from "./runs/costs/provider-usage.js";
+export type { DanglingCall } from "./runs/events/dangling.js";
+export { cannotRestore, type Origin } from "./runs/events/origin.js";
+export { RecordedError } from "./runs/events/recorded-error.js";
+export type { CheckedArguments } from "./runs/guards/arguments.js";
+export {
+  ErrorResult,
+  type Guard,
+  GuardError,
+  NOT_DONE,
+  NotStarted,
+  type Pause,
+  RunPaused,
+  UNKNOWN,
+} from "./runs/guards/guard.js";
+export { type AcquiredRun, Recorder, type RecorderOptions, type Source } from "./runs/recorder.js";
+export { SpendingLimitReached } from "./runs/reruns/allowance.js";
+export type { Turn } from "./runs/reruns/baseline.js";
+export { type BatchOptions, type RerunTask, rerunAll, rerunEach } from "./runs/reruns/batch.js";
+export { Diverged } from "./runs/reruns/errors.js";
+export type { Ignored } from "./runs/reruns/ignore.js";
+export { type LiveRerunOptions, Recording, type RerunOptions } from "./runs/reruns/recording.js";
+export type { Action, Difference, RerunReport, RerunResult, RerunStatus, Transcript } from "./runs/reruns/report.js";
+export type { RerunInput } from "./runs/reruns/rerun.js";
+export type { ServeOptions } from "./runs/serving/serve.js";
+export type { Served } from "./runs/serving/served-attempt.js";

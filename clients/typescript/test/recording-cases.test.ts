@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import type { Statehouse } from "../src/index.js";
-import { mayBeBilled } from "../src/runs/costs/failures.js";
 import { masker } from "../src/runs/common/masker.js";
+import { mayBeBilled } from "../src/runs/costs/failures.js";
 import {
   callPart,
   listPrice,

@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { delta, expand, userInput } from "../src/runs/events/delta.js";
 import { canonical, digest } from "../src/runs/common/digest.js";
+import { delta, expand, userInput } from "../src/runs/events/delta.js";
 import { maskSecrets } from "../src/runs.js";
 import { all, client } from "./common.js";
 import { CASES, Scenario, type Step } from "./scenario.js";

@@ -6,34 +6,34 @@ import type { PausePage, RunPage, RunStatus } from "../contract.js";
 import { NotFound } from "../errors.js";
 import type { Json } from "../json.js";
 import { exact, type Money } from "../sessions.js";
-import { AsideCall, asideCall } from "./core/aside-call.js";
 import { namedSession, observeReads } from "./common/context.js";
-import { type CancelledRun, callInFlight, type PlacedHold, type StopOptions } from "./core/control.js";
-import { type DanglingCall, danglingCalls } from "./events/dangling.js";
-import { Duty } from "./core/duty.js";
-import { stepOf } from "./events/events.js";
-import { type FollowOptions, followRun, type RunUpdate } from "./core/follow.js";
-import { checkGuard, type Guard, GuardError } from "./guards/guard.js";
-import { Journals } from "./events/journals.js";
 import { masker, maskMessages } from "./common/masker.js";
 import { type Mask, maskSecrets } from "./common/masking.js";
 import type { Message, ModelRequest } from "./common/messages.js";
+import { checkLabels, type Hold, holdOf, type RunInfo, runInfo } from "./common/run-info.js";
+import { currentRerun } from "./core/active-rerun.js";
+import { AsideCall, asideCall } from "./core/aside-call.js";
+import { type CancelledRun, callInFlight, type PlacedHold, type StopOptions } from "./core/control.js";
+import { Duty } from "./core/duty.js";
+import { type FollowOptions, followRun, type RunUpdate } from "./core/follow.js";
 import { ModelCall } from "./core/model-call.js";
 import type { RunInput } from "./core/ownership.js";
-import type { Price } from "./costs/prices.js";
 import { isInputMasked, type Progress, progressOf } from "./core/progress.js";
-import { entryOf, runEvents } from "./reruns/recording.js";
-import { currentRerun } from "./reruns/rerun.js";
 import { recorderCreated } from "./core/rerun-hooks.js";
 import { Run } from "./core/run.js";
-import { checkLabels, type Hold, holdOf, type RunInfo, runInfo } from "./common/run-info.js";
 import { isResuming, isSameStore, type RunScope, servedIn } from "./core/scope.js";
-import { type ServeOptions, serve } from "./serving/serve.js";
-import type { Resume } from "./serving/served-attempt.js";
 import type { Settings } from "./core/settings.js";
 import { ToolCall } from "./core/tool-call.js";
 import type { ToolRequest } from "./core/tool-request.js";
 import { unstoredTurn } from "./core/unstored-turn.js";
+import type { Price } from "./costs/prices.js";
+import { type DanglingCall, danglingCalls } from "./events/dangling.js";
+import { stepOf } from "./events/events.js";
+import { Journals } from "./events/journals.js";
+import { entryOf, runEvents } from "./events/stored.js";
+import { checkGuard, type Guard, GuardError } from "./guards/guard.js";
+import { type ServeOptions, serve } from "./serving/serve.js";
+import type { Resume } from "./serving/served-attempt.js";
 
 const LEASE_MS = 15_000;
 const POLL_MS = 1000;
@@ -330,7 +330,7 @@ export class Recorder {
 
   /** For bindings: returns the results to insert for the calls in `messages` that have none. They do not change later. */
   danglingCalls(sessionId: string, messages: readonly Message[]): Promise<DanglingCall[]> {
-    return danglingCalls(this.settings, sessionId, messages);
+    return danglingCalls(this.settings, sessionId, messages, currentRerun.getStore());
   }
 
   /** For bindings: returns the masked input, tool calls and results of an ended run that a stored conversation lacks. */

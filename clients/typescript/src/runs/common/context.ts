@@ -4,7 +4,6 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import type { ReadPlace } from "../../ambient.js";
 import { hooks } from "../../calls.js";
 import type { Entry } from "../../values.js";
-import type { CallInfo } from "../guards/guard.js";
 
 /** A key version that a step read, and the snapshot from which it first read it. */
 export interface KeyRead extends ReadPlace {
@@ -16,6 +15,15 @@ export interface KeyRead extends ReadPlace {
 
 /** Distinct reads in the order of reading. */
 export type Reads = Map<string, KeyRead>;
+
+/** Identifies the running tool call. */
+export interface CallInfo {
+  readonly sessionId: string;
+  readonly callId: string;
+  readonly tool: string;
+  /** A key shared by all attempts at this effect with these arguments. Pass it to providers that deduplicate requests. */
+  readonly idempotencyKey: string;
+}
 
 /** A tool while it runs. */
 export interface RunningTool {

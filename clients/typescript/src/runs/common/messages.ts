@@ -1,7 +1,7 @@
 /** Framework-neutral messages, in the shape of OpenTelemetry's conventions for generative AI. */
 
 import { orPlaceholder } from "./placeholders.js";
-import type { Usage } from "../costs/prices.js";
+import type { Usage } from "./usage.js";
 
 /** A part of a message, such as `text`, `reasoning`, `tool_call` or `blob`. */
 export interface Part {

@@ -2,11 +2,11 @@
 
 import { Refused } from "../../errors.js";
 import type { Json } from "../../json.js";
+import type { ModelReply, ModelRequest } from "../common/messages.js";
 import { settlement } from "../costs/charges.js";
 import type { Fields } from "../events/events.js";
-import { enclosingTools } from "./frames.js";
 import type { Write } from "../events/journal.js";
-import type { ModelReply, ModelRequest } from "../common/messages.js";
+import { enclosingTools } from "./frames.js";
 import { ModelStep } from "./model-step.js";
 import type { Run } from "./run.js";
 import { enclosingRuns } from "./scope.js";
@@ -110,9 +110,9 @@ export class AsideCall extends ModelStep {
       return undefined;
     }
     await journal.locked(async () => (journal.isLoaded && owner.isResumed) || journal.catchUp());
-    const earlier = owner.replay.asides(journal.log, owner.isResumed ? owner.id : runId, this.asked);
+    const earlier = owner.path.asides(journal.log, owner.isResumed ? owner.id : runId, this.asked);
     this.isFurther = earlier.length > 0;
-    return structuredClone(owner.replay.takeFirst(earlier)?.payload.native);
+    return structuredClone(owner.path.takeFirst(earlier)?.payload.native);
   }
 
   private fenced(write: (fence: Pick<Write, "run">) => Promise<void>): Promise<void> {

@@ -1,8 +1,8 @@
 /** Finds the guard of a tool that is reached through a subagent, a nested run or another tool. */
 
-import { enclosingTools } from "./frames.js";
 import { type Guard, GuardError } from "../guards/guard.js";
-import { currentRerun } from "../reruns/rerun.js";
+import { currentRerun } from "./active-rerun.js";
+import { enclosingTools } from "./frames.js";
 import { enclosingRuns } from "./scope.js";
 import type { Settings } from "./settings.js";
 

@@ -3,10 +3,10 @@
 import type { CallOptions, Calls } from "../../calls.js";
 import type { RunProgress } from "../../contract.js";
 import { type SessionEvent, Sessions } from "../../sessions.js";
-import { runPayload } from "../events/events.js";
 import type { Message } from "../common/messages.js";
-import { longPoll } from "../events/protocol.js";
 import { type RunInfo, runInfo } from "../common/run-info.js";
+import { runPayload } from "../events/events.js";
+import { longPoll } from "../events/protocol.js";
 
 /** Options for following a run. */
 export interface FollowOptions extends CallOptions {

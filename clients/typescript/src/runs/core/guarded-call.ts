@@ -2,13 +2,13 @@
 
 import type { Params } from "../../calls.js";
 import { loadResult } from "../../tool-results.js";
-import type { Arguments } from "../guards/arguments.js";
 import { digest, toJson } from "../common/digest.js";
-import { Effect } from "../guards/effect.js";
-import { resultOf } from "../events/events.js";
-import { ErrorResult, type Guard, NOT_DONE, NotStarted, type Pause, RunPaused, UNKNOWN } from "../guards/guard.js";
 import { errorText, type ToolResult } from "../common/messages.js";
+import { resultOf } from "../events/events.js";
 import { type Decision, SERVER_WAIT_MS } from "../events/protocol.js";
+import type { Arguments } from "../guards/arguments.js";
+import { Effect } from "../guards/effect.js";
+import { ErrorResult, type Guard, NOT_DONE, NotStarted, type Pause, RunPaused, UNKNOWN } from "../guards/guard.js";
 import type { ToolEvents } from "./tool-events.js";
 import type { Execution, ToolOutcome, Verdict } from "./tool-request.js";
 
@@ -84,7 +84,7 @@ export class GuardedCall {
   private async begin(request: Params, waitMs: number): Promise<Decision> {
     const { journal, run, call, key } = this.events;
     const send = (): Promise<Decision> => {
-      const displaced = journal.log.displaced(run.id, run.replay.rivals);
+      const displaced = journal.log.displaced(run.id, run.path.rivals);
       const params = {
         ...this.identity(),
         ...request,

@@ -6,12 +6,12 @@ import { newId } from "../../ids.js";
 import type { Json } from "../../json.js";
 import { type Reads, takeWaiting } from "../common/context.js";
 import { isSame } from "../common/digest.js";
-import { callDigests, type Fields, type RunEvent } from "../events/events.js";
-import { afterStep, runOfStep } from "./inferred.js";
 import { isAltered } from "../common/masker.js";
 import type { ModelReply, ModelRequest } from "../common/messages.js";
-import { ModelStep } from "./model-step.js";
+import { callDigests, type Fields, type RunEvent } from "../events/events.js";
 import type { OriginNote } from "../events/origin.js";
+import { afterStep, runOfStep } from "./inferred.js";
+import { ModelStep } from "./model-step.js";
 import { currentLane, type Settings } from "./settings.js";
 
 /** A request can be refused once each for an existing run, a missing run and a restarted session. */
@@ -84,7 +84,7 @@ export class ModelCall extends ModelStep {
       await owner.open(journal, { input: this.request, asked, isRequired });
       owner.pauses.onRequest(this.lane);
       try {
-        return await journal.locked(async () => owner.replay.match(journal.log, asked) ?? this.recordRequest(reads));
+        return await journal.locked(async () => owner.path.match(journal.log, asked) ?? this.recordRequest(reads));
       } catch (error) {
         const reason = error instanceof Refused && refusals < REFUSALS_MAX ? error.details.reason : undefined;
         if (reason === "run_exists") {
@@ -102,7 +102,7 @@ export class ModelCall extends ModelStep {
 
   /** Hands a response to the agent, and returns its native form. */
   private async give(response: RunEvent, isRecorded: boolean): Promise<Json> {
-    this.owner.replay.give(this.lane, response, isRecorded);
+    this.owner.path.give(this.lane, response, isRecorded);
     await this.close(callDigests(response).length === 0 ? {} : undefined);
     return isRecorded ? structuredClone(response.payload.native ?? null) : null;
   }
@@ -111,7 +111,7 @@ export class ModelCall extends ModelStep {
   protected async close(ending: { readonly error?: unknown } | undefined): Promise<void> {
     this.owner.inFlight.delete(this);
     if (ending !== undefined && "error" in ending) {
-      this.owner.replay.breakOff(this.lane);
+      this.owner.path.breakOff(this.lane);
     }
     this.leave?.();
     this.leave = undefined;
@@ -123,7 +123,7 @@ export class ModelCall extends ModelStep {
     const { attempt } = this.owner.ownership.info;
     const write = await this.response(reply, {
       replaces: this.replaces.length > 0 ? this.replaces : undefined,
-      ...(attempt > 1 && { attempt, horizon: this.owner.replay.horizon }),
+      ...(attempt > 1 && { attempt, horizon: this.owner.path.horizon }),
     });
     const [event] = write.events;
     const { key } = event.payload;
@@ -151,7 +151,7 @@ export class ModelCall extends ModelStep {
     if (request !== undefined && this.lane.parent === undefined && !owner.hasAsked) {
       request.payload.origin = this.origin();
     }
-    this.replaces = owner.replay.replacedBy(journal.log, owner.id, this.asked);
+    this.replaces = owner.path.replacedBy(journal.log, owner.id, this.asked);
     const write = {
       events,
       ...ownership.record,

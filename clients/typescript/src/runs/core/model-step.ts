@@ -2,23 +2,21 @@
 
 import { NotFound, QuotaExceeded, Refused } from "../../errors.js";
 import type { Json } from "../../json.js";
-import { type Charge, chargeOf, settlement } from "../costs/charges.js";
 import { digest } from "../common/digest.js";
-import { type Fields, type Lane, newEvent, type RunEvent, type Setup } from "../events/events.js";
-import { mayBeBilled } from "../costs/failures.js";
-import { enclosingTools } from "./frames.js";
-import type { Journal, Write } from "../events/journal.js";
 import { isAltered, maskFields, maskMessage, maskMessages } from "../common/masker.js";
 import { type Bill, errorText, type Message, type ModelReply, type ModelRequest, textPart } from "../common/messages.js";
 import { hasPlaceholder, orPlaceholder } from "../common/placeholders.js";
-import type { Asked } from "./run-path.js";
-import { requestEvents } from "./request-events.js";
-import { currentRerun } from "../reruns/rerun.js";
-import { LiveRerun } from "../reruns/live.js";
-import { LiveCall } from "../reruns/live-call.js";
-import type { Run } from "./run.js";
-import type { Settings } from "./settings.js";
 import { activeTraceId } from "../common/trace.js";
+import { type Charge, chargeOf, settlement } from "../costs/charges.js";
+import { mayBeBilled } from "../costs/failures.js";
+import { type Fields, type Lane, newEvent, type RunEvent, type Setup } from "../events/events.js";
+import type { Journal, Write } from "../events/journal.js";
+import { currentRerun, type LiveCall } from "./active-rerun.js";
+import { enclosingTools } from "./frames.js";
+import { requestEvents } from "./request-events.js";
+import type { Run } from "./run.js";
+import type { Asked } from "./run-path.js";
+import type { Settings } from "./settings.js";
 
 /** One model call. Use `run`; a streaming binding calls `begin` and then `finish` or `fail`. */
 export abstract class ModelStep {
@@ -45,9 +43,7 @@ export abstract class ModelStep {
     this.journal = settings.journals.get(owner.sessionId);
     this.model = request.model;
     this.rerun?.join(settings);
-    if (this.rerun instanceof LiveRerun) {
-      this.live = new LiveCall(this.rerun, settings, request, lane.parent === undefined ? owner : undefined);
-    }
+    this.live = this.rerun?.liveCall?.(settings, request, lane.parent === undefined ? owner : undefined);
     this.setup = maskFields(settings.masked, {
       model: request.model,
       system_instructions: request.instructions ?? null,

@@ -5,12 +5,12 @@ import { Fenced, Refused } from "../../errors.js";
 import { newId } from "../../ids.js";
 import type { Json } from "../../json.js";
 import { digest, toJson } from "../common/digest.js";
+import { errorText, type ModelRequest } from "../common/messages.js";
+import { RunCancelled, type RunInfo, RunLost, type RunOptions, RunSuperseded, runInfo } from "../common/run-info.js";
+import { isUnreachable, type Journal, type Write } from "../events/journal.js";
+import { type Acquisition, SERVER_WAIT_MS } from "../events/protocol.js";
 import { RunPaused } from "../guards/guard.js";
 import type { Halt } from "./halt.js";
-import { isUnreachable, type Journal, type Write } from "../events/journal.js";
-import { errorText, type ModelRequest } from "../common/messages.js";
-import { type Acquisition, SERVER_WAIT_MS } from "../events/protocol.js";
-import { RunCancelled, type RunInfo, RunLost, type RunOptions, RunSuperseded, runInfo } from "../common/run-info.js";
 import type { Settings } from "./settings.js";
 import { Worker } from "./worker.js";
 

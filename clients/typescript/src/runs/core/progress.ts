@@ -1,9 +1,9 @@
 /** Compares the conversation that a framework has stored with a run's events. */
 
 import { digest } from "../common/digest.js";
+import type { Message } from "../common/messages.js";
 import { callDigests, type RunEvent, stepOf } from "../events/events.js";
 import type { Log } from "../events/log.js";
-import type { Message } from "../common/messages.js";
 import { positionOf } from "./run-path.js";
 
 /** For bindings: a run's place in a conversation. */

@@ -1,11 +1,11 @@
 /** Builds the events of a model request. */
 
-import { delta, userInput } from "../events/delta.js";
 import { digest } from "../common/digest.js";
-import { type Fields, laneName, newEvent, type RunEvent, type Setup } from "../events/events.js";
-import type { Log } from "../events/log.js";
 import { isAltered } from "../common/masker.js";
 import type { Message, ModelRequest } from "../common/messages.js";
+import { delta, userInput } from "../events/delta.js";
+import { type Fields, laneName, newEvent, type RunEvent, type Setup } from "../events/events.js";
+import type { Log } from "../events/log.js";
 import type { Asked } from "./run-path.js";
 
 const USER_EVENTS_MAX = 50;

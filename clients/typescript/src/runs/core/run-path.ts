@@ -1,9 +1,9 @@
 /** Decides which recorded responses one attempt at a run reuses, and where it leaves the recorded path. */
 
 import { digest } from "../common/digest.js";
+import { endsInUserMessage, type Message } from "../common/messages.js";
 import { branchName, callDigests, callIds, type Lane, laneName, type RunEvent, stepOf } from "../events/events.js";
 import type { Log } from "../events/log.js";
-import { endsInUserMessage, type Message } from "../common/messages.js";
 
 /** A model request, as it is compared with recorded ones. */
 export interface Asked {
@@ -16,7 +16,7 @@ export interface Asked {
 }
 
 /** The responses that an attempt may reuse and has used, by their event keys. */
-export class Replay {
+export class RunPath {
   /** The sequence number of the session's last event when the attempt began; 0 if the run is new. */
   horizon = 0;
   private available: readonly string[] = [];

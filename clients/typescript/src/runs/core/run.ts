@@ -1,18 +1,18 @@
 /** The state that the steps of one run share in this process. */
 
 import { StatehouseError } from "../../errors.js";
+import { whenIdle } from "../common/idle.js";
+import { endsInUserMessage, errorText } from "../common/messages.js";
+import { RunHandedBack, RunLost } from "../common/run-info.js";
+import { warn } from "../common/warn.js";
 import { isOutage } from "../costs/failures.js";
+import { isUnreachable, type Journal } from "../events/journal.js";
 import { RunPaused } from "../guards/guard.js";
 import { type Enclosing, Halt, type Step } from "./halt.js";
-import { whenIdle } from "../common/idle.js";
-import { isUnreachable, type Journal } from "../events/journal.js";
-import { endsInUserMessage, errorText } from "../common/messages.js";
 import { type FinalStatus, inputDigests, type Mode, Ownership, type OwnershipOptions, type RunInput } from "./ownership.js";
 import { OpenPauses } from "./pauses.js";
-import { type Asked, Replay, repeatsTurnWithoutRun } from "./run-path.js";
-import { RunHandedBack, RunLost } from "../common/run-info.js";
+import { type Asked, RunPath, repeatsTurnWithoutRun } from "./run-path.js";
 import type { Settings } from "./settings.js";
-import { warn } from "../common/warn.js";
 
 /** How a run was invoked. */
 export interface Invocation extends OwnershipOptions {
@@ -50,7 +50,7 @@ export const DROPPED: Ending = { error: "the invocation stopped without an answe
 /** Opens a run at its first step, tracks its steps, and releases it. */
 export class Run {
   readonly ownership: Ownership;
-  readonly replay = new Replay();
+  readonly path = new RunPath();
   readonly halt = new Halt();
   /** Whether this invocation has recorded a model request. */
   hasAsked = false;
@@ -168,15 +168,15 @@ export class Run {
     if (ownership.previous !== undefined || mode !== "new") {
       const journal = settings.journals.get(this.sessionId);
       await journal.locked(() => journal.catchUp(mustSucceed));
-      this.replay.horizon = journal.count;
+      this.path.horizon = journal.count;
       // A turn of version 0.2 stays open in the log after a run has completed it without a new event.
       if (isResuming || mode !== "resume" || ownership.previous !== "completed") {
-        this.replay.load(journal.log, this.id, { isResuming, isLoose: mode === "resume", isResent: mode === "new" });
+        this.path.load(journal.log, this.id, { isResuming, isLoose: mode === "resume", isResent: mode === "new" });
       }
       if (ownership.previous === "failed" && mode !== "resume") {
-        this.replay.dropUnstarted(journal.log);
+        this.path.dropUnstarted(journal.log);
       } else if ((ownership.previous === "paused" || ownership.previous === "ready") && mode === "continue") {
-        this.replay.dropAnswered(journal.log);
+        this.path.dropAnswered(journal.log);
       }
       this.informed = ownership.previous !== undefined || mode === "resume" ? new WeakSet([journal]) : undefined;
     }

@@ -1,12 +1,12 @@
 /** Ties the steps of an invocation to their run. */
 
 import { AsyncLocalStorage } from "node:async_hooks";
-import { enclosingTools } from "./frames.js";
-import type { Pause } from "../guards/guard.js";
-import type { OwnershipOptions } from "./ownership.js";
-import { currentRerun, refuseOutsideRerun } from "../reruns/rerun.js";
-import { type Ending, type Invocation, Run } from "./run.js";
 import type { RunInfo } from "../common/run-info.js";
+import type { Pause } from "../guards/guard.js";
+import { currentRerun, refuseOutsideRerun } from "./active-rerun.js";
+import { enclosingTools } from "./frames.js";
+import type { OwnershipOptions } from "./ownership.js";
+import { type Ending, type Invocation, Run } from "./run.js";
 import type { Settings } from "./settings.js";
 
 /** Options of a run scope. */

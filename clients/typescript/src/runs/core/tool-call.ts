@@ -1,20 +1,19 @@
 /** Records one tool call and applies its guard. */
 
 import type { Json } from "../../json.js";
-import { Arguments, type CheckedArguments, requireComparable, requireRecordable } from "../guards/arguments.js";
 import { digest, toJson } from "../common/digest.js";
-import { enclosingGuard, violation } from "./enclosing.js";
-import { resultOf } from "../events/events.js";
-import { enclosingTools } from "./frames.js";
-import { type Guard, type Pause, RunPaused } from "../guards/guard.js";
-import { GuardedCall } from "./guarded-call.js";
-import { afterStep, runOfStep } from "./inferred.js";
 import type { Masker } from "../common/masker.js";
 import type { ToolResult } from "../common/messages.js";
 import { orPlaceholder } from "../common/placeholders.js";
-import { currentRerun, type Rerun } from "../reruns/rerun.js";
-import { recordedError } from "../reruns/errors.js";
-import { LiveRerun } from "../reruns/live.js";
+import { resultOf } from "../events/events.js";
+import { recordedError } from "../events/recorded-error.js";
+import { Arguments, type CheckedArguments, requireComparable, requireRecordable } from "../guards/arguments.js";
+import { type Guard, type Pause, RunPaused } from "../guards/guard.js";
+import { type ActiveRerun, currentRerun } from "./active-rerun.js";
+import { enclosingGuard, violation } from "./enclosing.js";
+import { enclosingTools } from "./frames.js";
+import { GuardedCall } from "./guarded-call.js";
+import { afterStep, runOfStep } from "./inferred.js";
 import { enclosingRuns, isSameStore } from "./scope.js";
 import { currentLane, type Settings } from "./settings.js";
 import { ToolEvents } from "./tool-events.js";
@@ -109,19 +108,19 @@ export class ToolCall {
     const outcome = await task()
       .finally(run.hold(events))
       .catch(async (error: unknown) => {
-        run.replay.breakOff(events.lane);
+        run.path.breakOff(events.lane);
         await (run.halt.error && afterStep(run, { error }));
         return run.halt.raise(error, this.enclosing);
       });
     if ("pause" in outcome && outcome.pause !== undefined && run.pauses.inside(events.key) !== outcome.pause) {
-      run.replay.breakOff(events.lane);
+      run.path.breakOff(events.lane);
       run.pauses.add(events.key, events.lane, this.enclosing, outcome.pause as Pause);
     }
     await afterStep(run, run.halt.error && { error: run.halt.error });
     return outcome;
   }
 
-  private async replay<T>(rerun: Rerun, { execute, describe }: Execution<T>): Promise<ToolOutcome<T>> {
+  private async replay<T>(rerun: ActiveRerun, { execute, describe }: Execution<T>): Promise<ToolOutcome<T>> {
     const { key, recorded } = rerun.tool(this.digest, this.planned(), this.guard !== undefined);
     this.events.key = key;
     if (recorded instanceof Error) {
@@ -131,9 +130,7 @@ export class ToolCall {
       return recorded;
     }
     const output = await this.events.inside(execute).catch((error: unknown) => {
-      if (rerun instanceof LiveRerun) {
-        rerun.compare(key, this.request.name, null);
-      }
+      rerun.toolFailed?.(key, this.request.name);
       throw error;
     });
     rerun.compare(key, this.request.name, this.settings.masked(describe(output).content));
@@ -149,20 +146,20 @@ export class ToolCall {
     }
     await run.exclusively(() => run.open(journal, { isRequired: guard !== undefined }));
     const plan = await journal.locked(async () => {
-      const given = run.replay.given(lane, this.digest);
+      const given = run.path.given(lane, this.digest);
       const isUntouched = given !== undefined && !journal.log.events.has(`${journal.log.callKey(this.digest, given)}/called`);
       if (!(journal.isLoaded && isUntouched)) {
         await journal.catchUp(guard !== undefined);
         this.adoptReleasedIdentity();
       }
-      const found = run.replay.reach(journal.log, run.id, lane, this.digest);
+      const found = run.path.reach(journal.log, run.id, lane, this.digest);
       events.key = journal.log.callKey(this.digest, found);
       return found;
     });
     run.pauses.onStep(events.key);
     const recorded = journal.log.events.get(`${events.key}/result`);
     // A different result would change the next request, and with it the rest of the run.
-    if (recorded && (guard || ((run.isResumed || run.replay.isReplayed(plan)) && !recorded.payload.masked))) {
+    if (recorded && (guard || ((run.isResumed || run.path.isReplayed(plan)) && !recorded.payload.masked))) {
       return { substitute: resultOf(recorded) };
     }
     events.stage("tool_called", "called", { name: request.name, arguments: this.shown }, plan);

@@ -3,17 +3,17 @@
 import type { Params } from "../../calls.js";
 import { type Reads, runningTool } from "../common/context.js";
 import { digest, toJson } from "../common/digest.js";
-import { type Fields, type Lane, newEvent, type RunEvent } from "../events/events.js";
-import { enclosingTools, type Frame, frames } from "./frames.js";
-import { type Pause, RunPaused } from "../guards/guard.js";
-import type { Journal, WithRecord } from "../events/journal.js";
 import { isAltered } from "../common/masker.js";
 import { errorText, type ToolResult, toolMessage } from "../common/messages.js";
 import { hasPlaceholder, isPlaceholder } from "../common/placeholders.js";
+import { activeTraceId } from "../common/trace.js";
+import { type Fields, type Lane, newEvent, type RunEvent } from "../events/events.js";
+import type { Journal, WithRecord } from "../events/journal.js";
+import { type Pause, RunPaused } from "../guards/guard.js";
+import { enclosingTools, type Frame, frames } from "./frames.js";
 import type { Run } from "./run.js";
 import type { Settings } from "./settings.js";
 import type { ToolRequest } from "./tool-request.js";
-import { activeTraceId } from "../common/trace.js";
 
 /** Collects events until a commit can carry them, so that a call takes as few commits as possible. */
 export class ToolEvents {

@@ -1,8 +1,8 @@
 /** The values that a binding exchanges with a tool call. */
 
+import type { ToolResult } from "../common/messages.js";
 import type { CheckedArguments } from "../guards/arguments.js";
 import type { Pause } from "../guards/guard.js";
-import type { ToolResult } from "../common/messages.js";
 
 /** A tool call as the model planned it. */
 export interface ToolRequest {

@@ -1,11 +1,12 @@
 /** Rebuilds from the recording the steps of a run that ended before its framework stored them. */
 
-import { danglingCalls } from "../events/dangling.js";
 import { isSame } from "../common/digest.js";
-import { callIds } from "../events/events.js";
 import { maskMessages } from "../common/masker.js";
 import { type Message, toolMessage } from "../common/messages.js";
 import type { RunInfo } from "../common/run-info.js";
+import { danglingCalls } from "../events/dangling.js";
+import { callIds } from "../events/events.js";
+import { currentRerun } from "./active-rerun.js";
 import type { Settings } from "./settings.js";
 
 /**
@@ -34,7 +35,7 @@ export async function unstoredTurn(settings: Settings, run: RunInfo, history: re
   if (plans.length === 0 || !isContinued) {
     return [];
   }
-  const dangling = await danglingCalls(settings, run.sessionId, [...steps, ...plans]);
+  const dangling = await danglingCalls(settings, run.sessionId, [...steps, ...plans], currentRerun.getStore());
   const results = (position: number): Message[] =>
     dangling
       .filter(({ index }) => Math.max(index - steps.length, -1) === position)

@@ -3,16 +3,26 @@
 import type { Params } from "../../calls.js";
 import type { JsonText } from "../../json.js";
 import { exact, type Money } from "../../sessions.js";
-import type { Write } from "../events/journal.js";
+import type { Masker } from "../common/masker.js";
 import { type Bill, errorText } from "../common/messages.js";
-import { listPrice, type Usage } from "./prices.js";
-import type { Settings } from "../core/settings.js";
+import type { Usage } from "../common/usage.js";
 import { warn } from "../common/warn.js";
+import type { Write } from "../events/journal.js";
+import { listPrice, type Price } from "./prices.js";
 
 /** The number of decimal places that the server accepts. */
 const DECIMALS_MAX = 18;
 /** A product such as 123 * 1.5e-7 has rounding noise after this many digits. */
 const SIGNIFICANT_DIGITS = 15;
+
+/** The options of a recorder that determine charges. */
+export interface CostSettings {
+  /** The amounts that a model call reserves from the budgets; undefined if budgets do not apply. */
+  readonly reserve: { readonly money: JsonText | undefined; readonly tokens: number | undefined } | undefined;
+  /** The application's own prices. */
+  readonly price: Price | undefined;
+  readonly masked: Masker;
+}
 
 /** The cost of one provider call. */
 export interface Charge {
@@ -25,7 +35,7 @@ export interface Charge {
 }
 
 /** Returns the charge for a call to a model. An amount that is unknown is charged as it was reserved. */
-export async function chargeOf(settings: Settings, requested: string, bill: Bill): Promise<Charge> {
+export async function chargeOf(settings: CostSettings, requested: string, bill: Bill): Promise<Charge> {
   const model = bill.model || requested;
   if (bill.state === "cached" || bill.state === "unsent") {
     return { metadata: { model, ...(bill.state === "cached" && { cost_usd: 0, cost_basis: "cached" }) } };
@@ -57,7 +67,7 @@ export function settlement(id: string | undefined, { spent }: Pick<Charge, "spen
 }
 
 /** `models` are the responding model, and the requested one if that differs. */
-async function costOf({ price, masked }: Settings, models: readonly string[], usage: Usage): Promise<JsonText | undefined> {
+async function costOf({ price, masked }: CostSettings, models: readonly string[], usage: Usage): Promise<JsonText | undefined> {
   const [model = ""] = models;
   // A provider that reports no usage has not made the call free.
   const hasUsage = usage.input > 0 || usage.output > 0;

@@ -1,25 +1,8 @@
-/** Token usage and its price. */
+/** The price of token usage. */
 
 import type { Money } from "../../sessions.js";
+import type { Usage } from "../common/usage.js";
 import { warn } from "../common/warn.js";
-
-/** The tokens of one model call. `input` includes the cached tokens, and `output` includes the reasoning tokens. */
-export interface Usage {
-  readonly input: number;
-  readonly output: number;
-  readonly cacheRead?: number | undefined;
-  readonly cacheWrite?: number | undefined;
-  readonly reasoning?: number | undefined;
-  /** Further counts under the names of genai-prices, such as `input_audio_tokens` or `web_searches`. */
-  readonly units?: Readonly<Record<string, number | undefined>> | undefined;
-  /** The framework's name for the provider, such as `openai` or `amazon-bedrock`. */
-  readonly provider?: string | undefined;
-  /** The base URL of the provider's API. */
-  readonly providerUrl?: string | undefined;
-  readonly serviceTier?: string | undefined;
-  /** The cost in USD, if the provider or the framework reports it. */
-  readonly reportedCost?: Money | undefined;
-}
 
 /** Returns the cost of a model call in USD, or undefined to use the reported cost or the list price. */
 export type Price = (model: string, usage: Usage) => Money | undefined | Promise<Money | undefined>;

@@ -1,6 +1,6 @@
 /** Reads the billed units that frameworks leave in a provider's own usage object. */
 
-import type { Usage } from "./prices.js";
+import type { Usage } from "../common/usage.js";
 
 /** By unit, its paths at OpenAI, Anthropic, Google and Bedrock. In a list, a name selects a modality or a time to live. */
 const UNITS: Readonly<Record<string, readonly string[]>> = {

@@ -1,13 +1,11 @@
 /** Supplies results for the tool calls that a paused or crashed run left in a conversation. */
 
 import { digest, isSame } from "../common/digest.js";
-import { callDigests, callIds, type RunEvent, resultOf } from "./events.js";
-import type { Log } from "./log.js";
-import { maskMessage } from "../common/masker.js";
+import { type Masker, maskMessage } from "../common/masker.js";
 import { type Message, type Part, type ToolResult, toolMessage } from "../common/messages.js";
-import { currentRerun } from "../reruns/rerun.js";
-import { LiveRerun } from "../reruns/live.js";
-import type { Settings } from "../core/settings.js";
+import { callDigests, callIds, type RunEvent, resultOf } from "./events.js";
+import type { Journals } from "./journals.js";
+import type { Log } from "./log.js";
 
 const WAITED =
   "Not executed: the user sent another message while this call waited for approval. Call the tool again if it is still needed.";
@@ -26,17 +24,24 @@ export interface DanglingCall {
   readonly result: ToolResult;
 }
 
+/** The recording that replaces a session's events during a rerun. */
+export interface RerunEvents {
+  readonly log: Log;
+  /** Set in a live rerun: the recorded `tool_called` event of each new call id. */
+  readonly matches?: ReadonlyMap<string, RunEvent | undefined>;
+}
+
 /** Returns the calls in `messages` that no later tool message answers. */
 export async function danglingCalls(
-  settings: Settings,
+  settings: { readonly journals: Journals; readonly masked: Masker },
   session: string,
   messages: readonly Message[],
+  rerun: RerunEvents | undefined,
 ): Promise<DanglingCall[]> {
   const open = unanswered(messages);
   if (open.length === 0) {
     return [];
   }
-  const rerun = currentRerun.getStore();
   const journal = settings.journals.get(session);
   if (rerun === undefined) {
     await journal.locked(() => journal.catchUp());
@@ -44,7 +49,7 @@ export async function danglingCalls(
   const log = rerun?.log ?? journal.log;
   return open.flatMap(({ index, call }) => {
     const [id, name] = [String(call.id), String(call.name)];
-    if (rerun instanceof LiveRerun) {
+    if (rerun?.matches !== undefined) {
       return { index, id, name, result: outcomeOfMatch(log, rerun.matches.get(id)) };
     }
     const named = digest([id, name, settings.masked(call.arguments)]);

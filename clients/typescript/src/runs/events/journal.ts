@@ -9,10 +9,10 @@ import { encode } from "../../json.js";
 import { MAIN } from "../../placing.js";
 import { Sessions } from "../../sessions.js";
 import type { Reads } from "../common/context.js";
+import { warn } from "../common/warn.js";
 import { newEvent, type RunEvent, runPayload } from "./events.js";
 import { Log } from "./log.js";
 import type { AddedEvent } from "./protocol.js";
-import { warn } from "../common/warn.js";
 
 /** A commit's read set holds 1,000 entries; the rest is for the event's causes. */
 const READS_PER_COMMIT = 900;

@@ -2,8 +2,8 @@
 
 import type { Calls } from "../../calls.js";
 import { dropOldest } from "../common/context.js";
-import { Journal, type JournalOwner, refusal } from "./journal.js";
 import { warn } from "../common/warn.js";
+import { Journal, type JournalOwner, refusal } from "./journal.js";
 
 const CACHED_SESSIONS_MAX = 256;
 const CACHED_BYTES_MAX = 128 << 20;

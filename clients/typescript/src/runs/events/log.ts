@@ -1,10 +1,10 @@
 /** The events of one session, indexed for recording, resuming and rerunning. */
 
 import { dropOldest } from "../common/context.js";
-import { expand } from "./delta.js";
 import { digest } from "../common/digest.js";
-import { branchName, callDigests, callIds, laneName, type RunEvent, type Setup, stepOf } from "./events.js";
 import type { Message } from "../common/messages.js";
+import { expand } from "./delta.js";
+import { branchName, callDigests, callIds, laneName, type RunEvent, type Setup, stepOf } from "./events.js";
 
 const EXPANDED_MAX = 16;
 const BYTES_PER_VALUE = 64;

@@ -1,9 +1,9 @@
 /** Reads from a run's first model request how it was invoked, so that another process can repeat that. */
 
 import type { Json } from "../../json.js";
-import type { Log } from "./log.js";
 import type { Message } from "../common/messages.js";
 import type { RunInfo } from "../common/run-info.js";
+import type { Log } from "./log.js";
 
 /** The field `origin` of a run's first request. */
 export interface OriginNote {

@@ -2,10 +2,10 @@
 
 import type { Json } from "../../json.js";
 import { digest, isSame, toJson } from "../common/digest.js";
-import { GuardError } from "./guard.js";
+import type { Masker } from "../common/masker.js";
 import { hasPlaceholder } from "../common/placeholders.js";
 import type { Default } from "../events/protocol.js";
-import type { Settings } from "../core/settings.js";
+import { GuardError } from "./guard.js";
 
 type Path = Default["path"];
 type Members = Record<string | number, unknown>;
@@ -29,7 +29,7 @@ export class Arguments {
   readonly defaults: readonly Default[];
 
   constructor(
-    private readonly masked: Settings["masked"],
+    private readonly masked: Masker,
     private readonly sent: Json,
     private readonly validated: unknown,
   ) {

@@ -7,19 +7,28 @@ import { StatehouseError } from "../../errors.js";
 import { heartbeat } from "../../heartbeat.js";
 import { encode } from "../../json.js";
 import { storeResult } from "../../tool-results.js";
-import type { Arguments } from "./arguments.js";
 import { digest } from "../common/digest.js";
-import { type Guard, GuardError, UNKNOWN } from "./guard.js";
+import type { Masker } from "../common/masker.js";
 import { errorText } from "../common/messages.js";
 import { isPlaceholder } from "../common/placeholders.js";
 import type { RunInfo } from "../common/run-info.js";
-import type { Settings } from "../core/settings.js";
 import { warn } from "../common/warn.js";
+import type { Journals } from "../events/journals.js";
+import type { Arguments } from "./arguments.js";
+import { type Guard, GuardError, UNKNOWN } from "./guard.js";
 
 const CLAIM_MS = 30_000;
 const SETTLE_AFTER_MS = 30_000;
 const KEEP_MS = 30 * 86_400_000;
 const APPROVAL_TTL_MS = 7 * 86_400_000;
+
+/** The options of a recorder that guarded calls need. */
+export interface EffectSettings {
+  readonly journals: Journals;
+  readonly masked: Masker;
+  /** Masks like version 0.2, for the identities that it has stored. */
+  readonly maskedAsReleased: Masker;
+}
 
 /** Applies a guard's functions to one set of arguments. */
 export class Effect {
@@ -29,7 +38,7 @@ export class Effect {
   private readonly keepMs: number;
 
   constructor(
-    private readonly settings: Settings,
+    private readonly settings: EffectSettings,
     private readonly guard: Guard,
     private readonly tool: string,
     readonly args: Arguments,

@@ -46,15 +46,6 @@ export interface Guard<Arguments = any> {
   readonly keepMs?: number | undefined;
 }
 
-/** Identifies the running tool call. */
-export interface CallInfo {
-  readonly sessionId: string;
-  readonly callId: string;
-  readonly tool: string;
-  /** A key shared by all attempts at this effect with these arguments. Pass it to providers that deduplicate requests. */
-  readonly idempotencyKey: string;
-}
-
 /**
  * The reason why a run waits. `id` names the approval, or the tool call to pass to `tools.reconcile`. The kind `interrupt`
  * occurs only if `onMessage` refuses a message because the application has interrupted a run.

@@ -1,10 +1,10 @@
 /** Reads from a recording what a rerun is compared with: its turns, tool calls and answers. */
 
 import { canonical } from "../common/digest.js";
-import { type RunEvent, resultOf, stepOf } from "../events/events.js";
-import type { Log } from "../events/log.js";
 import type { Message, Part } from "../common/messages.js";
 import type { RunOptions } from "../common/run-info.js";
+import { type RunEvent, resultOf, stepOf } from "../events/events.js";
+import type { Log } from "../events/log.js";
 import type { Action } from "./report.js";
 
 export const WAITS = ["approval_requested", "tool_outcome_unknown"];

@@ -4,13 +4,13 @@ import { AssertionError } from "node:assert";
 import type { Statehouse } from "../../client.js";
 import { newId } from "../../ids.js";
 import { errorText } from "../common/messages.js";
-import { type Recording, type RerunOptions, requireKnownOptions, rerunMode } from "./recording.js";
-import type { Rerun, RerunInput, RerunMode } from "./rerun.js";
 import { warn } from "../common/warn.js";
-import { guardedTools } from "./baseline.js";
 import { installHooks } from "../core/rerun-hooks.js";
+import { guardedTools } from "./baseline.js";
+import { type Recording, type RerunOptions, requireKnownOptions, rerunMode } from "./recording.js";
 import { RerunReport, RerunResult } from "./report.js";
 import { Reporter } from "./reporter.js";
+import type { Rerun, RerunInput, RerunMode } from "./rerun.js";
 
 /** Sends a rerun's `turns` to the agent. */
 export type RerunTask = (input: RerunInput) => unknown;

@@ -1,9 +1,6 @@
-/** The errors of a rerun. */
+/** The error with which a rerun reports a difference. */
 
-import type { Json } from "../../json.js";
 import { firstDifference } from "./difference.js";
-import type { RunEvent } from "../events/events.js";
-import type { Log } from "../events/log.js";
 
 /**
  * The agent behaved differently than in the recording. `sequence` is the number of the recorded event that differs, or
@@ -21,23 +18,4 @@ export class Diverged extends Error {
     const where = sequence === undefined ? "after the last event" : `event ${sequence}`;
     super(`${where}: ${what}\n${firstDifference(recorded, now)}`);
   }
-}
-
-/** Thrown during a rerun or a resumed run in place of a model's or a tool's recorded error, with the same name and message. */
-export class RecordedError extends Error {
-  /** The value that the tool threw, if it was not an `Error`. */
-  thrown: Json | undefined;
-  /** The text that the model then got as the tool's result. */
-  seen: string | undefined;
-}
-
-/** Returns the error of an event. Frameworks show an error's name and message to the model, so both are restored. */
-export function recordedError(log: Log, event: RunEvent | undefined): RecordedError {
-  const text = event?.payload.error ?? "RecordedError: the recording ends during this call";
-  const [name = "", ...message] = text.split(": ");
-  return Object.assign(new RecordedError(message.join(": ")), {
-    name,
-    thrown: event?.payload.thrown,
-    seen: event && log.resultAfter(event),
-  });
 }

@@ -1,16 +1,26 @@
 /** A model call of a live rerun. It reaches the provider, and neither the session nor the budgets. */
 
 import type { JsonText } from "../../json.js";
-import { chargeOf } from "../costs/charges.js";
 import { digest, toJson } from "../common/digest.js";
-import { mayBeBilled } from "../costs/failures.js";
 import { maskMessage } from "../common/masker.js";
-import { type Bill, endsInUserMessage, type ModelReply, type ModelRequest } from "../common/messages.js";
+import { type Bill, endsInUserMessage, type Message, type ModelReply, type ModelRequest } from "../common/messages.js";
+import type { LiveCall } from "../core/active-rerun.js";
 import type { Settings } from "../core/settings.js";
-import type { LiveRerun } from "./live.js";
+import { chargeOf } from "../costs/charges.js";
+import { mayBeBilled } from "../costs/failures.js";
+
+/** The live rerun to which a model call reports. */
+export interface LiveCallOwner {
+  checkHosted(request: ModelRequest): void;
+  permit(): void;
+  beginRequest(request: string, invocation?: object): void;
+  respond(request: string, message: Message, isOuter: boolean): void;
+  fail(request: string, error: unknown): void;
+  charge(model: string, cost: number | undefined, isAnswered: boolean): void;
+}
 
 /** Reports to the rerun what a `ModelStep` would record. */
-export class LiveCall {
+export class ReportedCall implements LiveCall {
   /** A retry or a fallback sends the same messages. */
   private readonly id: string;
   private model: string;
@@ -18,7 +28,7 @@ export class LiveCall {
 
   /** `invocation` is given for a request of the outermost agent. */
   constructor(
-    private readonly rerun: LiveRerun,
+    private readonly rerun: LiveCallOwner,
     private readonly settings: Settings,
     private readonly request: ModelRequest,
     private readonly invocation: object | undefined,

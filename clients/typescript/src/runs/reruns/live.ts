@@ -4,23 +4,25 @@ import type { Json } from "../../json.js";
 import type { Options } from "../../options.js";
 import { runningTool } from "../common/context.js";
 import { digest } from "../common/digest.js";
+import type { Message, ModelRequest, Part } from "../common/messages.js";
+import type { PlannedCall, RecordedOutcome } from "../core/active-rerun.js";
+import type { Settings } from "../core/settings.js";
 import { type RunEvent, resultOf, stepOf } from "../events/events.js";
 import { GuardError, RunPaused } from "../guards/guard.js";
-import type { Message, ModelRequest, Part } from "../common/messages.js";
-import { type Failure, type PlannedCall, type RecordedOutcome, Rerun } from "./rerun.js";
 import { answerOf, callsIn } from "./baseline.js";
 import { hostedServers } from "./hosted.js";
 import { mapMembers } from "./ignore.js";
+import { type LiveCallOwner, ReportedCall } from "./live-call.js";
 import { Matcher } from "./matching.js";
 import { type Action, addUsd, type RerunResult } from "./report.js";
+import { type Failure, Rerun } from "./rerun.js";
 
 const MODEL_CALLS_MIN = 50;
 /** A rerun may make this many times the recorded number of model calls. */
 const MODEL_CALLS_FACTOR = 5;
 
 /** One rerun with a live model. */
-export class LiveRerun extends Rerun {
-  /** The recorded `tool_called` event of each new call id. */
+export class LiveRerun extends Rerun implements LiveCallOwner {
   readonly matches = new Map<string, RunEvent | undefined>();
   private readonly matcher = new Matcher([...this.baseline.calls.keys()], this.scope.ignore);
   /** The outermost agent's last response in each turn. */
@@ -47,6 +49,10 @@ export class LiveRerun extends Rerun {
     if (!this.permitTool(tool)) {
       this.abort(new GuardError(`${tool} would really run during a rerun; give the agent its recorder, or name it in live`));
     }
+  }
+
+  liveCall(settings: Settings, request: ModelRequest, invocation: object | undefined): ReportedCall {
+    return new ReportedCall(this, settings, request, invocation);
   }
 
   checkHosted(request: ModelRequest): void {
@@ -130,6 +136,10 @@ export class LiveRerun extends Rerun {
     if (this.difference === undefined) {
       Object.assign(this.running.get(key) ?? {}, { result });
     }
+  }
+
+  toolFailed(key: string, name: string): void {
+    this.compare(key, name, null);
   }
 
   protected override conclude(thrown: Failure | undefined): RerunResult {

@@ -1,21 +1,14 @@
 /** Looks up the requests, responses and outcomes in a recording's events. */
 
 import type { Json } from "../../json.js";
-import { callDigests, laneName, type Payload, type RunEvent, stepOf } from "../events/events.js";
-import type { Pause } from "../guards/guard.js";
-import { Log } from "../events/log.js";
 import type { Message } from "../common/messages.js";
 import { positionOf } from "../core/run-path.js";
+import { callDigests, laneName, type Payload, type RunEvent, stepOf } from "../events/events.js";
+import { Log } from "../events/log.js";
+import { type RecordedError, recordedError } from "../events/recorded-error.js";
+import type { RecordedEvent } from "../events/stored.js";
+import type { Pause } from "../guards/guard.js";
 import { WAITS } from "./baseline.js";
-import { type RecordedError, recordedError } from "./errors.js";
-
-/** An event in a recording. */
-export interface RecordedEvent {
-  readonly sequence: number;
-  readonly type: string;
-  readonly time: string;
-  readonly payload: Payload;
-}
 
 /** A read-only index of a session's events. The constructor throws if they cannot be rerun. */
 export class RecordedSession {

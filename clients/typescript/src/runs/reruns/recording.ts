@@ -3,24 +3,21 @@
 import { readFile, writeFile } from "node:fs/promises";
 import type { Statehouse } from "../../client.js";
 import type { RunPage } from "../../contract.js";
-import { Compacted, NotFound } from "../../errors.js";
+import { NotFound } from "../../errors.js";
 import { decode, encode } from "../../json.js";
-import { MAIN } from "../../placing.js";
 import type { RunFilter } from "../../review.js";
 import type { Money } from "../../sessions.js";
-import type { Entry } from "../../values.js";
-import { type ListedRead, runPayload } from "../events/events.js";
-import type { RecordedValue } from "./forks.js";
 import { masker } from "../common/masker.js";
 import { type Mask, maskSecrets } from "../common/masking.js";
-import { Rerun, type RerunInput, type RerunMode } from "./rerun.js";
-import { Allowance } from "./allowance.js";
+import { type RunInfo, type RunOptions, runInfo } from "../common/run-info.js";
 import { installHooks } from "../core/rerun-hooks.js";
+import { entryOf, type RecordedEvent, runEvents } from "../events/stored.js";
+import { Allowance } from "./allowance.js";
+import type { RecordedValue } from "./forks.js";
 import { Ignore, type Ignored } from "./ignore.js";
 import { LiveRerun } from "./live.js";
-import type { RecordedEvent } from "./recorded-session.js";
 import { addUsd, type RerunResult } from "./report.js";
-import { type RunInfo, type RunOptions, runInfo } from "../common/run-info.js";
+import { Rerun, type RerunInput, type RerunMode } from "./rerun.js";
 
 const FORMAT = "statehouse-recording";
 const FOUND_MAX = 10_000;
@@ -195,35 +192,4 @@ async function runsOf(db: Statehouse, sessionId: string): Promise<Record<string,
     after = page.next ?? undefined;
   } while (after !== undefined);
   return Object.fromEntries(runs.map(({ id, labels, context }) => [id, { labels, ...(context !== undefined && { context }) }]));
-}
-
-/** Returns the events that runs have recorded in a session, and adds their costs to `costs`. */
-export async function runEvents(db: Statehouse, sessionId: string, costs: number[] = []): Promise<RecordedEvent[]> {
-  const events: RecordedEvent[] = [];
-  for await (const event of db.with({ role: "recorder" }).sessions.events(sessionId)) {
-    const payload = runPayload(event.payload);
-    if (payload !== undefined && event.type !== "score") {
-      costs.push(Number(event.costUsd ?? 0));
-      events.push({ sequence: event.sequence, type: event.type, time: event.time.toISOString(), payload });
-    }
-  }
-  return events;
-}
-
-/** Returns the key version that an event lists in `reads`, or undefined if it is no longer stored. */
-export async function entryOf(
-  db: Statehouse,
-  { namespace, timeline = MAIN, agent, key, version }: ListedRead,
-): Promise<Pick<Entry, "value" | "exists" | "commitTs"> | undefined> {
-  if (version === 0) {
-    return { value: undefined, exists: false, commitTs: 0 };
-  }
-  try {
-    return await db.with({ namespace, timeline, role: "recorder" }).get(agent, key, { version });
-  } catch (error) {
-    if (error instanceof Compacted || error instanceof NotFound) {
-      return undefined;
-    }
-    throw error;
-  }
 }

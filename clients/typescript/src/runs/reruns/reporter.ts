@@ -4,9 +4,9 @@ import type { Statehouse } from "../../client.js";
 import type { RerunHeader, SavedRerun } from "../../contract.js";
 import { canonical, toJson } from "../common/digest.js";
 import { errorText } from "../common/messages.js";
-import type { Recording } from "./recording.js";
 import { warn } from "../common/warn.js";
 import { isRecord, mapMembers } from "./ignore.js";
+import type { Recording } from "./recording.js";
 import { type Action, addUsd, type RerunResult, type Transcript } from "./report.js";
 
 const BAR_WIDTH = 24;

@@ -1,6 +1,5 @@
 /** Runs an agent against a recording, and stops at the first difference. */
 
-import { AsyncLocalStorage } from "node:async_hooks";
 import { hooks } from "../../calls.js";
 import { Unsupported } from "../../errors.js";
 import { newId } from "../../ids.js";
@@ -8,24 +7,30 @@ import type { Json } from "../../json.js";
 import type { Options } from "../../options.js";
 import { runningTool } from "../common/context.js";
 import { canonical, isSame } from "../common/digest.js";
-import { callDigests, type Lane, laneName, type RunEvent, resultOf } from "../events/events.js";
-import { Forks, type RecordedValue } from "./forks.js";
-import { GuardError, type Pause, RunPaused } from "../guards/guard.js";
-import type { Log } from "../events/log.js";
 import { type Masker, masker } from "../common/masker.js";
 import { maskSecrets } from "../common/masking.js";
-import { errorText, type Message, type ToolResult } from "../common/messages.js";
+import { errorText, type Message } from "../common/messages.js";
 import { isPlaceholder } from "../common/placeholders.js";
+import type { RunOptions } from "../common/run-info.js";
+import {
+  type ActiveRerun,
+  currentRerun,
+  type PlannedCall,
+  RERUN_ID_PREFIX,
+  type RecordedOutcome,
+} from "../core/active-rerun.js";
+import type { Settings } from "../core/settings.js";
+import { callDigests, type Lane, laneName, type RunEvent, resultOf } from "../events/events.js";
+import type { Log } from "../events/log.js";
+import type { RecordedEvent } from "../events/stored.js";
+import { GuardError, RunPaused } from "../guards/guard.js";
 import { type Allowance, SpendingLimitReached } from "./allowance.js";
 import { Baseline, guardedTools, type Turn, textOf } from "./baseline.js";
 import { Diverged } from "./errors.js";
+import { Forks, type RecordedValue } from "./forks.js";
 import type { Ignore } from "./ignore.js";
-import { type RecordedEvent, RecordedSession } from "./recorded-session.js";
+import { RecordedSession } from "./recorded-session.js";
 import { RerunResult, type RerunStatus } from "./report.js";
-import type { RunOptions } from "../common/run-info.js";
-import type { Settings } from "../core/settings.js";
-
-const ID_PREFIX = "statehouse-rerun-";
 
 function nativeOf({ payload, sequence }: RunEvent): Json {
   if (isPlaceholder(payload.native)) {
@@ -65,19 +70,6 @@ export interface RerunScope extends RerunMode {
   readonly costUsd: number | undefined;
 }
 
-/** A tool call with masked arguments. */
-export interface PlannedCall {
-  readonly call_id: string;
-  readonly name: string;
-  readonly arguments: Json;
-}
-
-/** The key of a call and its recorded outcome, which is undefined if the tool runs live. */
-export interface RecordedOutcome {
-  readonly key: string;
-  readonly recorded?: { substitute: ToolResult } | { pause: Pause } | Error;
-}
-
 /** A thrown value, which may itself be undefined. */
 export interface Failure {
   readonly error: unknown;
@@ -91,26 +83,10 @@ function statusOf(error: unknown): RerunStatus {
   return Object(error).name === "AssertionError" || "matcherResult" in Object(error) ? "failed" : "error";
 }
 
-export const currentRerun = new AsyncLocalStorage<Rerun>();
-
-/** For bindings: returns whether the calling code runs against a recording, and so must not touch stored conversations. */
-export function isRerun(): boolean {
-  return currentRerun.getStore() !== undefined;
-}
-
-/** Throws `GuardError` if a rerun's session is used outside it, where it would run for real. */
-export function refuseOutsideRerun(sessionId: string): void {
-  if (!isRerun() && String(sessionId).includes(ID_PREFIX)) {
-    const remedy = "call the agent from the rerun's function, not through a server, a worker or a queue";
-    throw new GuardError(`session ${sessionId} belongs to a rerun, but this code runs outside it; ${remedy}`);
-  }
-}
-
 /** One rerun of a recording. */
-export class Rerun {
+export class Rerun implements ActiveRerun {
   readonly log: Log;
   protected readonly recorded: RecordedSession;
-  /** Whether version 0.2 wrote the recording. It has no calls outside the main loop, and no masking inside strings. */
   readonly isReleasedFormat: boolean;
   /** The requests outside the main loop that have not been repeated. */
   private readonly asides: Set<RunEvent>;
@@ -121,7 +97,6 @@ export class Rerun {
   private readonly entered = new Set<string | undefined>([undefined]);
   protected readonly forks = new Forks();
   protected difference: Diverged | undefined;
-  /** The tools that never run. One that was guarded in the recording has side effects, even if it has no guard now. */
   readonly guarded: Set<string>;
   /** The tools in `live` that the agent has reached. */
   readonly permitted = new Set<string>();
@@ -152,7 +127,7 @@ export class Rerun {
       return structuredClone({ text: messages.map(textOf).join("\n"), messages, options });
     });
     const messages = messagesOf(this.recorded.userMessages);
-    return { id: `${ID_PREFIX}${newId()}`, turns, messages, inputs: messages.map(textOf) };
+    return { id: `${RERUN_ID_PREFIX}${newId()}`, turns, messages, inputs: messages.map(textOf) };
   }
 
   /** Runs a function against the recording, and returns the comparison with the function's own outcome. */
@@ -170,7 +145,6 @@ export class Rerun {
     return { ...outcome, result };
   }
 
-  /** Registers a recorder's mask and guards. */
   join({ masked, guards }: Settings): void {
     this.masked ??= masked;
     for (const name of guards.keys()) {
@@ -178,14 +152,12 @@ export class Rerun {
     }
   }
 
-  /** Throws unless an agent without a recorder may run a tool. */
   checkUnrecorded(tool: string): void {
     if (this.guarded.has(tool)) {
       this.abort(new GuardError(`${tool} is guarded, and this agent would run it during a rerun; give the agent its recorder`));
     }
   }
 
-  /** Returns whether a tool may really run. */
   permitTool(tool: string): boolean {
     if (!this.scope.live.has(tool) || this.guarded.has(tool)) {
       return false;
@@ -226,7 +198,6 @@ export class Rerun {
     return this.resultAfter(this.difference ? { error: this.difference } : failure);
   }
 
-  /** Returns the native form of the recorded response to a request. */
   model(lane: Lane, request: { readonly messages: readonly unknown[] }): Json {
     this.requireNoDifference();
     const expected = [...this.pending].filter(({ payload }) => laneName(payload) === laneName(lane));
@@ -252,10 +223,6 @@ export class Rerun {
     return nativeOf(response);
   }
 
-  /**
-   * Returns the native form of the response to a request outside the main loop, or undefined if the call must proceed:
-   * in a turn of version 0.2, or if it `mayHaveRecorder` and a subagent's request is expected here.
-   */
   aside(lane: Lane, request: { readonly messages: readonly unknown[] }, mayHaveRecorder = false): Json | undefined {
     this.requireNoDifference();
     const expected = [...this.asides].filter(({ payload }) => payload.parent === lane.parent);
@@ -281,8 +248,7 @@ export class Rerun {
     return nativeOf(response);
   }
 
-  /** Decides a tool call. `_isCheck` is set if the binding only asks whether the call waits for an approval. */
-  tool(digest: string, call: PlannedCall, isGuarded: boolean, _isCheck = false): RecordedOutcome {
+  tool(digest: string, call: PlannedCall, isGuarded: boolean): RecordedOutcome {
     this.requireNoDifference();
     const key = this.log.callKey(digest, this.plans.get(digest));
     if (!this.log.events.has(`${key}/called`)) {
@@ -301,7 +267,6 @@ export class Rerun {
     };
   }
 
-  /** Checks the result of a live tool. */
   compare(key: string, name: string, content: Json): void {
     const event = this.log.events.get(`${key}/result`);
     const recorded = event ? resultOf(event).content : String(this.recorded.error(key));
@@ -311,8 +276,7 @@ export class Rerun {
     }
   }
 
-  /** Returns the number of the timeline that replaces a client's own in the current step. */
-  private async timeline(options: Options): Promise<number> {
+  async timeline(options: Options): Promise<number> {
     if (options.role === "history") {
       const remedy = "give the agent an in-memory checkpointer or session";
       throw new Unsupported(`a rerun must not change stored conversations; ${remedy}`, "UNSUPPORTED");

@@ -3,13 +3,13 @@
 import { onAbort } from "../../aborts.js";
 import { pause } from "../../calls.js";
 import { PermissionDenied, Unauthenticated } from "../../errors.js";
-import { isUnreachable } from "../events/journal.js";
 import { errorText } from "../common/messages.js";
+import { warn } from "../common/warn.js";
+import type { Settings } from "../core/settings.js";
+import { isUnreachable } from "../events/journal.js";
 import { longPoll } from "../events/protocol.js";
 import { type Resume, type ServeCallbacks, ServedAttempt } from "./served-attempt.js";
-import type { Settings } from "../core/settings.js";
 import { untilTerminated } from "./termination.js";
-import { warn } from "../common/warn.js";
 
 const CONCURRENCY = 8;
 const GRACE_MS = 25_000;

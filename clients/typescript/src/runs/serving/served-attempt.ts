@@ -1,13 +1,13 @@
 /** One attempt of a serve loop at one run. */
 
-import { type Pause, RunPaused } from "../guards/guard.js";
 import { errorText } from "../common/messages.js";
-import { type Origin, originOf } from "../events/origin.js";
-import { type Ending, Run } from "../core/run.js";
 import { RunCancelled, RunHandedBack, type RunInfo, RunLost } from "../common/run-info.js";
+import { warn } from "../common/warn.js";
+import { type Ending, Run } from "../core/run.js";
 import { resuming, servedRun } from "../core/scope.js";
 import type { Settings } from "../core/settings.js";
-import { warn } from "../common/warn.js";
+import { type Origin, originOf } from "../events/origin.js";
+import { type Pause, RunPaused } from "../guards/guard.js";
 
 /** The callbacks of `serve`, which may be async. After `prepare`, exactly one of the last three is called. */
 export interface ServeCallbacks<Prepared, Result, Chunk> {

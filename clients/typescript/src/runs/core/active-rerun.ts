@@ -1,0 +1,80 @@
+/** The interface through which a rerun takes over model calls and tool calls. The core knows no implementation of it. */
+
+import { AsyncLocalStorage } from "node:async_hooks";
+import type { Json } from "../../json.js";
+import type { Options } from "../../options.js";
+import type { Bill, ModelReply, ModelRequest, ToolResult } from "../common/messages.js";
+import type { RerunEvents } from "../events/dangling.js";
+import type { Lane } from "../events/events.js";
+import { GuardError, type Pause } from "../guards/guard.js";
+import type { Settings } from "./settings.js";
+
+/** Marks the ids that reruns generate for in-memory threads and sessions. */
+export const RERUN_ID_PREFIX = "statehouse-rerun-";
+
+/** A tool call with masked arguments. */
+export interface PlannedCall {
+  readonly call_id: string;
+  readonly name: string;
+  readonly arguments: Json;
+}
+
+/** The key of a call and its recorded outcome, which is undefined if the tool runs live. */
+export interface RecordedOutcome {
+  readonly key: string;
+  readonly recorded?: { substitute: ToolResult } | { pause: Pause } | Error;
+}
+
+/** Receives the stages of a model call that a live rerun sends to the provider. */
+export interface LiveCall {
+  begin(): undefined;
+  finish(reply: ModelReply): Promise<void>;
+  fail(error: unknown, bill?: Bill): Promise<void>;
+  retry(error: unknown, bill: Bill | undefined, model: string): Promise<void>;
+}
+
+/** A rerun in progress. Steps consult it instead of the cluster. */
+export interface ActiveRerun extends RerunEvents {
+  /** Whether version 0.2 wrote the recording. It has no calls outside the main loop, and no masking inside strings. */
+  readonly isReleasedFormat: boolean;
+  /** The tools that never run. One that was guarded in the recording has side effects, even if it has no guard now. */
+  readonly guarded: ReadonlySet<string>;
+  /** Registers a recorder's mask and guards. */
+  join(settings: Settings): void;
+  /** Throws unless an agent without a recorder may run a tool. */
+  checkUnrecorded(tool: string): void;
+  /** Returns whether a tool may really run. */
+  permitTool(tool: string): boolean;
+  /** Present in a live rerun: starts a call of the real model. `invocation` is given for the outermost agent. */
+  liveCall?(settings: Settings, request: ModelRequest, invocation: object | undefined): LiveCall;
+  /** Returns the native form of the recorded response to a request. */
+  model(lane: Lane, request: { readonly messages: readonly unknown[] }): Json;
+  /**
+   * Returns the native form of the response to a request outside the main loop, or undefined if the call must proceed:
+   * in a turn of version 0.2, or if it `mayHaveRecorder` and a subagent's request is expected here.
+   */
+  aside(lane: Lane, request: { readonly messages: readonly unknown[] }, mayHaveRecorder?: boolean): Json | undefined;
+  /** Decides a tool call. `isCheck` is set if the binding only asks whether the call waits for an approval. */
+  tool(digest: string, call: PlannedCall, isGuarded: boolean, isCheck?: boolean): RecordedOutcome;
+  /** Checks the result of a live tool. */
+  compare(key: string, name: string, content: Json): void;
+  /** Present in a live rerun: notes that a live tool has thrown. */
+  toolFailed?(key: string, name: string): void;
+  /** Returns the number of the timeline that replaces a client's own in the current step. */
+  timeline(options: Options): Promise<number>;
+}
+
+export const currentRerun = new AsyncLocalStorage<ActiveRerun>();
+
+/** For bindings: returns whether the calling code runs against a recording, and so must not touch stored conversations. */
+export function isRerun(): boolean {
+  return currentRerun.getStore() !== undefined;
+}
+
+/** Throws `GuardError` if a rerun's session is used outside it, where it would run for real. */
+export function refuseOutsideRerun(sessionId: string): void {
+  if (!isRerun() && String(sessionId).includes(RERUN_ID_PREFIX)) {
+    const remedy = "call the agent from the rerun's function, not through a server, a worker or a queue";
+    throw new GuardError(`session ${sessionId} belongs to a rerun, but this code runs outside it; ${remedy}`);
+  }
+}
