@@ -23,14 +23,14 @@ import {
 } from "statehouse-client/runs";
 import { messagesOf, outputOf, requestOf } from "./runs/conversion.js";
 import { mark, register, soleRecorder } from "./runs/graphs.js";
-import { stored } from "./saver/in-flight.js";
 import { configurable, currentBranch, followInvocations, inInvocation, resumingWith } from "./runs/invocations.js";
 import { followModels, runMainCall } from "./runs/models.js";
 import { protectTools } from "./runs/nested-tools.js";
-import { Place } from "./saver/places.js";
 import { type Prepared, resumeServed, type ServedGraph } from "./runs/serve.js";
 import { interceptTool, isControlFlow, type ToolOutput } from "./runs/tool-calls.js";
 import { showAsRecorded, throwOrShow } from "./runs/tool-errors.js";
+import { stored } from "./saver/in-flight.js";
+import { Place } from "./saver/places.js";
 
 export type { Prepared, ServedGraph };
 

@@ -25,8 +25,8 @@ import {
   RunScope,
   RunSuperseded,
 } from "statehouse-client/runs";
-import { requestOf } from "./conversion.js";
 import { FENCE, Fence, TAKE_OVER } from "../saver/fence.js";
+import { requestOf } from "./conversion.js";
 import { type Graph, recordersOf } from "./graphs.js";
 import { storedTurn } from "./stored-turn.js";
 import { catchToolErrors } from "./tool-errors.js";

@@ -5,8 +5,8 @@
  * checkpoint and then conflict with its own earlier run.
  */
 
-import type { Place } from "./places.js";
 import { immediately } from "../common/platform.js";
+import type { Place } from "./places.js";
 
 /** Bounds the wait of a read while a busy run keeps writing. */
 const WAIT_MS_MAX = 5000;

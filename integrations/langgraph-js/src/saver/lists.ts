@@ -1,9 +1,9 @@
 /** Splits long lists into content-addressed segments, so that a step stores only the items that it added. */
 
 import { type Codec, type Stored, storedJson } from "../common/codec.js";
+import { digest } from "../common/text.js";
 import { isPlainList } from "./copies.js";
 import { dumpItems, itemsOf, type ListItem, listOf } from "./list-items.js";
-import { digest } from "../common/text.js";
 
 /** Consecutive items of a list. The level counts how often they have been merged. */
 export type Segment = readonly [digest: string, items: number, level: number];

@@ -6,8 +6,8 @@
  */
 
 import { type BatchQuery, type Entry, LimitExceeded, type Statehouse } from "statehouse-client";
-import type { Cached, CheckpointCache } from "./cache.js";
 import type { Codec } from "../common/codec.js";
+import type { Cached, CheckpointCache } from "./cache.js";
 import { type Head, type Reference, segmentReference } from "./heads.js";
 import type { SegmentItems } from "./lists.js";
 import { asOf } from "./paging.js";

@@ -14,9 +14,9 @@ import {
   type SerializerProtocol,
 } from "@langchain/langgraph-checkpoint";
 import type { Erasure, ForgetOptions, ForgetUserOptions, LabelErasure, Statehouse } from "statehouse-client";
-import { CheckpointCache } from "./cache.js";
 import { Codec } from "../common/codec.js";
 import { type ConnectionOptions, connect, runsNamespace } from "../common/connect.js";
+import { CheckpointCache } from "./cache.js";
 import { deleteKeys } from "./deletion.js";
 import { deltaHistory } from "./deltas.js";
 import { Fence, TAKE_OVER } from "./fence.js";

@@ -7,10 +7,10 @@
 
 import { type Operation, put, type Statehouse, versionIs } from "statehouse-client";
 import type { Codec } from "../common/codec.js";
+import { digest, encodePart } from "../common/text.js";
 import { chunks, collect, descending } from "./paging.js";
 import { CHECKPOINTS, HEADS, Place } from "./places.js";
 import type { CheckpointRecord } from "./reader.js";
-import { digest, encodePart } from "../common/text.js";
 
 const AGENT = "%index";
 /** The erasure target for the entries that a thread's commits wrote. */

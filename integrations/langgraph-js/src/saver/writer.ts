@@ -20,8 +20,8 @@ import {
   unchanged,
   versionIs,
 } from "statehouse-client";
-import type { Cached, CheckpointCache } from "./cache.js";
 import { bytesOf, type Codec } from "../common/codec.js";
+import type { Cached, CheckpointCache } from "./cache.js";
 import { type Change, Commits } from "./commits.js";
 import { type Draft, draftOf } from "./draft.js";
 import { ThreadDeleted, ThreadTakenOver } from "./errors.js";
