@@ -18,12 +18,11 @@ import io.statehouse.node.config.NodeArchive;
 import io.statehouse.node.config.NodeConfig;
 import io.statehouse.node.config.NodeLimits;
 import io.statehouse.node.config.NodeOidc;
+import io.statehouse.node.config.NodeReducers;
 import io.statehouse.node.config.NodeSecurity;
 import io.statehouse.node.config.SpanTarget;
-import io.statehouse.node.decision.Decisions;
-import io.statehouse.node.decision.KeyRemovals;
-import io.statehouse.node.error.FaultLog;
 import io.statehouse.node.expiry.IdleExpiry;
+import io.statehouse.node.failure.FaultLog;
 import io.statehouse.node.grpc.GrpcServer;
 import io.statehouse.node.grpc.call.CallDependencies;
 import io.statehouse.node.grpc.endpoint.Services;
@@ -33,6 +32,8 @@ import io.statehouse.node.history.HistoryService;
 import io.statehouse.node.history.ProvenanceService;
 import io.statehouse.node.history.RevertService;
 import io.statehouse.node.history.VersionService;
+import io.statehouse.node.host.AgentHost;
+import io.statehouse.node.host.KeyRemovals;
 import io.statehouse.node.http.HttpServer;
 import io.statehouse.node.limit.DiskGauge;
 import io.statehouse.node.limit.LimitGuard;
@@ -155,14 +156,16 @@ public final class StatehouseNode implements AutoCloseable {
                 metrics,
                 new TransactionService.Home(
                         config.self().id(), Clock.systemUTC(), System::nanoTime, new SecureRandom()));
-        reducers = Reducers.load(config.agents().reducers());
+        NodeReducers plugins = config.agents().reducers();
+        reducers = Reducers.load(plugins.jars(), new Reducers.Config(plugins.timeMax(), plugins.snapshotEvents()));
         AgentEngine engine = new AgentEngine(
-                new Decisions(
+                new AgentHost(
                         state,
+                        guard,
                         new KeyRemovals(log, threads.feeds()::of),
                         new ValueStarts(log).acrossParts(),
                         isClosed::get),
-                new AgentEngine.Dependencies(policy, guard, log.logTime().withZone(ZoneOffset.UTC), new SecureRandom()),
+                new AgentEngine.Dependencies(log.logTime().withZone(ZoneOffset.UTC), new SecureRandom()),
                 reducers,
                 config.agents().isStrict());
         expiry = new IdleExpiry(log, engine::newTxnId, metrics::conversationsExpired);

@@ -51,10 +51,13 @@ final class Laws {
             "timeline",
             "admin",
             "staging",
-            "decision",
+            "host",
             "service",
-            "reserved",
             "limit",
+            "failure",
+            "decision",
+            "reserved",
+            "json",
             "caller",
             "error");
 

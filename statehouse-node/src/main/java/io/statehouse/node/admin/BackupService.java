@@ -2,9 +2,9 @@ package io.statehouse.node.admin;
 
 import io.statehouse.node.caller.AccessPolicy;
 import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.decision.ReadPoint;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.limit.LimitLog;
-import io.statehouse.node.service.ReadPoint;
 import io.statehouse.node.service.StateService;
 import io.statehouse.raft.ClusterView;
 import io.statehouse.raft.ReplicatedLog;

@@ -133,8 +133,18 @@ public final class ClusterService {
 
     public CompletableFuture<Void> change(CallContext caller, MembershipChange change) {
         policy.require(caller, Role.ADMIN, Grant.EVERYWHERE);
-        return policy.administered(caller, null, Subject.of(change))
+        return policy.administered(caller, null, subject(change))
                 .thenComposeAsync(written -> log.change(change), caller.threads());
+    }
+
+    static Subject subject(MembershipChange change) {
+        return switch (change) {
+            case MembershipChange.Replace replace ->
+                Subject.of("replaced", replace.memberId())
+                        .and("by", replace.successor().id());
+            case MembershipChange.Add add -> Subject.of("added", add.newcomer().id());
+            case MembershipChange.Remove remove -> Subject.of("removed", remove.memberId());
+        };
     }
 
     /** Waits for a change until the caller's deadline. On timeout the call fails, but the change continues. */

@@ -40,7 +40,6 @@ import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.decision.Decisions;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
-import io.statehouse.node.limit.LimitGuard;
 import io.statehouse.proto.agent.AgentMethod;
 import io.statehouse.proto.text.Spelling;
 import io.statehouse.statemachine.Role;
@@ -135,8 +134,8 @@ public final class AgentEngine {
         return roles;
     }
 
-    /** Dependencies of the agent layer. */
-    public record Dependencies(AccessPolicy policy, LimitGuard guard, Clock clock, RandomGenerator random) {}
+    /** The sources of time and randomness of the agent layer. */
+    public record Dependencies(Clock clock, RandomGenerator random) {}
 
     /** Returns a transaction id for a caller that gave none. */
     public TxnId newTxnId() {
@@ -158,7 +157,7 @@ public final class AgentEngine {
 
     /** Throws if the namespace does not have the timeline, which must not be main. Blocks. */
     public void requireTimeline(CallContext caller, String namespace, TimelineId timeline) {
-        var unused = Decisions.await(caller, decisions.timeline(caller, namespace, timeline), false);
+        var unused = decisions.await(caller, decisions.timeline(caller, namespace, timeline), false);
     }
 
     /** Returns the error message for an unknown method name. */
@@ -195,11 +194,11 @@ public final class AgentEngine {
     public JsonNode run(CallContext caller, Call call, boolean mayWrite) {
         Method method = authorize(caller, call, mayWrite);
         if (isAudited(caller, call, method)) {
-            var unusedLine = Decisions.await(caller, audit(caller, call, method), false);
+            var unusedLine = decisions.await(caller, audit(caller, call, method), false);
         }
         Admitted admitted = admit(caller, call, method);
         if (!call.timeline().equals(TimelineId.MAIN)) {
-            var unusedTimeline = Decisions.await(caller, admitted.context().timelineFound(), false);
+            var unusedTimeline = decisions.await(caller, admitted.context().timelineFound(), false);
         }
         try {
             return admitted.method().body().run(admitted.context(), admitted.params());
@@ -210,7 +209,7 @@ public final class AgentEngine {
     }
 
     /**
-     * Like {@link #run}, without blocking. The future fails with an exception that {@link Refusals} can translate.
+     * Like {@link #run}, without blocking. The future fails with an exception that {@link Decisions#refusal} can translate.
      *
      * @param waiters runs the methods that block
      */
@@ -247,8 +246,8 @@ public final class AgentEngine {
     private record Admitted(Method method, MethodCall context, Params params) {}
 
     private Method authorize(CallContext caller, Call call, boolean mayWrite) {
-        AccessPolicy policy = dependencies.policy();
-        dependencies.guard().checkNamespace(call.namespace());
+        AccessPolicy policy = decisions.policy();
+        decisions.requireId("namespace", call.namespace());
         boolean isApprover =
                 AgentMethod.isOpenToApprovers(call.method()) && policy.permits(caller, Role.APPROVER, call.namespace());
         Method method = methods.get(call.method());
@@ -261,7 +260,7 @@ public final class AgentEngine {
             }
             policy.require(caller, Method.roleOf(mayWrite), call.namespace());
         }
-        dependencies.guard().check(call.txnId());
+        decisions.requireId("txn_id", call.txnId().value());
         if (method == null) {
             throw Refusals.invalid("method", whyUnknown(call.method()));
         }
@@ -276,7 +275,7 @@ public final class AgentEngine {
 
     /** The transports audit by RPC, and the RPCs that carry these calls are open to writers. */
     private boolean isAudited(CallContext caller, Call call, Method method) {
-        AccessPolicy policy = dependencies.policy();
+        AccessPolicy policy = decisions.policy();
         // Agents settle and score too, at rates that would displace the lines about people.
         boolean isReview = AgentMethod.isOpenToApprovers(call.method())
                 && (caller.authority().person() != null || !policy.permits(caller, Role.WRITER, call.namespace()));
@@ -284,7 +283,7 @@ public final class AgentEngine {
     }
 
     private CompletableFuture<Void> audit(CallContext caller, Call call, Method method) {
-        return dependencies.policy().administered(caller, call.txnId(), MethodSubject.of(call, method));
+        return decisions.policy().administered(caller, call.txnId(), MethodSubject.of(call, method));
     }
 
     private Admitted admit(CallContext caller, Call call, Method method) {

@@ -1,7 +1,6 @@
 package io.statehouse.node.caller;
 
 import io.statehouse.proto.text.GrantText;
-import io.statehouse.raft.MembershipChange;
 import io.statehouse.statemachine.AccessToken;
 import io.statehouse.statemachine.Grant;
 import io.statehouse.statemachine.Key;
@@ -69,18 +68,6 @@ public record Subject(String text) {
     /** An expired token that is deleted to make room for another. */
     public static Subject expired(AccessToken token) {
         return new Subject("expired_token=" + word(token.name()) + " grants=" + grants(token.grants()));
-    }
-
-    public static Subject of(MembershipChange change) {
-        return new Subject(
-                switch (change) {
-                    case MembershipChange.Replace replace ->
-                        "replaced=" + word(replace.memberId()) + " by="
-                                + word(replace.successor().id());
-                    case MembershipChange.Add add ->
-                        "added=" + word(add.newcomer().id());
-                    case MembershipChange.Remove remove -> "removed=" + word(remove.memberId());
-                });
     }
 
     /** Describes a leadership transfer; an empty id means any other member. */

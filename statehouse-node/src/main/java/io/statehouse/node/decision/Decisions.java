@@ -6,10 +6,6 @@ import io.statehouse.node.caller.CommitSource;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.reserved.SharedAgents;
-import io.statehouse.node.service.PastViews;
-import io.statehouse.node.service.ReadPoint;
-import io.statehouse.node.service.StateService;
-import io.statehouse.node.service.ValueStarts;
 import io.statehouse.proto.agent.RunContract;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
@@ -22,9 +18,6 @@ import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.CommitOrigin;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.command.RecordedRead;
-import io.statehouse.statemachine.event.KeyEvent;
-import io.statehouse.statemachine.journal.JournalPage;
-import io.statehouse.statemachine.journal.JournalQuery;
 import io.statehouse.statemachine.state.LiveTimeline;
 import io.statehouse.statemachine.view.StateView;
 import java.time.Duration;
@@ -32,38 +25,75 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reads and conditional commits through which the layers above the core use the state.
+ * The interface through which the agent layer reaches its node: access checks, limits, reads and conditional commits.
  *
- * <p>These calls block and run on virtual threads.
+ * <p>A method that reads or commits and returns no future blocks, and runs on a virtual thread.
  */
-public final class Decisions {
-    static final String PARAMS_LABEL = "statehouse.params";
+public interface Decisions {
+    /** The label under which a commit records the hash of its request's parameters. */
+    String PARAMS_LABEL = "statehouse.params";
 
-    private static final int CHANGES_COMMITS_MAX = 2_000;
-    private static final long CHANGES_BYTES_MAX = 16L << 20;
+    /** Returns whether this node has begun to stop, and waits for its calls to end. */
+    boolean isStopping();
 
-    private final StateService state;
-    private final CommitLoop loop;
-    private final KeyRemovals removals;
-    private final ValueStarts starts;
-    private final BooleanSupplier isStopping;
+    /** Returns the policy that authorizes and audits calls. */
+    AccessPolicy policy();
 
-    public Decisions(StateService state, KeyRemovals removals, ValueStarts starts, BooleanSupplier isStopping) {
-        this.state = state;
-        this.loop = new CommitLoop(state);
-        this.removals = removals;
-        this.starts = starts;
-        this.isStopping = isStopping;
-    }
+    /** Throws unless the value of a request field is a valid name or id within this node's limits. */
+    void requireId(String field, String id);
+
+    /** Returns the feature level that all members support. */
+    int featureLevel();
+
+    /** Returns whether a transaction would be within this node's limits. */
+    boolean fits(List<KeyOperation> operations, int conditions);
+
+    /** Looks up a timeline other than main by id. Fails if the namespace does not have it. */
+    CompletableFuture<LiveTimeline> timeline(CallContext caller, String namespace, TimelineId timeline);
+
+    /** Looks up a timeline other than main by name. */
+    TimelineId timeline(CallContext caller, String namespace, String name);
+
+    /** Starts a query at the read point without blocking. */
+    <T> CompletableFuture<T> begin(Request request, ReadPoint point, Function<StateView, T> question);
+
+    /**
+     * Queries an agent's current state, unless the agent is unchanged since the known result.
+     *
+     * @param since the commit of the known result, or null if there is none
+     */
+    <T> CompletableFuture<ConditionalRead<T>> readIfChanged(
+            Request request, Agent agent, @Nullable CommitTs since, Function<StateView, T> question);
+
+    /** Returns the agent's keys that this node has written, deleted or expired after a commit; empty if it cannot list them all. */
+    Optional<List<Key>> changedKeys(Request request, Agent agent, CommitTs since);
+
+    /** Returns the first bytes of a value's JSON text. */
+    byte[] start(Key key, JsonBytes value, int bytesMax);
+
+    /** Waits until the key has no value on this node, or until the timeout. The caller must then read again. */
+    void awaitRemoval(Request request, Key key, Duration most);
+
+    /** Decides and commits, retrying on conflict. All failures are thrown as {@link ServiceException}. */
+    <T> T commit(Request request, Decision<T> decision);
+
+    /**
+     * Commits without reading first, for changes that depend only on their conditions. A retry is recognized by its id
+     * and contents, so both must be identical.
+     */
+    CompletableFuture<Done> beginBlind(
+            Request request, List<KeyOperation> operations, List<CommitCondition> conditions);
+
+    /** Waits for the future until the caller's deadline. All failures are thrown as {@link ServiceException}. */
+    <T> T await(CallContext caller, CompletableFuture<T> future, boolean mayBeApplied);
+
+    /** Translates the failure of a future that this interface returned into an error for the caller. */
+    ServiceException refusal(Throwable failure);
 
     /**
      * The request that a decision serves.
@@ -102,7 +132,7 @@ public final class Decisions {
         }
 
         /** Returns the labels of the call's commits, by which a retry is recognized. */
-        List<CommitOrigin.Label> labels() {
+        public List<CommitOrigin.Label> labels() {
             List<CommitOrigin.Label> labels = new ArrayList<>(List.of(
                     new CommitOrigin.Label(CommitSource.METHOD_LABEL, contents.method()),
                     new CommitOrigin.Label(PARAMS_LABEL, contents.params())));
@@ -170,7 +200,7 @@ public final class Decisions {
         @Override
         public @Nullable JsonBytes value() {
             if (erased != null) {
-                throw Refusals.of(erased);
+                throw Refusals.compacted(erased);
             }
             return value;
         }
@@ -184,50 +214,6 @@ public final class Decisions {
     public record Decision<T>(
             Function<StateView, Step<T>> decide, Function<Done, T> answer, BiFunction<Done, StateView, T> repeated) {}
 
-    /** Returns whether this node has begun to stop, and waits for its calls to end. */
-    public boolean isStopping() {
-        return isStopping.getAsBoolean();
-    }
-
-    public AccessPolicy policy() {
-        return state.policy();
-    }
-
-    /** Returns the feature level that all members support. */
-    public int featureLevel() {
-        return state.featureLevel();
-    }
-
-    /** Returns whether a transaction would be within this node's limits. */
-    public boolean fits(List<KeyOperation> operations, int conditions) {
-        return state.fits(operations, conditions);
-    }
-
-    /** Looks up a timeline other than main by id. Fails if the namespace does not have it. */
-    public CompletableFuture<LiveTimeline> timeline(CallContext caller, String namespace, TimelineId timeline) {
-        return state.queryHistory(
-                caller, namespace, ReadPoint.ANY, past -> past.machine().timeline(timeline, namespace));
-    }
-
-    /** Looks up a timeline other than main by name. */
-    public TimelineId timeline(CallContext caller, String namespace, String name) {
-        LiveTimeline found = await(
-                caller,
-                state.queryHistory(caller, namespace, ReadPoint.NOW, past -> past.requireTimeline(namespace, name)),
-                false);
-        return found.timeline();
-    }
-
-    /** Runs a query at the read point and waits for the result. */
-    public <T> T read(Request request, ReadPoint point, Function<StateView, T> question) {
-        return await(request.caller(), begin(request, point, question), false);
-    }
-
-    /** Starts a query at the read point without blocking. */
-    public <T> CompletableFuture<T> begin(Request request, ReadPoint point, Function<StateView, T> question) {
-        return state.readAtOnce(request.caller(), request.namespace(), point, question);
-    }
-
     /**
      * The result of a conditional read.
      *
@@ -235,93 +221,4 @@ public final class Decisions {
      * @param at the commit at which the result is valid
      */
     public record ConditionalRead<T>(@Nullable T answer, CommitTs at) {}
-
-    /**
-     * Queries an agent's current state, unless the agent is unchanged since the known result.
-     *
-     * @param since the commit of the known result, or null if there is none
-     */
-    public <T> CompletableFuture<ConditionalRead<T>> readIfChanged(
-            Request request, Agent agent, @Nullable CommitTs since, Function<StateView, T> question) {
-        return state.queryNow(request.caller(), request.namespace(), ReadPoint.NOW, past -> {
-            StateView present = past.present();
-            boolean isKnown = since != null && past.isUnchanged(agent, since);
-            return new ConditionalRead<>(isKnown ? null : question.apply(present), present.at());
-        });
-    }
-
-    /** Returns the agent's keys that this node has written, deleted or expired after a commit; empty if it cannot list them all. */
-    public Optional<List<Key>> changedKeys(Request request, Agent agent, CommitTs since) {
-        return await(
-                request.caller(),
-                state.queryHistory(
-                        request.caller(), request.namespace(), ReadPoint.HERE, past -> changedKeys(past, agent, since)),
-                false);
-    }
-
-    private static Optional<List<Key>> changedKeys(PastViews past, Agent agent, CommitTs since) {
-        if (past.present().lastErasure().isAfter(since)) {
-            return Optional.empty();
-        }
-        var later = new JournalQuery(
-                new JournalQuery.Scope.OfAgent(agent),
-                since.next(),
-                past.present().at(),
-                false);
-        try {
-            JournalPage page = past.read(later, CHANGES_COMMITS_MAX, CHANGES_BYTES_MAX);
-            return page.next() != null
-                    ? Optional.empty()
-                    : Optional.of(page.events().stream()
-                            .flatMap(commit -> commit.events().stream())
-                            .map(KeyEvent::key)
-                            .filter(key -> key.agent().equals(agent))
-                            .toList());
-        } catch (CompactedException e) {
-            return Optional.empty();
-        }
-    }
-
-    /** Returns the first bytes of a value's JSON text. */
-    public byte[] start(Key key, JsonBytes value, int bytesMax) {
-        return starts.of(key.agent().namespace(), value, bytesMax);
-    }
-
-    /** Waits until the key has no value on this node, or until the timeout. The caller must then read again. */
-    public void awaitRemoval(Request request, Key key, Duration most) {
-        removals.await(request.caller(), key, most);
-    }
-
-    /** Decides and commits, retrying on conflict. All failures are thrown as {@link ServiceException}. */
-    public <T> T commit(Request request, Decision<T> decision) {
-        return loop.commit(request, decision);
-    }
-
-    /**
-     * Commits without reading first, for changes that depend only on their conditions. A retry is recognized by its id
-     * and contents, so both must be identical.
-     */
-    public CompletableFuture<Done> beginBlind(
-            Request request, List<KeyOperation> operations, List<CommitCondition> conditions) {
-        return loop.begin(request, request.txnId(), new Step.Proposed<Void>(operations, conditions));
-    }
-
-    /** Waits for the future until the caller's deadline. All failures are thrown as {@link ServiceException}. */
-    @SuppressWarnings("try") // the resource is only closed
-    public static <T> T await(CallContext caller, CompletableFuture<T> future, boolean mayBeApplied) {
-        try (var idle = WaiterThreads.idle()) {
-            return future.get(caller.timeLeft().toNanos(), TimeUnit.NANOSECONDS);
-        } catch (ExecutionException e) {
-            throw Refusals.of(e.getCause() == null ? e : e.getCause());
-        } catch (TimeoutException e) {
-            throw mayBeApplied
-                    ? Refusals.outcomeUnknown("timed out waiting for a response")
-                    : Refusals.notReady("timed out waiting for a response");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw mayBeApplied
-                    ? Refusals.outcomeUnknown("this node is stopping")
-                    : Refusals.notReady("this node is stopping");
-        }
-    }
 }

@@ -1,7 +1,8 @@
-package io.statehouse.node.service;
+package io.statehouse.node.decision;
 
-import io.statehouse.raft.LeaderTerm;
 import io.statehouse.statemachine.CommitTs;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** The consistency of a read and the point in time that it reads. */
 public record ReadPoint(Freshness freshness, Moment moment) {
@@ -26,8 +27,12 @@ public record ReadPoint(Freshness freshness, Moment moment) {
 
         record AtLeast(CommitTs commitTs) implements Freshness {}
 
-        /** Every commit that the leader of a term knows. The reader must confirm the term before it reveals the result. */
-        record Unconfirmed(LeaderTerm term) implements Freshness {}
+        /**
+         * Every commit that the leader of a term knows. The reader must confirm the term before it reveals the result.
+         *
+         * @param applied returns a future that completes when this node has applied those commits
+         */
+        record Unconfirmed(Supplier<CompletableFuture<Void>> applied) implements Freshness {}
 
         /** No requirement; the read may be stale. */
         record Local() implements Freshness {}

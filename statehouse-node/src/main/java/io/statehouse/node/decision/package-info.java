@@ -1,4 +1,4 @@
-/** Read-decide-commit loops that retry on conflict, for the agent layer. */
+/** The interface through which the agent layer reaches the node, and the threads on which its calls wait. */
 @NullMarked
 package io.statehouse.node.decision;
 

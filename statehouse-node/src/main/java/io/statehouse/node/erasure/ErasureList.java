@@ -1,7 +1,7 @@
 package io.statehouse.node.erasure;
 
 import io.statehouse.node.error.ServiceException;
-import io.statehouse.node.limit.JsonGuard;
+import io.statehouse.node.json.JsonGuard;
 import io.statehouse.statemachine.StoreFailedException;
 import io.statehouse.statemachine.codec.ErasureCodec;
 import io.statehouse.statemachine.json.JsonNode.JsonObject;

@@ -4,12 +4,13 @@ import io.statehouse.node.caller.AccessPolicy;
 import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.caller.CommitSource;
 import io.statehouse.node.caller.Subject;
+import io.statehouse.node.decision.ReadPoint;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.failure.Failures;
 import io.statehouse.node.limit.LimitGuard;
 import io.statehouse.node.service.PastViews;
-import io.statehouse.node.service.ReadPoint;
 import io.statehouse.node.service.StateService;
 import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.statemachine.Agent;
@@ -114,7 +115,7 @@ public final class ErasureService {
             done = done.thenComposeAsync(
                     before -> state.commitHere(caller, blanking, CommitSource.CLIENT)
                             .<Void>handle((committed, failure) -> {
-                                if (failure != null && Refusals.of(failure).kind() != ErrorKind.CONFLICT) {
+                                if (failure != null && Failures.of(failure).kind() != ErrorKind.CONFLICT) {
                                     throw new CompletionException(Refusals.unwrap(failure));
                                 }
                                 return null;

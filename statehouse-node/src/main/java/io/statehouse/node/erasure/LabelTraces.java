@@ -3,7 +3,7 @@ package io.statehouse.node.erasure;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.totals.ReviewKeys;
 import io.statehouse.node.reserved.LayerKeys;
-import io.statehouse.node.timeline.SessionIndexKeys;
+import io.statehouse.node.reserved.SessionIndexKeys;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.event.KeyEvent;

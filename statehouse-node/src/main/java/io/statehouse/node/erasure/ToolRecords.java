@@ -1,7 +1,7 @@
 package io.statehouse.node.erasure;
 
 import io.statehouse.node.agent.method.ToolCallKey;
-import io.statehouse.node.limit.JsonGuard;
+import io.statehouse.node.json.JsonGuard;
 import io.statehouse.node.reserved.LayerKeys;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.JsonBytes;

@@ -1,6 +1,5 @@
 package io.statehouse.node.error;
 
-import io.statehouse.raft.LogException;
 import io.statehouse.statemachine.Limits;
 import java.time.Duration;
 import java.util.Map;
@@ -17,15 +16,16 @@ public final class CallerRefusals {
                 Refusals.with(Refusals.reached(limit, max, holds), "caller", caller));
     }
 
-    static ServiceException queueShareExceeded(String limit, LogException.QueueFull full) {
-        String caller = full.caller().isEmpty() ? "the caller" : full.caller();
+    /** Returns the error for a caller whose commits fill its share of the leader's queue. The account may be empty. */
+    public static ServiceException queueShareExceeded(String limit, long max, String account, long bytes) {
+        String caller = account.isEmpty() ? "the caller" : account;
         return new ServiceException(
                 ErrorKind.OVERLOADED,
-                "the queued commits of " + caller + " would take " + full.callerBytes() + " of the " + full.bytesMax()
+                "the queued commits of " + caller + " would take " + bytes + " of the " + max
                         + " bytes of the leader's queue (" + limit
                         + "), which exceeds the fair share of one caller; nothing was applied, wait for earlier"
                         + " commits to finish before sending more",
-                Refusals.with(Refusals.reached(limit, full.bytesMax(), full.callerBytes()), "caller", caller));
+                Refusals.with(Refusals.reached(limit, max, bytes), "caller", caller));
     }
 
     public static ServiceException tokens(long own, long all, long max) {

@@ -1,33 +1,28 @@
 package io.statehouse.node.error;
 
-import io.statehouse.raft.LogException;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.CompactedException;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Limits;
-import io.statehouse.statemachine.NoTimelineException;
 import io.statehouse.statemachine.Role;
-import io.statehouse.statemachine.StoreFailedException;
 import io.statehouse.statemachine.TxnId;
-import io.statehouse.statemachine.ValueInPartsException;
 import io.statehouse.statemachine.command.Reply;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the {@link ServiceException} for a rejected request, and translates internal failures into one. */
+/** Creates the {@link ServiceException} for a rejected request. */
 public final class Refusals {
     public static final String NAMESPACE = "namespace";
 
     /** Longer exception messages are truncated. */
     private static final int CAUSE_CHARS_MAX = 240;
 
-    static final String RETRY_AFTER_MILLIS = "200";
+    public static final String RETRY_AFTER_MILLIS = "200";
 
     /** Longer than the default, because freeing disk space takes time. */
     private static final String STORAGE_RETRY_AFTER_MILLIS = "5000";
@@ -176,7 +171,7 @@ public final class Refusals {
                 Map.of("latest_commit_ts", latest.toString()));
     }
 
-    private static ServiceException of(CompactedException failure) {
+    public static ServiceException compacted(CompactedException failure) {
         return new ServiceException(
                 ErrorKind.COMPACTED,
                 "namespace " + failure.namespace() + " retains history since commit_ts " + failure.oldest()
@@ -328,23 +323,6 @@ public final class Refusals {
                 "condition " + conflict.condition() + " on key "
                         + conflict.key().name() + " does not hold; its current version is " + conflict.currentVersion(),
                 details);
-    }
-
-    /** Translates any failure of a future into an error for the caller. */
-    public static ServiceException of(Throwable failure) {
-        return switch (unwrap(failure)) {
-            case ServiceException service -> service;
-            case LogException log -> LogRefusals.of(log);
-            case CompactedException compacted -> of(compacted);
-            case ValueInPartsException large -> inParts(large.bytes());
-            case NoTimelineException gone -> invalid("timeline", String.valueOf(gone.getMessage()));
-            case StoreFailedException failed ->
-                new ServiceException(ErrorKind.STORAGE_ERROR, "storage failed on this node", Map.of(), failed);
-            case CancellationException cancelled -> notReady("the call was cancelled while it waited");
-            case Throwable other ->
-                new ServiceException(
-                        ErrorKind.INTERNAL_ERROR, "internal error on this node: " + line(other), Map.of(), other);
-        };
     }
 
     /** Returns a one-line summary of the innermost cause that has a message. */

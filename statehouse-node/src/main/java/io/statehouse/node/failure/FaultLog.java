@@ -1,4 +1,4 @@
-package io.statehouse.node.error;
+package io.statehouse.node.failure;
 
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;

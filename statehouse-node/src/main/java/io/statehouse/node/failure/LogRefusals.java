@@ -1,5 +1,9 @@
-package io.statehouse.node.error;
+package io.statehouse.node.failure;
 
+import io.statehouse.node.error.CallerRefusals;
+import io.statehouse.node.error.ErrorKind;
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.error.ServiceException;
 import io.statehouse.raft.LogException;
 import io.statehouse.raft.Member;
 import java.util.Map;
@@ -15,7 +19,8 @@ public final class LogRefusals {
             case LogException.NotLeader notLeader -> notLeader(notLeader);
             case LogException.QueueFull full ->
                 full.isShareOfCaller()
-                        ? CallerRefusals.queueShareExceeded(QUEUE_LIMIT, full)
+                        ? CallerRefusals.queueShareExceeded(
+                                QUEUE_LIMIT, full.bytesMax(), full.caller(), full.callerBytes())
                         : Refusals.overloaded(QUEUE_LIMIT, full.bytesMax(), full.bytes());
             case LogException.Unavailable unavailable -> Refusals.notReady(String.valueOf(unavailable.getMessage()));
             case LogException.ChangeRefused refused ->

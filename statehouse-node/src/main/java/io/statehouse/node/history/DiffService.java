@@ -2,12 +2,12 @@ package io.statehouse.node.history;
 
 import io.statehouse.node.caller.AccessPolicy;
 import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.decision.ReadPoint;
 import io.statehouse.node.error.Refusals;
-import io.statehouse.node.limit.JsonGuard;
+import io.statehouse.node.json.JsonGuard;
 import io.statehouse.node.limit.LimitGuard;
 import io.statehouse.node.service.EntryPairs;
 import io.statehouse.node.service.PastViews;
-import io.statehouse.node.service.ReadPoint;
 import io.statehouse.node.service.StateService;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;

@@ -1,6 +1,6 @@
 package io.statehouse.node.history;
 
-import io.statehouse.node.service.ReadPoint;
+import io.statehouse.node.decision.ReadPoint;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.journal.JournalQuery;
 

@@ -2,8 +2,8 @@ package io.statehouse.node.history;
 
 import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.caller.EventAccess;
+import io.statehouse.node.decision.ReadPoint;
 import io.statehouse.node.limit.LimitGuard;
-import io.statehouse.node.service.ReadPoint;
 import io.statehouse.node.service.StateService;
 import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.statemachine.CommitTs;

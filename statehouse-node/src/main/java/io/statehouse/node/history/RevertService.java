@@ -2,13 +2,14 @@ package io.statehouse.node.history;
 
 import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.caller.CommitSource;
+import io.statehouse.node.decision.ReadPoint;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.failure.Failures;
 import io.statehouse.node.limit.LimitGuard;
 import io.statehouse.node.service.EntryPairs;
 import io.statehouse.node.service.PastViews;
-import io.statehouse.node.service.ReadPoint;
 import io.statehouse.node.service.StateService;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
@@ -125,7 +126,7 @@ public final class RevertService {
         CompletableFuture<Void> place = mayBeLarge() ? state.leading() : CompletableFuture.completedFuture(null);
         return place.thenCompose(leading -> readAndBegin(caller, request)
                         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                                state.redact(caller, request.txnId(), Refusals.of(failure)))))
+                                state.redact(caller, request.txnId(), Failures.of(failure)))))
                 .thenCompose(begun -> switch (begun) {
                     case Known known -> CompletableFuture.completedFuture(known.reverted());
                     case Compared compared -> commit(caller, request, compared);
@@ -325,7 +326,7 @@ public final class RevertService {
 
     /** Recovers the result if an earlier attempt with this id committed during the comparison. */
     private CompletableFuture<Reverted> settle(CallContext caller, Request request, Throwable failure) {
-        if (Refusals.of(failure).kind() != ErrorKind.TXN_ID_REUSED) {
+        if (Failures.of(failure).kind() != ErrorKind.TXN_ID_REUSED) {
             return CompletableFuture.failedFuture(failure);
         }
         return readAndBegin(caller, request)

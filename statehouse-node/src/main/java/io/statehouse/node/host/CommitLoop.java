@@ -1,15 +1,16 @@
-package io.statehouse.node.decision;
+package io.statehouse.node.host;
 
+import io.statehouse.node.decision.Decisions;
 import io.statehouse.node.decision.Decisions.Decision;
 import io.statehouse.node.decision.Decisions.Done;
 import io.statehouse.node.decision.Decisions.Request;
 import io.statehouse.node.decision.Decisions.Step;
+import io.statehouse.node.decision.ReadPoint;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.error.TransactionRefusals;
 import io.statehouse.node.service.PastViews;
-import io.statehouse.node.service.ReadPoint;
 import io.statehouse.node.service.StateService;
 import io.statehouse.proto.agent.BudgetContract;
 import io.statehouse.proto.agent.GuardContract;
@@ -71,7 +72,7 @@ final class CommitLoop {
             CommitTransaction transaction = transaction(request, request.txnId(), proposed);
             done = done(
                     proposed,
-                    Decisions.await(
+                    Deadlines.await(
                             request.caller(),
                             state.commitInTerm(request.caller(), transaction, request.source(), term),
                             true));
@@ -89,7 +90,7 @@ final class CommitLoop {
     /** Decides without a read barrier. Returns null for a response or a refusal, which no commit would confirm. */
     private <T> Step.@Nullable Proposed<T> unconfirmedProposal(Request request, Decision<T> decision, LeaderTerm term) {
         try {
-            return find(request, ReadPoint.present(new ReadPoint.Freshness.Unconfirmed(term)), decision)
+            return find(request, ReadPoint.present(new ReadPoint.Freshness.Unconfirmed(term::awaitApplied)), decision)
                             instanceof Found.Decided<T>(Step.Proposed<T> proposed)
                     ? proposed
                     : null;
@@ -132,7 +133,7 @@ final class CommitLoop {
                     Step.Proposed<T> proposed = (Step.Proposed<T>) decided.step();
                     try {
                         return decision.answer()
-                                .apply(Decisions.await(request.caller(), begin(request, id, proposed), true));
+                                .apply(Deadlines.await(request.caller(), begin(request, id, proposed), true));
                     } catch (ServiceException e) {
                         last = requireConflict(Refusals.withTransactionId(id, e));
                         // If the id is already in use, look it up again: an earlier attempt has completed meanwhile.
@@ -154,7 +155,7 @@ final class CommitLoop {
     }
 
     private <T> Found<T> find(Request request, ReadPoint point, Decision<T> decision) {
-        return Decisions.await(
+        return Deadlines.await(
                 request.caller(),
                 state.queryHistory(request.caller(), request.namespace(), point, past -> find(past, request, decision)),
                 false);

@@ -1,7 +1,9 @@
-package io.statehouse.node.decision;
+package io.statehouse.node.host;
 
 import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.decision.WaiterThreads;
 import io.statehouse.node.error.Refusals;
+import io.statehouse.node.failure.Failures;
 import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.Key;
@@ -69,7 +71,7 @@ public final class KeyRemovals {
         } catch (CancellationException e) {
             throw Refusals.notReady("the caller cancelled the call");
         } catch (ExecutionException e) {
-            throw Refusals.of(e.getCause() == null ? e : e.getCause());
+            throw Failures.of(e.getCause() == null ? e : e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw Refusals.notReady("this node is stopping");

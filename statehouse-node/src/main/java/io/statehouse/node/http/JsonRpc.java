@@ -4,9 +4,10 @@ import io.statehouse.node.agent.AgentEngine;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.error.ErrorKind;
-import io.statehouse.node.error.FaultLog;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.failure.Failures;
+import io.statehouse.node.failure.FaultLog;
 import io.statehouse.proto.text.TextInput;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.json.JsonNode;
@@ -122,7 +123,7 @@ record JsonRpc(AgentEngine engine, Place place, int depthMax) {
             return respond(id).with("result", result).toNode();
         } catch (RuntimeException | Error e) {
             // Also catch Errors, such as one that a reducer throws, or the caller would never get a response.
-            return error(id, Refusals.of(e));
+            return error(id, Failures.of(e));
         }
     }
 

@@ -6,9 +6,9 @@ import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.caller.Trace;
 import io.statehouse.node.config.NodeLimits;
 import io.statehouse.node.connect.ConnectCalls;
-import io.statehouse.node.error.FaultLog;
-import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.failure.Failures;
+import io.statehouse.node.failure.FaultLog;
 import io.statehouse.node.grpc.call.CallDependencies;
 import io.statehouse.node.grpc.endpoint.Services;
 import io.statehouse.node.limit.NodeLimiters;
@@ -95,7 +95,7 @@ record RpcPage(Services.AgentLayer agents, CallDependencies node, NodeLimits lim
             }
         } catch (ServiceException | LogException e) {
             // Tokens are stored in the state, which is not open while the node starts.
-            refuse(response, callback, Refusals.of(e));
+            refuse(response, callback, Failures.of(e));
         } catch (SocketTimeoutException e) {
             refuseUnread(response, callback, HttpStatus.REQUEST_TIMEOUT_408, e.getMessage() + "\n");
         } catch (IOException e) {

@@ -1,4 +1,4 @@
-package io.statehouse.node.limit;
+package io.statehouse.node.json;
 
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;

@@ -3,6 +3,7 @@ package io.statehouse.node.limit;
 import io.statehouse.node.config.NodeLimits;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.json.JsonGuard;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.JsonBytes;
@@ -207,7 +208,7 @@ public final class LimitGuard {
         atMost("originBytesMax", limits.originBytesMax(), Sizes.of(origin));
     }
 
-    private void requireId(String field, String id) {
+    public void requireId(String field, String id) {
         requireText(field, id);
         atMost("idBytesMax", limits.idBytesMax(), Sizes.of(id));
     }

@@ -2,11 +2,11 @@ package io.statehouse.node.mcp;
 
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.caller.CallContext;
-import io.statehouse.node.decision.Decisions;
+import io.statehouse.node.decision.ReadPoint;
 import io.statehouse.node.error.Refusals;
+import io.statehouse.node.host.Deadlines;
 import io.statehouse.node.reserved.SharedAgents;
 import io.statehouse.node.service.OwnAgents;
-import io.statehouse.node.service.ReadPoint;
 import io.statehouse.node.service.StateService;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.JsonBytes;
@@ -140,6 +140,6 @@ final class AgentResources {
 
     private <T> T read(McpServer.RequestContext context, Function<StateView, T> question) {
         CallContext caller = context.caller();
-        return Decisions.await(caller, state.read(caller, context.namespace(), ReadPoint.NOW, question), false);
+        return Deadlines.await(caller, state.read(caller, context.namespace(), ReadPoint.NOW, question), false);
     }
 }

@@ -4,9 +4,9 @@ import io.statehouse.node.agent.AgentEngine;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.error.ErrorKind;
-import io.statehouse.node.error.FaultLog;
-import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.failure.Failures;
+import io.statehouse.node.failure.FaultLog;
 import io.statehouse.node.history.HistoryService;
 import io.statehouse.node.history.ProvenanceService;
 import io.statehouse.node.service.StateService;
@@ -139,7 +139,7 @@ public final class McpServer {
      * transaction id, so that the sender retries.
      */
     static ServiceException refusal(Throwable failure, @Nullable TxnId txnId) {
-        ServiceException refusal = Refusals.of(failure);
+        ServiceException refusal = Failures.of(failure);
         if (txnId != null && TRANSIENT.contains(refusal.kind())) {
             throw refusal;
         }

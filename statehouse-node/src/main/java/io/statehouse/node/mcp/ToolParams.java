@@ -2,8 +2,8 @@ package io.statehouse.node.mcp;
 
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.method.Params;
+import io.statehouse.node.decision.ReadPoint;
 import io.statehouse.node.error.Refusals;
-import io.statehouse.node.service.ReadPoint;
 import io.statehouse.proto.text.AmbiguousAmountException;
 import io.statehouse.proto.text.AmbiguousTimeException;
 import io.statehouse.proto.text.TypedTime;

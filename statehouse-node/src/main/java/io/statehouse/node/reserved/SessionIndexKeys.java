@@ -1,6 +1,6 @@
-package io.statehouse.node.timeline;
+package io.statehouse.node.reserved;
 
-import io.statehouse.node.limit.JsonGuard;
+import io.statehouse.node.json.JsonGuard;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.KeyOperation;

@@ -2,7 +2,7 @@ package io.statehouse.node.reserved;
 
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.ServiceException;
-import io.statehouse.node.limit.JsonGuard;
+import io.statehouse.node.json.JsonGuard;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.JsonBytes;

@@ -1,7 +1,7 @@
 package io.statehouse.node.service;
 
 import io.statehouse.node.error.ErrorKind;
-import io.statehouse.node.error.Refusals;
+import io.statehouse.node.failure.Failures;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.ReplicatedLog;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +24,7 @@ final class ForwardingKeys {
     <T> CompletableFuture<T> send(Member leader, Function<Long, CompletableFuture<T>> request) {
         Cached used = keyOf(leader);
         return used.key().thenCompose(request).whenComplete((response, failure) -> {
-            if (failure != null && Refusals.of(failure).kind() == ErrorKind.NOT_READY) {
+            if (failure != null && Failures.of(failure).kind() == ErrorKind.NOT_READY) {
                 cached.compareAndSet(used, null);
             }
         });

@@ -2,6 +2,7 @@ package io.statehouse.node.service;
 
 import io.statehouse.node.caller.AccessPolicy;
 import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.decision.ReadPoint;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;

@@ -3,6 +3,7 @@ package io.statehouse.node.service;
 import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.Refusals;
+import io.statehouse.node.failure.Failures;
 import io.statehouse.node.limit.WaitDeadlines;
 import io.statehouse.raft.Leadership;
 import io.statehouse.raft.Member;
@@ -56,7 +57,7 @@ final class LeaderRoute {
     private <T> CompletableFuture<T> once(
             CompletableFuture<T> attempt, Function<Member, CompletableFuture<T>> there, int attemptsLeft) {
         return attempt.exceptionallyCompose(failure -> {
-            Member leader = Refusals.of(failure).kind() == ErrorKind.NOT_LEADER ? otherLeader() : null;
+            Member leader = Failures.of(failure).kind() == ErrorKind.NOT_LEADER ? otherLeader() : null;
             return leader == null || attemptsLeft == 0
                     ? CompletableFuture.failedFuture(failure)
                     : once(there.apply(leader), there, attemptsLeft - 1);
@@ -120,7 +121,7 @@ final class LeaderRoute {
         }
 
         private void failed(Throwable failure) {
-            ErrorKind kind = Refusals.of(failure).kind();
+            ErrorKind kind = Failures.of(failure).kind();
             Member leader = kind == ErrorKind.NOT_LEADER && hops < HOPS_MAX ? otherLeader() : null;
             if (kind == ErrorKind.OUTCOME_UNKNOWN) {
                 unknownOutcome = failure;
@@ -219,7 +220,7 @@ final class LeaderRoute {
 
         /** Fails the request. An error that is not a recorded outcome cannot override an earlier unknown outcome. */
         private void end(Throwable failure) {
-            boolean isDecided = DECIDED.contains(Refusals.of(failure).kind());
+            boolean isDecided = DECIDED.contains(Failures.of(failure).kind());
             response.completeExceptionally(unknownOutcome == null || isDecided ? failure : unknownOutcome);
         }
     }

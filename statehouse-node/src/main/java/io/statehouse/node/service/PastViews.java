@@ -1,5 +1,6 @@
 package io.statehouse.node.service;
 
+import io.statehouse.node.decision.ReadPoint;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.statemachine.Agent;

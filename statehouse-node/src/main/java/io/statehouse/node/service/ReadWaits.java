@@ -1,7 +1,9 @@
 package io.statehouse.node.service;
 
 import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.decision.ReadPoint;
 import io.statehouse.node.error.Refusals;
+import io.statehouse.node.failure.Failures;
 import io.statehouse.node.limit.WaitDeadlines;
 import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.statemachine.CommitTs;
@@ -33,7 +35,7 @@ final class ReadWaits {
                 yield CompletableFuture.completedFuture(null);
             }
             case ReadPoint.Freshness.Linearizable now -> readable(caller);
-            case ReadPoint.Freshness.Unconfirmed in -> bounded(in.term().awaitApplied(), caller.timeLeft());
+            case ReadPoint.Freshness.Unconfirmed in -> bounded(in.applied().get(), caller.timeLeft());
             case ReadPoint.Freshness.AtLeast at -> bounded(log.awaitApplied(at.commitTs()), caller.timeLeft());
         };
     }
@@ -48,7 +50,7 @@ final class ReadWaits {
         return !caller.mayForward() || (wait.isDone() && !wait.isCompletedExceptionally())
                 ? wait
                 : wait.exceptionallyCompose(failure ->
-                        LeaderRoute.isLeaderless(Refusals.of(failure).kind())
+                        LeaderRoute.isLeaderless(Failures.of(failure).kind())
                                 ? leader.pause(caller, round, failure)
                                         .thenComposeAsync(paused -> readable(caller, round + 1), caller.threads())
                                 : CompletableFuture.failedFuture(failure));

@@ -7,6 +7,7 @@ import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.error.TransactionRefusals;
+import io.statehouse.node.failure.Failures;
 import io.statehouse.node.limit.LimitGuard;
 import io.statehouse.node.metrics.NodeMetrics;
 import io.statehouse.node.service.StateService;
@@ -110,7 +111,7 @@ public final class TransactionService {
             if (failure == null) {
                 staged.end(id, new StagedTransactions.Ended.Committed(committed.commitTs()));
             } else {
-                settle(id, Refusals.of(failure));
+                settle(id, Failures.of(failure));
             }
         });
     }

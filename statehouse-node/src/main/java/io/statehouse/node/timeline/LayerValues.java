@@ -1,6 +1,6 @@
 package io.statehouse.node.timeline;
 
-import io.statehouse.node.limit.JsonGuard;
+import io.statehouse.node.json.JsonGuard;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.json.JsonAddition;

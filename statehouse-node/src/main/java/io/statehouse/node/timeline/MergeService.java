@@ -2,13 +2,14 @@ package io.statehouse.node.timeline;
 
 import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.caller.CommitSource;
+import io.statehouse.node.decision.ReadPoint;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.TransactionRefusals;
+import io.statehouse.node.failure.Failures;
 import io.statehouse.node.limit.LimitGuard;
 import io.statehouse.node.reserved.LayerKeys;
 import io.statehouse.node.service.PastViews;
-import io.statehouse.node.service.ReadPoint;
 import io.statehouse.node.service.StateService;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
@@ -266,7 +267,7 @@ public final class MergeService {
 
     /** Recovers the result if an earlier attempt with this id committed during the comparison. */
     private CompletableFuture<Merged> settle(CallContext caller, Request request, Throwable failure) {
-        if (Refusals.of(failure).kind() != ErrorKind.TXN_ID_REUSED) {
+        if (Failures.of(failure).kind() != ErrorKind.TXN_ID_REUSED) {
             return CompletableFuture.failedFuture(failure);
         }
         return state.queryHistory(

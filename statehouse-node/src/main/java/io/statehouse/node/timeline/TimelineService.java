@@ -2,10 +2,10 @@ package io.statehouse.node.timeline;
 
 import io.statehouse.node.caller.AccessPolicy;
 import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.decision.ReadPoint;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.limit.LimitGuard;
 import io.statehouse.node.service.PastViews;
-import io.statehouse.node.service.ReadPoint;
 import io.statehouse.node.service.StateService;
 import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.statemachine.CommitTs;

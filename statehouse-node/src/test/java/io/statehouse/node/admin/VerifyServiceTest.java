@@ -9,7 +9,7 @@ import io.statehouse.node.caller.Authority;
 import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.caller.Trace;
 import io.statehouse.node.error.ErrorKind;
-import io.statehouse.node.error.Refusals;
+import io.statehouse.node.failure.Failures;
 import io.statehouse.node.limit.DiskGauge;
 import io.statehouse.node.limit.LimitGuard;
 import io.statehouse.node.service.StateService;
@@ -95,7 +95,7 @@ class VerifyServiceTest {
     }
 
     private static ErrorKind refusal(VerifyService.Run proof) {
-        return Refusals.of(catchThrowable(proof::step)).kind();
+        return Failures.of(catchThrowable(proof::step)).kind();
     }
 
     private static ReplicatedLog logOn(Store store) {

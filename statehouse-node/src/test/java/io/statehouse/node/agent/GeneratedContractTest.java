@@ -8,7 +8,6 @@ import io.statehouse.node.agent.generator.PythonTypes;
 import io.statehouse.node.agent.generator.TypeScriptTypes;
 import io.statehouse.node.agent.method.Method;
 import io.statehouse.node.agent.session.Reducers;
-import io.statehouse.node.config.NodeReducers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class GeneratedContractTest {
     private static final Contract CONTRACT = Contract.load();
     private static final Map<String, Method> SERVED =
-            AgentEngine.methods(Reducers.load(new NodeReducers(List.of(), Duration.ofSeconds(1), 1)), false);
+            AgentEngine.methods(Reducers.load(List.of(), new Reducers.Config(Duration.ofSeconds(1), 1)), false);
 
     @Test
     void nodeServesEveryMethodOfTheContractAndOnlyTheOlderOnesBesides() {

@@ -2,8 +2,6 @@ package io.statehouse.node.caller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.statehouse.raft.Member;
-import io.statehouse.raft.MembershipChange;
 import io.statehouse.statemachine.AccessToken;
 import io.statehouse.statemachine.Grant;
 import io.statehouse.statemachine.Role;
@@ -26,16 +24,6 @@ class SubjectTest {
         assertThat(Subject.revoked("ci", CI).text()).isEqualTo("token=ci revoked_grants=writer:builds,reader:*");
         assertThat(Subject.revoked("ci", null).text()).isEqualTo("token=ci revoked_grants=none");
         assertThat(Subject.expired(CI).text()).isEqualTo("expired_token=ci grants=writer:builds,reader:*");
-    }
-
-    @Test
-    void membersAreNamed() {
-        var n4 = new Member("n4", "h4:1", "h4:2");
-
-        assertThat(Subject.of(new MembershipChange.Replace("n1", n4)).text()).isEqualTo("replaced=n1 by=n4");
-        assertThat(Subject.of(new MembershipChange.Add(n4)).text()).isEqualTo("added=n4");
-        assertThat(Subject.of(new MembershipChange.Remove("n1")).text()).isEqualTo("removed=n1");
-        assertThat(Subject.leader("").text()).isEqualTo("leader=any");
     }
 
     /** Else a namespace could say that something else was done. */

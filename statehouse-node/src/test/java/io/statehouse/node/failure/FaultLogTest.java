@@ -1,4 +1,4 @@
-package io.statehouse.node.error;
+package io.statehouse.node.failure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

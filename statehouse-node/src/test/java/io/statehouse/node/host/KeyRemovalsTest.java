@@ -1,4 +1,4 @@
-package io.statehouse.node.decision;
+package io.statehouse.node.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.statehouse.node.limit;
+package io.statehouse.node.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;

@@ -12,8 +12,8 @@ import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.statehouse.node.TestNode;
-import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.failure.Failures;
 import io.statehouse.proto.v1.CommitRequest;
 import io.statehouse.proto.v1.StatehouseServiceGrpc;
 import io.statehouse.proto.v1.Transaction;
@@ -90,7 +90,7 @@ class QueueShareTest {
 
     @Test
     void aQueueThatIsFullForAllIsNobodysShare() {
-        ServiceException all = Refusals.of(new LogException.QueueFull(1_000, 1_100, "token modest", 100));
+        ServiceException all = Failures.of(new LogException.QueueFull(1_000, 1_100, "token modest", 100));
 
         assertThat(all).hasMessage("queueBytesMax is 1000 on this node, and has been reached; retry later");
         assertThat(all.details()).doesNotContainKey("caller");

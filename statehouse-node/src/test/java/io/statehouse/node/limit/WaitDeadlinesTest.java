@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.statehouse.node.error.ErrorKind;
-import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.failure.Failures;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -65,7 +65,7 @@ class WaitDeadlinesTest {
     }
 
     private static ErrorKind kindOf(CompletableFuture<?> failed) {
-        return Refusals.of(assertThatThrownBy(failed::join).actual()).kind();
+        return Failures.of(assertThatThrownBy(failed::join).actual()).kind();
     }
 
     @Test

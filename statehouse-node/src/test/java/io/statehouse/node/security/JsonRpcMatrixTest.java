@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.statehouse.node.agent.AgentEngine;
 import io.statehouse.node.agent.session.Reducers;
-import io.statehouse.node.config.NodeReducers;
 import io.statehouse.proto.v1.AccessRole;
 import io.statehouse.statemachine.Grant;
 import io.statehouse.statemachine.Role;
@@ -177,7 +176,7 @@ class JsonRpcMatrixTest {
         Map<String, Role> rows = new TreeMap<>();
         methods().forEach(method -> rows.put(method, asked(method)));
 
-        assertThat(AgentEngine.roles(Reducers.load(new NodeReducers(List.of(), Duration.ofSeconds(1), 1)), false))
+        assertThat(AgentEngine.roles(Reducers.load(List.of(), new Reducers.Config(Duration.ofSeconds(1), 1)), false))
                 .isEqualTo(rows);
     }
 

@@ -9,7 +9,6 @@ import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.statehouse.node.agent.AgentEngine;
 import io.statehouse.node.agent.session.Reducers;
-import io.statehouse.node.config.NodeReducers;
 import io.statehouse.node.config.Setting;
 import io.statehouse.node.mcp.McpClient;
 import io.statehouse.proto.v1.AccessRole;
@@ -107,7 +106,7 @@ class OperatorAuditTest {
     }
 
     private static Map<String, Role> roles() {
-        return AgentEngine.roles(Reducers.load(new NodeReducers(List.of(), Duration.ofSeconds(1), 1)), false);
+        return AgentEngine.roles(Reducers.load(List.of(), new Reducers.Config(Duration.ofSeconds(1), 1)), false);
     }
 
     /** The parameters are empty, because a call is recorded before they are validated. */

@@ -7,7 +7,7 @@ import io.statehouse.node.caller.Authority;
 import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.caller.Trace;
 import io.statehouse.node.error.ErrorKind;
-import io.statehouse.node.error.Refusals;
+import io.statehouse.node.failure.Failures;
 import io.statehouse.node.limit.LimitGuard;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.ReplicatedLog;
@@ -85,7 +85,7 @@ class LargeValueCheckTest {
         allCame.complete(null);
 
         for (CompletableFuture<Void> each : checks) {
-            assertThat(each.handle((passed, refusal) -> Refusals.of(refusal).kind())
+            assertThat(each.handle((passed, refusal) -> Failures.of(refusal).kind())
                             .join())
                     .isEqualTo(ErrorKind.PARTS_MISSING);
         }

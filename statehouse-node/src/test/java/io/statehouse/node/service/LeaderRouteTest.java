@@ -9,6 +9,7 @@ import io.statehouse.node.caller.Trace;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.failure.Failures;
 import io.statehouse.node.limit.WaitDeadlines;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.ReplicatedLog;
@@ -90,7 +91,7 @@ class LeaderRouteTest {
 
     private static Object heard(CompletableFuture<Object> answer) {
         return answer.orTimeout(50, TimeUnit.SECONDS)
-                .handle((done, failure) -> failure == null ? done : Refusals.of(failure))
+                .handle((done, failure) -> failure == null ? done : Failures.of(failure))
                 .join();
     }
 

@@ -7,6 +7,7 @@ import io.statehouse.node.caller.AccessPolicy;
 import io.statehouse.node.caller.Authority;
 import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.caller.Trace;
+import io.statehouse.node.decision.ReadPoint;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.limit.DiskGauge;

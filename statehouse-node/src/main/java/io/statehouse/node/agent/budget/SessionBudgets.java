@@ -4,7 +4,7 @@ import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.session.EventKeys;
-import io.statehouse.node.limit.JsonGuard;
+import io.statehouse.node.json.JsonGuard;
 import io.statehouse.node.reserved.LayerKeys;
 import io.statehouse.proto.agent.BudgetContract.BudgetPeriod;
 import io.statehouse.statemachine.FeatureLevel;

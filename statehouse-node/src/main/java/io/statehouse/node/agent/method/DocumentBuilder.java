@@ -1,6 +1,6 @@
 package io.statehouse.node.agent.method;
 
-import io.statehouse.node.limit.JsonGuard;
+import io.statehouse.node.json.JsonGuard;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonNode.JsonArray;

@@ -2,10 +2,10 @@ package io.statehouse.node.agent.method;
 
 import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.decision.Decisions;
+import io.statehouse.node.decision.ReadPoint;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
-import io.statehouse.node.service.ReadPoint;
 import io.statehouse.proto.agent.AgentMethod.None;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
@@ -142,7 +142,7 @@ public final class MethodCall implements Keyspace {
     }
 
     public <T> T query(ReadPoint point, Function<StateView, T> question) {
-        return decisions.read(request, point, reader(question));
+        return await(begin(point, question), false);
     }
 
     /** Starts a read without blocking. */
@@ -248,7 +248,12 @@ public final class MethodCall implements Keyspace {
     }
 
     public <T> T await(CompletableFuture<T> begun, boolean isWrite) {
-        return Decisions.await(request.caller(), begun, isWrite);
+        return decisions.await(request.caller(), begun, isWrite);
+    }
+
+    /** See {@link Decisions#refusal}. */
+    public ServiceException refusal(Throwable failure) {
+        return decisions.refusal(failure);
     }
 
     /** Returns this call under an id for a separate commit, which a retry finds instead of repeating it. */

@@ -2,9 +2,9 @@ package io.statehouse.node.agent.run;
 
 import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.node.decision.ReadPoint;
 import io.statehouse.node.decision.WaiterThreads;
 import io.statehouse.node.error.Refusals;
-import io.statehouse.node.service.ReadPoint;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.view.StateView;
 import java.util.concurrent.CountDownLatch;

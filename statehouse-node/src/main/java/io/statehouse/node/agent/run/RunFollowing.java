@@ -6,7 +6,7 @@ import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.session.EventKeys;
 import io.statehouse.node.agent.session.RunSteps;
 import io.statehouse.node.agent.session.StoredRun;
-import io.statehouse.node.service.ReadPoint;
+import io.statehouse.node.decision.ReadPoint;
 import io.statehouse.proto.agent.EventContract.EventInfo;
 import io.statehouse.proto.agent.RunControlContract;
 import io.statehouse.proto.agent.RunControlContract.FollowRun;

@@ -2,7 +2,7 @@ package io.statehouse.node.agent.run;
 
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.session.EventKeys;
-import io.statehouse.node.service.ReadPoint;
+import io.statehouse.node.decision.ReadPoint;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;

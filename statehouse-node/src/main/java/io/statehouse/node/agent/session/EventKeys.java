@@ -3,7 +3,7 @@ package io.statehouse.node.agent.session;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keyspace;
 import io.statehouse.node.reserved.LayerKeys;
-import io.statehouse.node.timeline.SessionIndexKeys;
+import io.statehouse.node.reserved.SessionIndexKeys;
 import io.statehouse.proto.agent.EventContract.TotalsBy;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.Agent;

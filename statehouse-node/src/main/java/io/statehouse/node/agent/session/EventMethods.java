@@ -7,7 +7,6 @@ import io.statehouse.node.agent.method.Method;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.decision.Decisions;
 import io.statehouse.node.error.ErrorKind;
-import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.proto.agent.EventContract;
 import io.statehouse.proto.agent.EventContract.AppendEvent;
@@ -60,12 +59,12 @@ public final class EventMethods {
         boolean mayPoint = LatestPayloads.mayPoint(level);
         return commit.apply(mayPoint)
                 // A retry is recognized by its operations, and the first attempt may have used another feature level.
-                .exceptionallyCompose(failure -> Refusals.of(failure).kind() == ErrorKind.TXN_ID_REUSED
+                .exceptionallyCompose(failure -> call.refusal(failure).kind() == ErrorKind.TXN_ID_REUSED
                         ? commit.apply(!mayPoint)
                         : CompletableFuture.failedFuture(failure))
                 .handle((done, failure) -> {
                     if (failure != null) {
-                        throw translated(Refusals.of(failure), id, keys);
+                        throw translated(call.refusal(failure), id, keys);
                     }
                     return NewEvent.describe(
                             stored, event.large(), id, done.versions().get(0), DocumentBuilder.time(done.wallMillis()));

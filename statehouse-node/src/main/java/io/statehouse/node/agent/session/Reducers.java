@@ -1,7 +1,6 @@
 package io.statehouse.node.agent.session;
 
 import io.statehouse.node.agent.method.MethodCall;
-import io.statehouse.node.config.NodeReducers;
 import io.statehouse.node.reducer.SessionReducer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,18 +26,26 @@ public final class Reducers implements AutoCloseable {
     private static final Duration LOAD_MAX = Duration.ofSeconds(10);
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
 
-    private final NodeReducers config;
+    private final Config config;
     private final Map<String, LoadedReducer> reducers = new TreeMap<>();
     private final List<ReducerClasses> classes = new ArrayList<>();
 
-    private Reducers(NodeReducers config) {
+    private Reducers(Config config) {
         this.config = config;
     }
 
-    /** Loads the reducers from the configured jars. */
-    public static Reducers load(NodeReducers config) {
+    /**
+     * The settings of folds.
+     *
+     * @param timeMax the time limit of one fold
+     * @param snapshotEvents the number of events between snapshots of a folded state
+     */
+    public record Config(Duration timeMax, int snapshotEvents) {}
+
+    /** Loads the reducers from the jars. */
+    public static Reducers load(List<Path> jars, Config config) {
         Reducers all = new Reducers(config);
-        config.jars().forEach(all::add);
+        jars.forEach(all::add);
         return all;
     }
 
@@ -93,7 +100,7 @@ public final class Reducers implements AutoCloseable {
         return found;
     }
 
-    NodeReducers config() {
+    Config config() {
         return config;
     }
 

@@ -3,7 +3,7 @@ package io.statehouse.node.agent.session;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Field;
 import io.statehouse.node.agent.method.Keys;
-import io.statehouse.node.timeline.SessionIndexKeys;
+import io.statehouse.node.reserved.SessionIndexKeys;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.KeyOperation;

@@ -1,7 +1,7 @@
 package io.statehouse.node.agent.totals;
 
 import io.statehouse.node.agent.method.DocumentBuilder;
-import io.statehouse.node.timeline.SessionIndexKeys;
+import io.statehouse.node.reserved.SessionIndexKeys;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.Key;

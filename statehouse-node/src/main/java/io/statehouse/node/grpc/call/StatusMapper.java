@@ -6,9 +6,9 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.statehouse.node.error.ErrorKind;
-import io.statehouse.node.error.FaultLog;
-import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.failure.Failures;
+import io.statehouse.node.failure.FaultLog;
 import io.statehouse.proto.v1.ErrorCode;
 import io.statehouse.proto.v1.StatehouseError;
 import java.nio.charset.StandardCharsets;
@@ -88,7 +88,7 @@ public final class StatusMapper {
     }
 
     private static ServiceException toException(Throwable failure) {
-        ServiceException refusal = Refusals.of(failure);
+        ServiceException refusal = Failures.of(failure);
         if (refusal.getCause() != null) {
             FaultLog.ofProcess()
                     .write(LOG, "a call failed kind=" + refusal.kind() + " trace=" + Calls.trace(), refusal.getCause());

@@ -7,9 +7,10 @@ import io.statehouse.node.agent.method.MethodResult;
 import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.decision.WaiterThreads;
 import io.statehouse.node.error.Refusals;
+import io.statehouse.node.failure.Failures;
 import io.statehouse.node.grpc.call.Calls;
 import io.statehouse.node.grpc.mapping.ApiMapper;
-import io.statehouse.node.limit.JsonGuard;
+import io.statehouse.node.json.JsonGuard;
 import io.statehouse.proto.v1.AgentRequest;
 import io.statehouse.proto.v1.AgentResponse;
 import io.statehouse.proto.v1.AgentServiceGrpc;
@@ -59,7 +60,7 @@ record AgentEndpoint(Calls calls, AgentEngine engine, JsonGuard guard, WaiterThr
         // A caller that chose no id needs the generated one to ask for the outcome.
         return mayWrite && request.getTxnId().isEmpty()
                 ? result.exceptionallyCompose(failure ->
-                        CompletableFuture.failedFuture(Refusals.withTransactionId(call.txnId(), Refusals.of(failure))))
+                        CompletableFuture.failedFuture(Refusals.withTransactionId(call.txnId(), Failures.of(failure))))
                 : result;
     }
 

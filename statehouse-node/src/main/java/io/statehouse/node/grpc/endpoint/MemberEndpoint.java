@@ -4,6 +4,7 @@ import io.grpc.stub.StreamObserver;
 import io.statehouse.node.admin.ClusterService;
 import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.error.Refusals;
+import io.statehouse.node.failure.Failures;
 import io.statehouse.node.grpc.call.Calls;
 import io.statehouse.node.grpc.forward.PeerConnections;
 import io.statehouse.node.service.NodeHealth;
@@ -90,6 +91,6 @@ record MemberEndpoint(
     private static String reason(Throwable failure) {
         return failure instanceof PeerConnections.PeerLost
                 ? String.valueOf(failure.getMessage())
-                : Refusals.of(failure).text();
+                : Failures.of(failure).text();
     }
 }

@@ -5,7 +5,7 @@ import io.statehouse.node.error.Refusals;
 import io.statehouse.node.grpc.call.Calls;
 import io.statehouse.node.grpc.forward.LeaderCalls;
 import io.statehouse.node.grpc.mapping.ApiMapper;
-import io.statehouse.node.limit.JsonGuard;
+import io.statehouse.node.json.JsonGuard;
 import io.statehouse.node.timeline.MergeChoices;
 import io.statehouse.node.timeline.MergeService;
 import io.statehouse.node.timeline.TimelineService;

@@ -1,12 +1,12 @@
 package io.statehouse.node.grpc.mapping;
 
 import com.google.protobuf.ByteString;
+import io.statehouse.node.decision.ReadPoint;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.history.HistoryFilter;
 import io.statehouse.node.history.HistoryQuery;
-import io.statehouse.node.limit.JsonGuard;
+import io.statehouse.node.json.JsonGuard;
 import io.statehouse.node.reserved.SharedAgents;
-import io.statehouse.node.service.ReadPoint;
 import io.statehouse.proto.v1.BeginTransactionRequest;
 import io.statehouse.proto.v1.CommitRequest;
 import io.statehouse.proto.v1.EventFilter;

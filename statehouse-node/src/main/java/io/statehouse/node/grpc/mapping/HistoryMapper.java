@@ -2,11 +2,11 @@ package io.statehouse.node.grpc.mapping;
 
 import com.google.protobuf.ByteString;
 import io.statehouse.node.admin.NamespaceService;
+import io.statehouse.node.decision.ReadPoint;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.history.DiffService;
 import io.statehouse.node.history.RevertService;
 import io.statehouse.node.history.VersionService;
-import io.statehouse.node.service.ReadPoint;
 import io.statehouse.proto.v1.DiffRequest;
 import io.statehouse.proto.v1.DiffResponse;
 import io.statehouse.proto.v1.DiffSide;

@@ -1,7 +1,7 @@
 package io.statehouse.node.grpc.mapping;
 
+import io.statehouse.node.decision.ReadPoint;
 import io.statehouse.node.error.Refusals;
-import io.statehouse.node.service.ReadPoint;
 import io.statehouse.node.staging.Overlay;
 import io.statehouse.proto.v1.ReadOptions;
 import io.statehouse.proto.v1.ScanPrefixResponse;

@@ -1,6 +1,6 @@
 package io.statehouse.node.grpc.mapping;
 
-import io.statehouse.node.limit.JsonGuard;
+import io.statehouse.node.json.JsonGuard;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.json.JsonNode;

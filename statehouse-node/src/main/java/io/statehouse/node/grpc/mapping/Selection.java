@@ -2,7 +2,7 @@ package io.statehouse.node.grpc.mapping;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.statehouse.node.error.Refusals;
-import io.statehouse.node.limit.JsonGuard;
+import io.statehouse.node.json.JsonGuard;
 import io.statehouse.node.limit.LimitGuard;
 import io.statehouse.node.service.ValueStarts;
 import io.statehouse.proto.v1.Comparison;

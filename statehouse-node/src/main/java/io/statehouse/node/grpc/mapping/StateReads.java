@@ -3,7 +3,7 @@ package io.statehouse.node.grpc.mapping;
 import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.config.NodeLimits;
 import io.statehouse.node.error.Refusals;
-import io.statehouse.node.limit.JsonGuard;
+import io.statehouse.node.json.JsonGuard;
 import io.statehouse.node.limit.LimitGuard;
 import io.statehouse.node.service.OwnAgents;
 import io.statehouse.node.service.StateService;

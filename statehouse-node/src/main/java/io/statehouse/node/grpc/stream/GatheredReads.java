@@ -1,12 +1,12 @@
 package io.statehouse.node.grpc.stream;
 
 import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.decision.ReadPoint;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.grpc.call.StatusMapper;
 import io.statehouse.node.grpc.mapping.BatchRead;
 import io.statehouse.node.grpc.mapping.StateReads;
-import io.statehouse.node.service.ReadPoint;
 import io.statehouse.node.service.StateService;
 import io.statehouse.proto.v1.Consistency;
 import io.statehouse.proto.v1.GetStateRequest;

@@ -13,7 +13,7 @@ import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.ServiceException;
-import io.statehouse.node.limit.JsonGuard;
+import io.statehouse.node.json.JsonGuard;
 import io.statehouse.statemachine.JsonBytes;
 import java.nio.charset.StandardCharsets;
 import java.util.SplittableRandom;
