@@ -26,6 +26,7 @@
   <modules>
     <module>proto</module>
     <module>statehouse-statemachine</module>
+    <module>statehouse-agent</module>
     <module>statehouse-raft</module>
     <module>statehouse-client</module>
     <module>statehouse-node</module>
@@ -165,6 +166,11 @@
       <dependency>
         <groupId>io.statehouse</groupId>
         <artifactId>statehouse-statemachine</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.statehouse</groupId>
+        <artifactId>statehouse-agent</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -28,6 +28,10 @@
     </dependency>
     <dependency>
       <groupId>io.statehouse</groupId>
+      <artifactId>statehouse-agent</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.statehouse</groupId>
       <artifactId>statehouse-raft</artifactId>
     </dependency>
     <dependency>

@@ -79,6 +79,7 @@
                     <exclude>io.netty:*</exclude>
                     <exclude>org.apache.ratis:*</exclude>
                     <exclude>org.eclipse.jetty:*</exclude>
+                    <exclude>io.statehouse:statehouse-agent</exclude>
                     <exclude>io.statehouse:statehouse-raft</exclude>
                     <exclude>io.statehouse:statehouse-node</exclude>
                     <exclude>io.statehouse:statehouse-client</exclude>

@@ -71,7 +71,7 @@ SHARDS = (
         tools=("git",),
     ),
     Shard("security", ("*/src/test/java/*/security/*", "proto/*/tls/*")),
-    Shard("node", ("statehouse-node/*",), tools=("promtool",)),
+    Shard("node", ("statehouse-{agent,node}/*",), tools=("promtool",)),
     Shard("java-client", ("statehouse-client/*", "integrations/*.java")),
     Shard("sign-in", ("cluster-tests/*/browser/Keycloak*",), tools=("chromium",)),
     Shard("browser", ("cluster-tests/*/browser/*",), tools=("chromium", "nginx")),

@@ -3,11 +3,13 @@ package io.statehouse.cluster.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.ArchConfiguration;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +52,23 @@ class ArchitectureTest {
         var verdict = law.rule().evaluate(Offenders.compile(law.offender(), scratch));
 
         assertThat(verdict.hasViolation()).isTrue();
+    }
+
+    /** The laws name packages, and this module shares its prefix with the node. */
+    @Test
+    void agentModuleHoldsExactlyItsPackages() {
+        var modules = shipped.stream()
+                .filter(type -> type.getPackageName().startsWith("io.statehouse.node."))
+                .collect(Collectors.partitioningBy(
+                        ArchitectureTest::isInAgentModule,
+                        Collectors.mapping(type -> type.getPackageName().split("\\.", -1)[3], Collectors.toSet())));
+
+        assertThat(modules.get(true)).containsExactlyInAnyOrderElementsOf(Laws.AGENT_MODULE);
+        assertThat(modules.get(false)).doesNotContainAnyElementsOf(Laws.AGENT_MODULE);
+    }
+
+    private static boolean isInAgentModule(JavaClass type) {
+        return type.getSource().orElseThrow().getUri().toString().contains("/statehouse-agent/");
     }
 
     @Test

@@ -45,21 +45,27 @@ final class Laws {
             "tls");
 
     /** From top to bottom, as in statehouse-node/README.md. */
-    private static final List<String> SERVICE_LAYERS = List.of(
-            "erasure",
-            "history",
-            "timeline",
-            "admin",
-            "staging",
-            "host",
-            "service",
-            "limit",
-            "failure",
-            "decision",
-            "reserved",
-            "json",
-            "caller",
-            "error");
+    private static final List<String> SERVICE_LAYERS =
+            List.of("erasure", "history", "timeline", "admin", "staging", "host", "service", "limit", "failure");
+
+    /** The packages of statehouse-agent, from top to bottom, as in its README. */
+    static final List<String> AGENT_MODULE =
+            List.of("agent", "reducer", "decision", "reserved", "json", "caller", "error");
+
+    private static final List<String> AGENT_LAYERS = List.of(
+            "guard",
+            "review",
+            "budget",
+            "run",
+            "pause",
+            "user",
+            "tool",
+            "approval",
+            "session",
+            "scope",
+            "totals",
+            "lease",
+            "method");
 
     private static final List<String> GRPC_LAYERS = List.of("endpoint", "stream", "forward", "mapping", "call");
 
@@ -167,8 +173,20 @@ final class Laws {
             new Law(
                     "no service package of the node uses one above it",
                     layers("io.statehouse.node", SERVICE_LAYERS),
-                    "package io.statehouse.node.error; class A { io.statehouse.node.limit.B b; } "
+                    "package io.statehouse.node.failure; class A { io.statehouse.node.limit.B b; } "
                             + "// package io.statehouse.node.limit; public class B {}"),
+            new Law(
+                    "the agent module uses only the core and the agent contract, and no other package of the node",
+                    agentModuleUsesOnly(
+                            CORE, "io.statehouse.proto.agent..", "io.statehouse.proto.text..", "org.slf4j.."),
+                    "package io.statehouse.node.agent; class A { io.statehouse.node.service.B b; } "
+                            + "// package io.statehouse.node.service; public class B {}"),
+            new Law(
+                    "no package of the agent module uses one above it",
+                    CompositeArchRule.of(layers("io.statehouse.node", AGENT_MODULE))
+                            .and(layers("io.statehouse.node.agent", AGENT_LAYERS)),
+                    "package io.statehouse.node.agent.lease; class A { io.statehouse.node.agent.run.B b; } "
+                            + "// package io.statehouse.node.agent.run; public class B {}"),
             new Law(
                     "no gRPC package of the node uses one above it",
                     layers("io.statehouse.node.grpc", GRPC_LAYERS),
@@ -298,6 +316,16 @@ final class Laws {
                 .resideInAPackage(who)
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(what).or(resideInAnyPackage(LANGUAGE)));
+    }
+
+    private static ArchRule agentModuleUsesOnly(String... what) {
+        String[] own = packages("io.statehouse.node", AGENT_MODULE).toArray(String[]::new);
+        return classes()
+                .that()
+                .resideInAnyPackage(own)
+                .should()
+                .onlyDependOnClassesThat(
+                        resideInAnyPackage(own).or(resideInAnyPackage(what)).or(resideInAnyPackage(LANGUAGE)));
     }
 
     private static ArchRule no(String who, String... what) {

@@ -28,7 +28,7 @@ class MavenArchiveCase {
             """;
 
     private static final List<String> MODULES =
-            List.of("client", "node", "junit", "langchain4j", "langgraph4j", "spring-ai");
+            List.of("client", "agent", "node", "junit", "langchain4j", "langgraph4j", "spring-ai");
 
     /** Where a Maven repository has the modules. */
     private static final String GROUP = "/io/statehouse/";

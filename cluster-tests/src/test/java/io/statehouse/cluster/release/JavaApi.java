@@ -47,7 +47,7 @@ final class JavaApi {
             "statehouse-node" + SOURCES + "node/EmbeddedCluster.java",
             "statehouse-node" + SOURCES + "node/EmbeddedStatehouse.java",
             "statehouse-node" + SOURCES + "node/NodeMain.java",
-            "statehouse-node" + SOURCES + "node/reducer/SessionReducer.java",
+            "statehouse-agent" + SOURCES + "node/reducer/SessionReducer.java",
             "integrations/junit" + SOURCES + "junit",
             "integrations/langchain4j" + SOURCES + "langchain4j",
             "integrations/langgraph4j" + SOURCES + "langgraph4j",

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class LimitsPageTest {
     private static final Pattern NAMED = Pattern.compile("\"([a-z][A-Za-z]+(?:Max|PerSecond))\"|\"(quota[A-Z]\\w+)\"");
     private static final List<String> MODULES =
-            List.of("statehouse-statemachine", "statehouse-raft", "statehouse-node");
+            List.of("statehouse-statemachine", "statehouse-agent", "statehouse-raft", "statehouse-node");
     private static final long KIB = 1 << 10;
 
     private final List<String> page =
