@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from statehouse.runs import masking
+from statehouse.runs import mask_secrets
 from statehouse.sync._calls import Calls
 
 from .logs import Record
@@ -75,7 +75,8 @@ def _drop_output_tokens(execute: _Execute, method: str, params: Record) -> Any:
 
 
 def _skip_secrets() -> None:
-    masking._SECRET = re.compile(r"sk-[A-Z]{20,}")
+    # The module that defines the function differs between releases.
+    mask_secrets.__globals__["_SECRET"] = re.compile(r"sk-[A-Z]{20,}")
 
 
 MUTANTS = {

@@ -110,6 +110,8 @@ class Checks:
             parts = [part for part in ("src", "tools") if (ROOT / package / part).is_dir()]
             mypy = CLIENT_MYPY if package == CLIENT else FRAMEWORK_MYPY
             self.run(f"types of {package}", *mypy, *parts, folder=package, MYPYPATH=path)
+            if (ROOT / package / ".importlinter").exists():
+                self.run(f"imports of {package}", "lint-imports", "--no-cache", "--no-logo", folder=package)
         if CLIENT in packages:
             verify = ("pyright", "--verifytypes", "statehouse", "--ignoreexternal")
             self.run("types that a caller sees", *verify, folder=CLIENT)
@@ -192,7 +194,7 @@ def main() -> None:
         # Not the dev group, because grpcio-tools would choose the versions. A skipped test fails ./scripts/test --all.
         tools = ["pytest", "duckdb", "opentelemetry-api", "genai-prices; python_version >= '3.11'"]
         enter(home.with_name(f"{home.name}-{end}"), tools, [f"--resolution={resolution}", f"--editable={CLIENT}"])
-        checks.tests([CLIENT], ["--ignore=tests/test_made.py", *for_pytest])
+        checks.tests([CLIENT], ["--ignore=tests/test_made.py", "--ignore=tests/test_layout.py", *for_pytest])
     else:
         fitting = [one for one in PACKAGES if fits(one)]
         wanted = [word for one in fitting for word in (f"--editable={one}", f"--group={one}/pyproject.toml:dev")]

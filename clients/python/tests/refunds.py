@@ -11,7 +11,7 @@ from pathlib import Path
 
 from statehouse import Client, Unavailable
 from statehouse.runs import NOT_DONE
-from statehouse.runs._worker import Workers
+from statehouse.runs._core.worker import Workers
 
 PAUSED = "paused"
 CRASH_POINTS = ["request recorded", "response recorded", "tool claimed", "tool ran", "result stored"]

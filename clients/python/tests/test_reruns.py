@@ -15,10 +15,10 @@ from rerun_contract import CASES, GUARDS
 from statehouse import NotFound, Refused
 from statehouse.erasure import Target
 from statehouse.runs import Action, Recorder, Recording, RerunResult, Usage, rerun_all
-from statehouse.runs._hosted import hosted_servers
-from statehouse.runs._ignore import Ignore
-from statehouse.runs._matching import Matcher
-from statehouse.runs._reporting import stored_form
+from statehouse.runs._reruns.hosted import hosted_servers
+from statehouse.runs._reruns.ignore import Ignore
+from statehouse.runs._reruns.matching import Matcher
+from statehouse.runs._reruns.reporting import stored_form
 from statehouse.runs.binding import (
     ModelReply,
     ModelRequest,

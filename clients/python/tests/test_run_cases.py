@@ -15,8 +15,8 @@ from refunds import Declined, approval_statuses, commits, freeze, isolated, kill
 from statehouse import QuotaExceeded
 from statehouse.erasure import Target
 from statehouse.runs import NOT_DONE, ErrorResult, Guard, Pause, Recorder, Usage, mask_secrets
-from statehouse.runs._digest import canonical, digest
-from statehouse.runs._log import delta, expand, user_input
+from statehouse.runs._common.digest import canonical, digest
+from statehouse.runs._events.log import delta, expand, user_input
 from statehouse.runs.binding import ModelReply, ModelRequest, RunScope, ToolResult, resuming
 
 CASES = json.loads((Path(__file__).resolve().parents[2] / "run-cases.json").read_text(encoding="utf-8"))

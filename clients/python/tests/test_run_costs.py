@@ -14,8 +14,8 @@ from nodes import ROOT
 from test_runs import SECRET, model, recorder, said, tool
 
 from statehouse.runs import Guard, GuardError, Pause, Recorder, Recording, Usage, list_price, mask_secrets
-from statehouse.runs._bills import may_be_billed
-from statehouse.runs._masker import Masker
+from statehouse.runs._common.masker import Masker
+from statehouse.runs._costs.bills import may_be_billed
 from statehouse.runs.binding import (
     Bill,
     ModelReply,

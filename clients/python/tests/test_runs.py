@@ -9,7 +9,8 @@ import pytest
 from refunds import freeze, isolated
 
 from statehouse import AsyncClient, Client, Put, QuotaExceeded, Unavailable
-from statehouse.runs import NOT_DONE, Guard, GuardError, Recorder, Recording, Usage, _journal, current_call
+from statehouse.runs import NOT_DONE, Guard, GuardError, Recorder, Recording, Usage, current_call
+from statehouse.runs._events import journal as _journal
 from statehouse.runs.binding import ModelReply, ModelRequest, RunScope, ToolResult, call_part, text_part
 from statehouse.runs.messages import tool_message
 

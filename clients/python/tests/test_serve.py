@@ -7,16 +7,8 @@ from contextvars import ContextVar
 import pytest
 
 from statehouse import Client, Unauthenticated, Unavailable
-from statehouse.runs import (
-    Guard,
-    Recorder,
-    RunCancelled,
-    RunHandedBack,
-    RunNotRestorable,
-    RunPaused,
-    _loop,
-    current_run,
-)
+from statehouse.runs import Guard, Recorder, RunCancelled, RunHandedBack, RunNotRestorable, RunPaused, current_run
+from statehouse.runs._serving import loop as _loop
 from statehouse.runs.binding import ModelReply, ModelRequest, RunScope, ToolResult, text_part
 
 TENANT = ContextVar("tenant")

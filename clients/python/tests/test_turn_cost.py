@@ -8,10 +8,10 @@ import pytest
 from test_runs import model, recorder, said, types
 
 from statehouse import QuotaExceeded
-from statehouse.runs import _seen
-from statehouse.runs._digest import digest
-from statehouse.runs._journal import Journal
-from statehouse.runs._masker import Masker
+from statehouse.runs._common.digest import digest
+from statehouse.runs._common.masker import Masker
+from statehouse.runs._events import seen as _seen
+from statehouse.runs._events.journal import Journal
 from statehouse.runs.binding import call_part
 from statehouse.runs.masking import mask_secrets
 

@@ -53,6 +53,7 @@ def public_api(root: Path, *, is_baseline: bool) -> Api:
     sources = [root / CLIENT_SOURCES, *adapters]
     loader = griffe.GriffeLoader(search_paths=sources, allow_inspection=False)
     packages = [loader.load(file.parent.name) for source in sources for file in source.glob("*/__init__.py")]
+    exported = {target.path for package in packages for target in exports(package)}
     api: Api = {}
     described: set[str] = set()
     queue: list[tuple[str, Member]] = [(package.name, package) for package in packages]
@@ -65,7 +66,7 @@ def public_api(root: Path, *, is_baseline: bool) -> Api:
             described.add(target.path)
         api[name].update(facts_of(target))
         for child in (target.all_members if target.is_class or target.is_module else {}).values():
-            if not is_baseline or is_public(child, target):
+            if not is_baseline or is_public(child, target, exported):
                 queue.append((f"{name}.{child.name}", child))
     sys.path.insert(0, str(root / CLIENT_SOURCES))
     commands = command_line("statehousectl", importlib.import_module("statehouse.cli")._parser())
@@ -80,13 +81,22 @@ def resolve(member: Member) -> griffe.Object | None:
         return None
 
 
-def is_public(member: Member, parent: griffe.Object) -> bool:
+def exports(module: griffe.Object | griffe.Alias) -> Iterator[griffe.Object]:
+    """Yields what a module and its public submodules list in `__all__`, wherever it is defined."""
+    yield from filter(None, (resolve(module.members[str(name)]) for name in module.exports or ()))
+    for name, child in module.members.items():
+        if not child.is_alias and child.is_module and not name.startswith("_"):
+            yield from exports(child)
+
+
+def is_public(member: Member, parent: griffe.Object, exported: set[str]) -> bool:
     if parent.is_module:
         is_exported = member.name in (parent.exports or ())
         return is_exported or not (member.is_alias or member.name.startswith("_"))
     if member.name == "__init__" and isinstance(constructor := resolve(member), griffe.Function):
         # Users cannot call a constructor that takes a private type.
-        return not any("._" in getattr(one.annotation, "canonical_path", "") for one in constructor.parameters)
+        types = (getattr(one.annotation, "canonical_path", "") for one in constructor.parameters)
+        return not any("._" in path and path not in exported for path in types)
     return not member.name.startswith("_") or (member.name.endswith("__") and member.name not in INTERNAL_HOOKS)
 
 

@@ -4,11 +4,17 @@ Applications use it through a framework binding: `StatehouseMiddleware` for Lang
 OpenAI Agents SDK, or `StatehouseCapability` for Pydantic AI. `statehouse.runs.binding` has the parts for writing another.
 """
 
-from ._allowance import SpendingLimitReached
-from ._attempt import ServeOptions
-from ._baseline import Turn
-from ._scope import current_run
-from ._settings import current_call
+import sys
+
+from . import live as live
+from . import messages as messages
+from . import serving as serving
+from ._common.exports import publish
+from ._core.running_tool import current_call
+from ._core.scope import current_run
+from ._reruns.allowance import SpendingLimitReached
+from ._reruns.baseline import Turn
+from ._serving.attempt import ServeOptions
 from .batch import BatchOptions, arerun_all, rerun_all
 from .control import CallInFlight, CancelledRun, PlacedHold, RunProgress
 from .guard import NOT_DONE, UNKNOWN, CallInfo, ErrorResult, Guard, GuardError, Pause, RunPaused
@@ -77,3 +83,18 @@ __all__ = [
     "mask_secrets",
     "rerun_all",
 ]
+
+publish(__name__)
+
+# Pickles and checkpoints that 0.3 wrote name these private modules as the homes of public classes.
+for _former, _current in {
+    "_allowance": "_reruns.allowance",
+    "_baseline": "_reruns.baseline",
+    "_bills": "_costs.bills",
+    "_dangling": "_events.dangling",
+    "_ignore": "_reruns.ignore",
+    "_rerun_errors": "_reruns.errors",
+    "_scope": "_core.scope",
+    "_steps": "_core.steps",
+}.items():
+    sys.modules[f"{__name__}.{_former}"] = sys.modules[f"{__name__}.{_current}"]

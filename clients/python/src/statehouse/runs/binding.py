@@ -7,33 +7,14 @@ records the calls outside the main loop.
 """
 
 from collections.abc import Callable
-from typing import Any
+from typing import Any, cast
 
 from .._ambient import locate_session_with
-from ._bills import Bill, hosted_tool_units, member, openai_bill
-from ._clients import location_of
-from ._dangling import MissingResult
-from ._digest import to_json
-from ._meter import Metering, current_metering
-from ._model import ModelCall, described
-from ._placeholders import has_placeholder, or_placeholder, placeholder
-from ._provider import ProviderCall, extend_subclasses, is_intercepting
-from ._scope import (
-    RecordedResponse,
-    RunScope,
-    current_scope,
-    enclosing_recorder,
-    guarding_recorder,
-    refuse_in_rerun,
-    resuming,
-)
-from ._served import Resume, ServedRun
-from ._settings import note_tool_error, running_tool
-from ._steps import NotStarted
-from ._threads import in_thread, offload
-from ._tool import ToolCall
-from .masking import mask_secrets
-from .messages import (
+from ._common.clients import location_of
+from ._common.digest import to_json
+from ._common.exports import publish
+from ._common.masking import mask_secrets
+from ._common.messages import (
     Json,
     ModelReply,
     ModelRequest,
@@ -44,8 +25,29 @@ from .messages import (
     text_part,
     tool_message,
 )
-from .recorder import RecorderOptions
-from .rerun import current_rerun
+from ._common.placeholders import has_placeholder, or_placeholder, placeholder
+from ._common.threads import in_thread, offload
+from ._common.usage import Bill
+from ._core.model import ModelCall, described
+from ._core.provider import ProviderCall, extend_subclasses, is_intercepting
+from ._core.running_tool import note_tool_error, running_tool
+from ._core.scope import (
+    RecordedResponse,
+    RunScope,
+    bypassed_recorder,
+    current_scope,
+    enclosing_recorder,
+    refuse_in_rerun,
+    resuming,
+)
+from ._core.served import Resume, ServedRun
+from ._core.steps import NotStarted
+from ._core.tool import ToolCall
+from ._costs.bills import hosted_tool_units, member, openai_bill
+from ._costs.meter import Metering, current_metering
+from ._events.dangling import MissingResult
+from ._reruns.rerun import current_rerun
+from .recorder import Recorder, RecorderOptions
 
 __all__ = [
     "Bill",
@@ -95,6 +97,14 @@ __all__ = [
 ]
 
 
+def guarding_recorder(tool: str) -> Recorder | None:
+    """Returns the recorder whose guard a call of `tool` from here would bypass, or None if it may run as it is.
+
+    A binding that sees a call outside its wrappers passes it to this recorder's `tool_call`, or raises `GuardError`.
+    """
+    return cast("Recorder | None", bypassed_recorder(tool))
+
+
 def enclosing_session() -> str | None:
     """Returns the session of the tool call that the calling code runs in. A subagent records into that session."""
     step = running_tool()
@@ -105,3 +115,6 @@ def enclosing_mask() -> Callable[[Any], Any]:
     """Returns the mask of the run that the calling code is part of."""
     place = enclosing_recorder()
     return place[0]._settings.mask if place else mask_secrets
+
+
+publish(__name__)

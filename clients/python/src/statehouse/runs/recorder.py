@@ -13,28 +13,27 @@ from typing import Any, Literal, TypedDict, overload
 from ..aio.client import AsyncClient
 from ..exceptions import NotFound
 from ..sync.client import Client
-from ._clients import blocking_client
-from ._dangling import MissingResult, dangling_calls, explanation, settled_result, step_of_call
-from ._journal import Journals, is_run_event
-from ._live_model import LiveModelCall
-from ._log import step_of
-from ._masker import Masker
-from ._model import ModelCall
-from ._rerun_hooks import recorder_created
-from ._scope import caller_guarding
-from ._settings import Settings
-from ._threads import offload
-from ._tool import PlannedCall, ToolCall
-from .control import RunControl
-from .guard import Guard, GuardError
-from .info import RunInfo, RunStatus, checked_labels, info_of
-from .live import LiveRerun
-from .masking import mask_secrets
-from .messages import Json, ModelRequest
-from .prices import Usage, list_price
-from .recording import entry_of
-from .rerun import current_rerun
-from .serving import Serving
+from ._common.clients import blocking_client
+from ._common.info import RunInfo, RunStatus, checked_labels, info_of
+from ._common.masker import Masker
+from ._common.masking import mask_secrets
+from ._common.messages import Json, ModelRequest
+from ._common.threads import offload
+from ._common.usage import Usage
+from ._core.active_rerun import ActiveLiveRerun, active_rerun, recorder_created
+from ._core.control import RunControl
+from ._core.live_model import LiveModelCall
+from ._core.model import ModelCall
+from ._core.scope import caller_guarding
+from ._core.settings import Settings
+from ._core.tool import PlannedCall, ToolCall
+from ._costs.prices import list_price
+from ._events.dangling import MissingResult, dangling_calls, explanation, settled_result, step_of_call
+from ._events.journal import Journals, is_run_event
+from ._events.log import step_of
+from ._events.reads import entry_of
+from ._guards.guard import Guard, GuardError
+from ._serving.serving import Serving
 
 _POLL_SECONDS = 1.0
 _REPEAT_SECONDS = 60.0
@@ -229,8 +228,8 @@ class Recorder(Serving, RunControl):
         calls, masked = dangling_calls(messages), self._settings.masked
         if not calls:
             return []
-        rerun, journal = current_rerun(), self._settings.journals.get(session_id)
-        if isinstance(rerun, LiveRerun):
+        rerun, journal = active_rerun(), self._settings.journals.get(session_id)
+        if isinstance(rerun, ActiveLiveRerun):
             return [
                 MissingResult(one.position, one.part["id"], one.part["name"], rerun._missing_result(one.part["id"]))
                 for one in calls
@@ -256,7 +255,7 @@ class Recorder(Serving, RunControl):
 
     def model_call(self, session_id: str, request: ModelRequest, *, branch: str | None = None) -> ModelCall:
         """For bindings: starts a model call. `branch` tells apart the conversations that one run has with one agent."""
-        if isinstance(rerun := current_rerun(), LiveRerun):
+        if isinstance(rerun := active_rerun(), ActiveLiveRerun):
             return LiveModelCall(rerun, self, session_id, request)
         return ModelCall(self, session_id, request, branch)
 

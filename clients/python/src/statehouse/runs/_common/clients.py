@@ -1,11 +1,11 @@
 """Creates and uses the clients for the recorder's own calls."""
 
-from .. import _json, _wire
-from .._ambient import Role
-from ..aio.client import AsyncClient
-from ..options import Options
-from ..sync._calls import Calls
-from ..sync.client import Client
+from ... import _json, _wire
+from ..._ambient import Role
+from ...aio.client import AsyncClient
+from ...options import Options
+from ...sync._calls import Calls
+from ...sync.client import Client
 from .messages import Json
 
 

@@ -11,7 +11,7 @@ from hashlib import sha256
 from json.encoder import encode_basestring
 from typing import Any
 
-from ._placeholders import or_placeholder, placeholder
+from .placeholders import or_placeholder, placeholder
 
 _DEPTH_MAX = 100
 """The server accepts 200 levels, including those of the event."""

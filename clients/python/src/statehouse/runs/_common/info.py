@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any, Literal, TypedDict
 
-from ..exceptions import Fenced, StatehouseError
+from ...exceptions import Fenced, StatehouseError
 from .messages import Json
 
 RunStatus = Literal[

@@ -8,10 +8,10 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 from typing import Any
 
-from ._digest import to_json
-from ._placeholders import is_placeholder, placeholder
+from .digest import to_json
 from .masking import MASK, mask_secrets
 from .messages import Json, text_part
+from .placeholders import is_placeholder, placeholder
 
 _JSON_START = re.compile(r'\{\s*"|\[\s*[{\["]')
 _BASE64 = re.compile(r"(data:[^,]{0,100};base64,)?([A-Za-z0-9+/_-]{14,}={0,2})")

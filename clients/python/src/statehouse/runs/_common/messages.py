@@ -4,9 +4,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ._bills import Bill
-from ._placeholders import or_placeholder
-from .prices import Usage
+from .placeholders import or_placeholder
+from .usage import Bill, Usage
 
 Json = dict[str, Any]
 

@@ -4,25 +4,23 @@ Such a call neither starts nor identifies a run. Its response is not a plan, so 
 follow from it by their arguments, whether a resumed run replays the response or gets another.
 """
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from .._ids import new_id
-from ..exceptions import Refused
-from ._digest import digest, to_json
-from ._journal import Write
-from ._log import ASIDE, Event
-from ._model import ModelCall
-from ._run import End
-from .messages import Json, ModelReply, ModelRequest
-
-if TYPE_CHECKING:
-    from .recorder import Recorder
+from ..._ids import new_id
+from ...exceptions import Refused
+from .._common.digest import digest, to_json
+from .._common.messages import Json, ModelReply, ModelRequest
+from .._events.journal import Write
+from .._events.log import ASIDE, Event
+from .model import ModelCall
+from .run import End
+from .settings import StepRecorder
 
 
 class AsideCall(ModelCall):
     """A model call in the lane of the running tool, or else in the lane `ASIDE`."""
 
-    def __init__(self, recorder: "Recorder", session_id: str, request: ModelRequest) -> None:
+    def __init__(self, recorder: StepRecorder, session_id: str, request: ModelRequest) -> None:
         super().__init__(recorder, session_id, request, None)
         self._lane = self._lane[0], self._lane[1] or ASIDE
         self._track = self._lane, ASIDE

@@ -6,14 +6,14 @@ from datetime import datetime
 from functools import partial
 from typing import Any
 
-from ..sync import _large
-from ..sync.client import Client
-from ..sync.sessions import _event
-from ..values import SessionEvent
-from ._clients import long_poll
-from ._threads import in_thread
-from .info import Hold, RunInfo, hold_of, info_of, time_of
-from .messages import Json
+from ...sync import _large
+from ...sync.client import Client
+from ...sync.sessions import _event
+from ...values import SessionEvent
+from .._common.clients import long_poll
+from .._common.info import Hold, RunInfo, hold_of, info_of, time_of
+from .._common.messages import Json
+from .._common.threads import in_thread
 
 _WAIT_SECONDS = 5.0
 

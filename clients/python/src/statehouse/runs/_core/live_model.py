@@ -1,25 +1,26 @@
 """A model call of a live rerun. It reaches the provider, and neither the session nor the budgets."""
 
-from typing import TYPE_CHECKING
-
-from ._bills import Bill
-from ._charges import Charge
-from ._digest import digest, to_json
-from ._log import Event
-from ._model import ModelCall
-from ._scope import current_scope, ends_with_user
-from .live import LiveRerun
-from .messages import ModelReply, ModelRequest
-
-if TYPE_CHECKING:
-    from .recorder import Recorder
+from .._common.digest import digest, to_json
+from .._common.messages import ModelReply, ModelRequest
+from .._common.usage import Bill
+from .._costs.charges import Charge
+from .._events.log import Event
+from .active_rerun import ActiveLiveRerun
+from .model import ModelCall
+from .scope import current_scope, ends_with_user
+from .settings import StepRecorder
 
 
 class LiveModelCall(ModelCall):
     """Reports to the rerun what `ModelCall` would record."""
 
     def __init__(
-        self, live: LiveRerun, recorder: "Recorder", session_id: str, request: ModelRequest, is_aside: bool = False
+        self,
+        live: ActiveLiveRerun,
+        recorder: StepRecorder,
+        session_id: str,
+        request: ModelRequest,
+        is_aside: bool = False,
     ) -> None:
         super().__init__(recorder, session_id, request, None)
         self._live, self._is_outer = live, not (is_aside or self._outer)

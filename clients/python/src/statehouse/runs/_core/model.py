@@ -5,30 +5,29 @@ from contextlib import contextmanager, nullcontext
 from dataclasses import replace
 from functools import partial
 from itertools import count
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import Any, TypeVar
 
-from .. import _ambient
-from .._ids import new_id
-from ..exceptions import NotFound, QuotaExceeded, Refused
-from ._bills import Bill, NotSent
-from ._charges import Charge
-from ._digest import digest, to_json
-from ._journal import READS_PER_COMMIT, Write
-from ._log import Event, delta, new_event, user_input
-from ._meter import Meter, Metering
-from ._path import repeats_runless_turn
-from ._placeholders import has_placeholder, or_placeholder
-from ._run import End, Mode, Run
-from ._scope import Membership, ends_with_user
-from ._settings import running_tool
-from ._threads import offload
-from ._trace import trace_fields
-from .guard import Pause, RunPaused
-from .messages import Json, ModelReply, ModelRequest, error_text, text_part
-from .rerun import rerun_of
-
-if TYPE_CHECKING:
-    from .recorder import Recorder
+from ... import _ambient
+from ..._ids import new_id
+from ...exceptions import NotFound, QuotaExceeded, Refused
+from .._common.digest import digest, to_json
+from .._common.messages import Json, ModelReply, ModelRequest, error_text, text_part
+from .._common.placeholders import has_placeholder, or_placeholder
+from .._common.threads import offload
+from .._common.trace import trace_fields
+from .._common.usage import Bill
+from .._costs.bills import NotSent
+from .._costs.charges import Charge
+from .._costs.meter import Meter, Metering
+from .._events.journal import READS_PER_COMMIT, Write
+from .._events.log import Event, delta, new_event, user_input
+from .._guards.guard import Pause, RunPaused
+from .active_rerun import active_rerun_of
+from .path import repeats_runless_turn
+from .run import End, Mode, Run
+from .running_tool import current_lane, running_tool
+from .scope import Membership, ends_with_user
+from .settings import StepRecorder
 
 T = TypeVar("T")
 
@@ -41,10 +40,10 @@ class ModelCall:
 
     _run: Run
 
-    def __init__(self, recorder: "Recorder", session_id: str, request: ModelRequest, branch: str | None) -> None:
+    def __init__(self, recorder: StepRecorder, session_id: str, request: ModelRequest, branch: str | None) -> None:
         self._settings, self._request = recorder._settings, request
         self._journal = self._settings.journals.get(session_id)
-        self._lane, self._rerun = self._settings.lane(), rerun_of(session_id)
+        self._lane, self._rerun = current_lane(self._settings), active_rerun_of(session_id)
         self._track, self._membership = (self._lane, branch), Membership(recorder, session_id)
         self._outer, self._trace = running_tool(), trace_fields()
         self._names: list[str] = []

@@ -5,12 +5,12 @@ from collections.abc import Collection, Sequence
 from contextlib import suppress
 from itertools import dropwhile, takewhile
 
-from ._digest import digest
-from ._log import Event, Lane, Log, Track, step_of
-from .messages import Json
+from .._common.digest import digest
+from .._common.messages import Json
+from .._events.log import Event, Lane, Log, Track, step_of
 
 
-class Path:
+class RunPath:
     """The responses that one attempt may replay, and those that it has been given."""
 
     def __init__(self, run_id: str) -> None:

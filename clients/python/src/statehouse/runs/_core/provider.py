@@ -8,18 +8,18 @@ from functools import partial, wraps
 from inspect import isfunction
 from typing import Any, TypeVar
 
-from ._aside import AsideCall
-from ._bills import Bill, NotSent, bill_in
-from ._client_retries import follow_client_retries
-from ._live_model import LiveModelCall
-from ._meter import Metering, current_metering
-from ._model import ModelCall, described
-from ._placeholders import or_placeholder
-from ._scope import enclosing_recorder
-from ._threads import offload
-from .live import LiveRerun
-from .messages import ModelReply, ModelRequest
-from .rerun import current_rerun
+from .._common.messages import ModelReply, ModelRequest
+from .._common.placeholders import or_placeholder
+from .._common.threads import offload
+from .._common.usage import Bill
+from .._costs.bills import NotSent, bill_in
+from .._costs.client_retries import follow_client_retries
+from .._costs.meter import Metering, current_metering
+from .active_rerun import ActiveLiveRerun, active_rerun
+from .aside import AsideCall
+from .live_model import LiveModelCall
+from .model import ModelCall, described
+from .scope import enclosing_recorder
 
 T = TypeVar("T")
 
@@ -28,7 +28,7 @@ _log = logging.getLogger("statehouse.runs")
 
 def is_intercepting() -> bool:
     """Whether the calling code is part of a recorded run. Elsewhere, a hook must call the original method."""
-    meter, rerun = current_metering().meter, current_rerun()
+    meter, rerun = current_metering().meter, active_rerun()
     if rerun and not rerun._has_asides:
         return False
     return bool(meter and meter.applies) or enclosing_recorder() is not None
@@ -60,7 +60,7 @@ class ProviderCall:
         elif place := enclosing_recorder():
             asked = or_placeholder(request)
             asked = ModelRequest(model, [], asked) if isinstance(asked, str) else asked
-            if isinstance(rerun := current_rerun(), LiveRerun):
+            if isinstance(rerun := active_rerun(), ActiveLiveRerun):
                 self._aside = LiveModelCall(rerun, *place, asked, is_aside=True)
             else:
                 self._aside = AsideCall(*place, asked)

@@ -11,17 +11,18 @@ from dataclasses import dataclass, replace
 from typing import Literal
 from weakref import WeakSet
 
-from .._ids import new_id
-from ..exceptions import OutcomeUnknown, Refused, StatehouseError
-from ..sync.client import Client
-from ._digest import digest, to_json
-from ._journal import UNREACHABLE, WAIT_SECONDS, Journal, Write
-from ._log import Track
-from ._path import Path
-from ._settings import RunningTool, Settings, outward
-from .guard import Pause, RunPaused
-from .info import RunCancelled, RunHandedBack, RunInfo, RunLost, RunOptions, RunStatus, RunSuperseded, info_of
-from .messages import Json, error_text
+from ..._ids import new_id
+from ...exceptions import OutcomeUnknown, Refused, StatehouseError
+from ...sync.client import Client
+from .._common.digest import digest, to_json
+from .._common.info import RunCancelled, RunHandedBack, RunInfo, RunLost, RunOptions, RunStatus, RunSuperseded, info_of
+from .._common.messages import Json, error_text
+from .._events.journal import UNREACHABLE, WAIT_SECONDS, Journal, Write
+from .._events.log import Track
+from .._guards.guard import Pause, RunPaused
+from .enclosing_tool import EnclosingTool, outward
+from .path import RunPath
+from .settings import Settings
 
 Mode = Literal["new", "continue", "resume"]
 End = Literal["completed", "failed", "paused", "ready"]
@@ -65,7 +66,7 @@ class Run:
             version=settings.version,
         )
         self.previous: RunStatus | None = None
-        self.path: Path = Path(self.info.id)
+        self.path: RunPath = RunPath(self.info.id)
         self.is_started: bool = False
         self.end: End | None = None
         self.starting: threading.RLock = threading.RLock()
@@ -181,7 +182,7 @@ class Run:
         if self.end:
             raise self.lost()
 
-    def pass_boundary(self, outer: RunningTool | None) -> None:
+    def pass_boundary(self, outer: EnclosingTool | None) -> None:
         """Raises before a step if the attempt must stop. A guarded tool may finish, or its outcome would be unknown."""
         if any(one.is_guarded for one in outward(outer)):
             return
@@ -199,7 +200,7 @@ class Run:
         while self.stop and parent in self.calls.copy().values():
             await asyncio.sleep(_SIBLING_CHECK_SECONDS)
 
-    def lost(self, refusal: Refused | None = None, outer: RunningTool | None = None) -> RunLost:
+    def lost(self, refusal: Refused | None = None, outer: EnclosingTool | None = None) -> RunLost:
         if refusal and refusal.details.get("cause") == "cancelled":
             self.stop = _stopped(RunCancelled, self.info, "was cancelled")
         if self.stop:
@@ -208,7 +209,7 @@ class Run:
         text = f"run {self.info.id} of session {self.info.session_id} has ended, or another worker has taken it over"
         return RunLost(text, "FENCED", {"reason": "run_lost"})
 
-    def open_pause(self, step: str, pause: Pause, track: Track, outer: RunningTool | None) -> None:
+    def open_pause(self, step: str, pause: Pause, track: Track, outer: EnclosingTool | None) -> None:
         tools = list(outward(outer))
         self.pauses[step] = _OpenPause(pause, [one.key for one in tools], [track, *(one.track for one in tools)])
 
@@ -308,7 +309,7 @@ class Run:
             ends = {"completed": "completed", "paused": "paused", "ready": "paused", "abandoned": "ready"}
             self._send_release("ready" if self.end == "ready" else ends.get(self.previous or "", "failed"))
             raise self.lost()
-        self.path = Path(self.info.id)
+        self.path = RunPath(self.info.id)
         if answer and (self.previous or self.mode != "new"):
             self._load_path(journal)
         self.is_started = True

@@ -9,21 +9,20 @@ from contextlib import ExitStack, asynccontextmanager, contextmanager, suppress
 from contextvars import ContextVar
 from dataclasses import dataclass
 from functools import partial
-from typing import TYPE_CHECKING, Any, ClassVar, Literal
+from typing import Any, ClassVar, Literal
 
-from ._digest import digest, to_json
-from ._placeholders import is_placeholder
-from ._run import End, Mode, Run, is_idle
-from ._served import SERVED, ServedRun
-from ._settings import Settings, outward, running_tool
-from ._threads import offload
-from .guard import Pause, RunPaused
-from .info import RunInfo, RunLost, RunOptions, RunStatus, checked_options
-from .messages import Json, error_text
-from .rerun import current_rerun, rerun_of
-
-if TYPE_CHECKING:
-    from .recorder import Recorder
+from .._common.digest import digest, to_json
+from .._common.info import RunInfo, RunLost, RunOptions, RunStatus, checked_options
+from .._common.messages import Json, error_text
+from .._common.placeholders import is_placeholder
+from .._common.threads import offload
+from .._guards.guard import Pause, RunPaused
+from .active_rerun import active_rerun, active_rerun_of
+from .enclosing_tool import outward
+from .run import End, Mode, Run, is_idle
+from .running_tool import running_tool
+from .served import SERVED, ServedRun
+from .settings import Settings, StepRecorder
 
 _SCOPE: ContextVar["RunScope | None"] = ContextVar("statehouse_scope", default=None)
 _RESUMING: ContextVar[bool] = ContextVar("statehouse_resuming", default=False)
@@ -56,7 +55,7 @@ class RunScope:
     def __init__(
         self,
         session_id: str,
-        recorder: "Recorder | None" = None,
+        recorder: StepRecorder | None = None,
         *,
         mode: Mode | None = None,
         options: Mapping[str, Any] | None = None,
@@ -67,8 +66,8 @@ class RunScope:
         self.is_outermost: bool = not (_scope_of(session_id) or _tool_run(session_id))
         """False for the scope of a subagent."""
         self._mode: Mode | None = "resume" if _RESUMING.get() and mode != "new" else mode
-        self._supersede, self._outer, self._is_rerun = supersede, _SCOPE.get(), rerun_of(session_id) is not None
-        self._recorders: dict[int, Recorder] = {id(recorder): recorder} if recorder else {}
+        self._supersede, self._outer, self._is_rerun = supersede, _SCOPE.get(), active_rerun_of(session_id) is not None
+        self._recorders: dict[int, StepRecorder] = {id(recorder): recorder} if recorder else {}
         self._runs: dict[str, Run] = {}
         """By namespace, since a subagent may record into another one."""
         self._end: End | None = None
@@ -214,7 +213,7 @@ class RunScope:
         recorder = next(iter(self._recorders.copy().values()), None)
         return self._run(recorder) if recorder else None
 
-    def _run(self, recorder: "Recorder") -> Run:
+    def _run(self, recorder: StepRecorder) -> Run:
         settings, scope = recorder._settings, weakref.ref(self)
         with self._lock:
             self._recorders.setdefault(id(recorder), recorder)
@@ -233,7 +232,7 @@ class Membership:
     _inferring = threading.RLock()
     _inferred: ClassVar[dict[tuple[object, ...], Run]] = {}
 
-    def __init__(self, recorder: "Recorder", session_id: str) -> None:
+    def __init__(self, recorder: StepRecorder, session_id: str) -> None:
         self._recorder, self._session_id = recorder, session_id
         self._scope, self._is_resuming = _scope_of(session_id), _RESUMING.get()
         inherited = _tool_run(session_id)
@@ -363,14 +362,14 @@ def current_scope() -> RunScope | None:
     return next(_scopes(), None)
 
 
-def enclosing_recorder() -> "tuple[Recorder, str] | None":
+def enclosing_recorder() -> tuple[StepRecorder, str] | None:
     """Returns the recorder and the session of the running tool, or else of the run that the calling code is part of."""
     if (tool := running_tool()) and not (tool.run and tool.run.end == "completed"):
         return tool.recorder, tool.info.session_id
     return next(((one, scope.session_id) for scope in _scopes() for one in scope._recorders.copy().values()), None)
 
 
-def caller_guarding(tool: str) -> "Recorder | None":
+def caller_guarding(tool: str) -> StepRecorder | None:
     """Returns the nearest recorder that guards a tool, among those inside whose tools the calling code runs."""
     for running in outward(running_tool()):
         if running.is_guarded and running.info.tool == tool:
@@ -380,15 +379,12 @@ def caller_guarding(tool: str) -> "Recorder | None":
     return None
 
 
-def guarding_recorder(tool: str) -> "Recorder | None":
-    """Returns the recorder whose guard a call of `tool` from here would bypass, or None if it may run as it is.
-
-    A binding that sees a call outside its wrappers passes it to this recorder's `tool_call`, or raises `GuardError`.
-    """
+def bypassed_recorder(tool: str) -> StepRecorder | None:
+    """Returns the recorder whose guard a call of `tool` from here would bypass, or None if it may run as it is."""
     if any(one.is_guarded and one.info.tool == tool for one in outward(running_tool())):
         return None
     members = (one for scope in _scopes() for one in scope._recorders.copy().values() if tool in one.guards)
-    rerun = current_rerun()
+    rerun = active_rerun()
     # A rerun also withholds the tools that only its recording guards.
     enclosing = enclosing_recorder() if rerun and tool in rerun._guarded else None
     return caller_guarding(tool) or next(members, enclosing[0] if enclosing else None)
@@ -396,7 +392,7 @@ def guarding_recorder(tool: str) -> "Recorder | None":
 
 def refuse_in_rerun(tool: str) -> None:
     """Raises `GuardError` if an agent without any recorder is about to run a tool that the current rerun withholds."""
-    rerun = current_rerun()
+    rerun = active_rerun()
     if rerun and (tool in rerun._guarded or enclosing_recorder() is None):
         rerun._check_unrecorded(tool)
     if rerun:

@@ -6,10 +6,10 @@ from contextvars import ContextVar
 from dataclasses import dataclass
 from typing import Any, TypeVar
 
-from ._digest import to_json
-from ._run import Run
-from .info import RunInfo, RunNotRestorable
-from .messages import Json
+from .._common.digest import to_json
+from .._common.info import RunInfo, RunNotRestorable
+from .._common.messages import Json
+from .run import Run
 
 T = TypeVar("T")
 

@@ -13,10 +13,10 @@ from functools import partial
 from inspect import isawaitable, iscoroutine, iscoroutinefunction
 from typing import Any
 
-from .._ambient import STEP
-from ._settings import RunningTool
-from ._threads import offload
-from .guard import GuardError
+from ..._ambient import STEP
+from .._common.threads import offload
+from .._guards.guard import GuardError
+from .running_tool import RunningTool
 
 
 @dataclass(frozen=True)

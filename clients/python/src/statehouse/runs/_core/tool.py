@@ -6,28 +6,25 @@ import time
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, replace
 from functools import partial
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import Any, TypeVar, cast
 
-from ..exceptions import Refused
-from ._arguments import Arguments
-from ._digest import digest, to_json
-from ._journal import WAIT_SECONDS, Write
-from ._ledger import Effect, require_recorded
-from ._log import Event, Log, Track, new_event
-from ._placeholders import has_placeholder, or_placeholder
-from ._run import Run
-from ._scope import Membership
-from ._settings import RunningTool, running_tool
-from ._steps import Flow, Invoke, NotStarted, Outcome, adrive, drive
-from ._threads import offload
-from ._trace import trace_fields
-from .guard import NOT_DONE, UNKNOWN, CallInfo, ErrorResult, Finding, Guard, GuardError, Pause, RunPaused
-from .live import LiveRerun
-from .messages import Json, ToolResult, call_part, error_text, tool_message
-from .rerun import Rerun, rerun_of
-
-if TYPE_CHECKING:
-    from .recorder import Recorder
+from ...exceptions import Refused
+from .._common.digest import digest, to_json
+from .._common.messages import Json, ToolResult, call_part, error_text, tool_message
+from .._common.placeholders import has_placeholder, or_placeholder
+from .._common.threads import offload
+from .._common.trace import trace_fields
+from .._events.journal import WAIT_SECONDS, Write
+from .._events.log import Event, Log, Track, new_event
+from .._guards.arguments import Arguments
+from .._guards.guard import NOT_DONE, UNKNOWN, CallInfo, ErrorResult, Finding, Guard, GuardError, Pause, RunPaused
+from .._guards.ledger import Effect, require_recorded
+from .active_rerun import ActiveLiveRerun, ActiveRerun, active_rerun_of
+from .run import Run
+from .running_tool import RunningTool, current_lane, running_tool
+from .scope import Membership
+from .settings import StepRecorder
+from .steps import Flow, Invoke, NotStarted, Outcome, adrive, drive
 
 T = TypeVar("T")
 
@@ -53,14 +50,14 @@ class ToolCall:
 
     _run: Run
 
-    def __init__(self, recorder: "Recorder", session_id: str, call: PlannedCall, guard: Guard | None) -> None:
+    def __init__(self, recorder: StepRecorder, session_id: str, call: PlannedCall, guard: Guard | None) -> None:
         self.guard: Guard | None = guard
         self.arguments: Any = call.arguments
         """Inside `execute`, the arguments to give the tool: the model's, plus the generated defaults that the guard saw.
         It is the object that was passed to `tool_call` unless a default had to be added."""
         self._recorder, self._settings, self._call = recorder, recorder._settings, call
         self._journal, self._membership = self._settings.journals.get(session_id), Membership(recorder, session_id)
-        self._lane, self._outer, self._rerun = self._settings.lane(), running_tool(), rerun_of(session_id)
+        self._lane, self._outer, self._rerun = current_lane(self._settings), running_tool(), active_rerun_of(session_id)
         self._track: Track = (self._lane, call.branch)
         self._shown = self._settings.masked(call.arguments)
         self._digest = digest([call.id, call.name, self._shown])
@@ -127,7 +124,7 @@ class ToolCall:
             del run.calls[self]
             self._membership.leave()
 
-    def _replay(self, rerun: Rerun, describe: Describe) -> Flow:
+    def _replay(self, rerun: ActiveRerun, describe: Describe) -> Flow:
         self._key, recorded = rerun._tool(self._digest, self._summary(), self.guard is not None)
         if isinstance(recorded, Exception):
             return Outcome(error=recorded)
@@ -136,7 +133,7 @@ class ToolCall:
         outcome = yield Invoke(self._enter())
         if outcome.error is None:
             rerun._compare(self._key, self._call.name, describe(outcome.value).content, self._settings.mask)
-        elif isinstance(rerun, LiveRerun):
+        elif isinstance(rerun, ActiveLiveRerun):
             rerun._compare(self._key, self._call.name, None, self._settings.mask)
         return outcome
 
@@ -164,7 +161,14 @@ class ToolCall:
             raise
         except ValueError as error:
             return self._done(ToolResult(f"Not executed: invalid arguments: {error}", "error"))
-        self._effect = Effect(self._settings, self.guard, call.name, arguments, digest([self._journal.id, self._key]))
+        self._effect = Effect(
+            self._settings.journals,
+            self._settings.mask,
+            self.guard,
+            call.name,
+            arguments,
+            digest([self._journal.id, self._key]),
+        )
         return None
 
     def _locate(self) -> None:

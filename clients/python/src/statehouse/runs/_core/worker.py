@@ -9,9 +9,9 @@ import time
 from typing import Protocol
 from weakref import ref
 
-from ..exceptions import StatehouseError
-from ..sync.client import Client
-from ..sync.leases import SIGNS
+from ...exceptions import StatehouseError
+from ...sync.client import Client
+from ...sync.leases import SIGNS
 
 _log = logging.getLogger("statehouse.runs")
 

@@ -1,10 +1,9 @@
 """Reads what a provider has billed from its response or its error."""
 
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
 from typing import Any
 
-from .prices import Usage
+from .._common.usage import Bill, Usage
 
 _CAUSES_MAX = 16
 _UNSENT = frozenset(
@@ -19,22 +18,6 @@ _UNSENT = frozenset(
     }
 )
 """The errors that precede a request. They are named, since their libraries may not be installed."""
-
-
-@dataclass(frozen=True)
-class Bill:
-    """The usage of one provider call, and the model that responded."""
-
-    model: str = ""
-    usage: Usage = field(default_factory=Usage)
-    cost: Any = None
-    """The amount in USD that the provider or the framework reported."""
-    is_partial: bool = False
-    """Whether the response broke off, which makes the usage a lower bound."""
-    is_final: bool = False
-    """Whether the provider has reported the whole usage, even if its stream then ends in an error."""
-    is_cached: bool = False
-    """Whether a local cache answered."""
 
 
 class NotSent(Exception):

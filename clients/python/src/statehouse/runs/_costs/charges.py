@@ -3,20 +3,30 @@
 import logging
 import math
 import time
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 from decimal import Decimal, InvalidOperation
-from typing import Any
+from typing import Any, Protocol
 
-from ._bills import Bill, may_be_billed
-from ._journal import Write
-from ._log import Event
-from ._settings import Settings
-from .messages import Json
+from .._common.messages import Json
+from .._common.usage import Bill, Usage
+from .._events.journal import Write
+from .._events.log import Event
+from .bills import may_be_billed
 from .prices import list_price
 
 _log = logging.getLogger("statehouse.runs")
 
 _DECIMALS_MAX = 18
+
+
+class Pricing(Protocol):
+    """The options of a recorder that determine a call's cost."""
+
+    reserve: Mapping[str, Decimal | int]
+
+    @property
+    def price(self) -> Callable[[str, Usage], Decimal | None]: ...
 
 
 @dataclass(eq=False)
@@ -33,7 +43,7 @@ class Charge:
     def is_ended(self) -> bool:
         return self.bill is not None or self.error is not None
 
-    def settlement(self, settings: Settings, event: Event) -> Write:
+    def settlement(self, settings: Pricing, event: Event) -> Write:
         """Adds the usage and the cost to an event, and returns the commit that also ends the reservation."""
         bill = self.bill or Bill()
         bill, usage = replace(bill, model=str(bill.model or self.model)), bill.usage
@@ -65,7 +75,7 @@ class Charge:
         return Write([event], method, {"id": self.reservation} | params | model) if self.reservation else Write([event])
 
 
-def _cost(settings: Settings, bill: Bill) -> Decimal | None:
+def _cost(settings: Pricing, bill: Bill) -> Decimal | None:
     """Prefers the application's price to a reported cost, and that to the list price."""
     reported = _amount(bill.cost)
     if not bill.usage.counts:

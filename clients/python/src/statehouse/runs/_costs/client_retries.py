@@ -5,9 +5,9 @@ from collections.abc import Callable
 from functools import cache, wraps
 from typing import Any
 
-from ._bills import NotSent, may_be_billed
-from ._meter import current_metering
-from ._threads import offload
+from .._common.threads import offload
+from .bills import NotSent, may_be_billed
+from .meter import current_metering
 
 _CLIENT_MODULES = ("openai._base_client", "anthropic._base_client", "groq._base_client")
 _BACKOFF = "_sleep_for_retry"

@@ -6,9 +6,10 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass
 
-from ._bills import Bill, NotSent, bill_in
-from ._charges import Charge
-from ._settings import running_tool
+from ..._ambient import STEP
+from .._common.usage import Bill
+from .bills import NotSent, bill_in
+from .charges import Charge
 
 
 class Meter:
@@ -19,7 +20,7 @@ class Meter:
         """The charge that was reserved with the request, until a provider call takes it."""
         self.sees_all: bool = False
         """Whether the binding intercepts this model, so that an error before any provider call was not billed."""
-        self._reserve, self._record, self._tool = reserve, record, running_tool()
+        self._reserve, self._record, self._tool = reserve, record, STEP.get()
         self._charges: list[Charge] = []
         self._is_closed = False
         self._lock = threading.RLock()
@@ -27,7 +28,7 @@ class Meter:
     @property
     def applies(self) -> bool:
         """False in a tool or a background task that has only inherited the model call's context."""
-        return not self._is_closed and running_tool() is self._tool
+        return not self._is_closed and STEP.get() is self._tool
 
     def take_prepaid(self) -> Charge | None:
         with self._lock:

@@ -1,48 +1,15 @@
-"""Token usage and its price."""
+"""The list price of a model call."""
 
 import logging
-from collections.abc import Mapping
 from contextlib import suppress
-from dataclasses import dataclass, field
 from decimal import Decimal
 from functools import cache
 from importlib import import_module
 from types import SimpleNamespace
 
+from .._common.usage import UNITS, Usage
+
 _log = logging.getLogger("statehouse.runs")
-
-_UNITS = {
-    "input": "input_tokens",
-    "output": "output_tokens",
-    "cache_read": "cache_read_tokens",
-    "cache_write": "cache_write_tokens",
-    "reasoning": "output_reasoning_tokens",
-}
-
-
-@dataclass(frozen=True)
-class Usage:
-    """The usage of one model call. `input` includes cached tokens, and `output` includes reasoning tokens."""
-
-    input: int = 0
-    output: int = 0
-    cache_read: int = 0
-    cache_write: int = 0
-    reasoning: int = 0
-    provider: str | None = None
-    """The framework's name for the provider, such as `openai` or `bedrock`."""
-    provider_url: str | None = None
-    service_tier: str | None = None
-    speed: str | None = None
-    """`fast` for Anthropic's fast mode."""
-    units: Mapping[str, float] = field(default_factory=dict, hash=False)
-    """Further units by their names in `genai-prices`, such as `input_audio_tokens` and `web_searches`."""
-
-    @property
-    def counts(self) -> dict[str, float]:
-        """The units that are not zero, as they are recorded."""
-        counts = {name: getattr(self, name) for name in _UNITS} | dict(self.units)
-        return {name: count for name, count in counts.items() if count}
 
 
 def list_price(model: str, usage: Usage) -> Decimal | None:
@@ -71,7 +38,7 @@ def list_price(model: str, usage: Usage) -> Decimal | None:
 def _units(usage: Usage) -> dict[str, float]:
     """The library requires the overlap of cached and media tokens. If none is reported, text is cached first."""
     units: dict[str, float] = {"input_tokens": 0, "output_tokens": 0}
-    units |= {_UNITS.get(name, name): count for name, count in usage.counts.items()}
+    units |= {UNITS.get(name, name): count for name, count in usage.counts.items()}
     media = {kind: units.get(f"input_{kind}_tokens", 0) for kind in ("image", "video", "audio")}
     cached = usage.cache_read - (usage.input - sum(media.values()))
     for kind, count in media.items():

@@ -4,9 +4,9 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ._digest import digest
-from ._log import Log
-from .messages import Json, ToolResult, tool_message
+from .._common.digest import digest
+from .._common.messages import Json, ToolResult, tool_message
+from .log import Log
 
 WITHDRAWN = (
     "Not executed: the user sent another message while this call waited for approval. "

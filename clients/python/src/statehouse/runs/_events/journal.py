@@ -9,16 +9,16 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any
 
-from .. import _json
-from .._ambient import Reads
-from .._ids import new_id
-from .._placing import MAIN
-from ..exceptions import NotFound, OutcomeUnknown, Refused, StatehouseError, Unavailable
-from ..sync import _large
-from ..sync.client import Client
-from ._log import Event, Log, new_event
-from ._seen import SeenMessages
-from .messages import Json
+from ... import _json
+from ..._ambient import Reads
+from ..._ids import new_id
+from ..._placing import MAIN
+from ...exceptions import NotFound, OutcomeUnknown, Refused, StatehouseError, Unavailable
+from ...sync import _large
+from ...sync.client import Client
+from .._common.messages import Json
+from .log import Event, Log, new_event
+from .seen import SeenMessages
 
 _log = logging.getLogger("statehouse.runs")
 

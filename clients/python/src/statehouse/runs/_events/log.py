@@ -7,9 +7,9 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any
 
-from ._digest import digest
-from ._placeholders import is_placeholder
-from .messages import Json, ToolResult
+from .._common.digest import digest
+from .._common.messages import Json, ToolResult
+from .._common.placeholders import is_placeholder
 
 _EXPANDED_MAX = 16
 _BYTES_PER_VALUE = 64

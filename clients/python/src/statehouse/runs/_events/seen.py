@@ -6,9 +6,9 @@ from dataclasses import dataclass
 from hashlib import blake2b
 from typing import Any
 
-from ._digest import digest, to_json
-from ._masker import Masker
-from .messages import Json
+from .._common.digest import digest, to_json
+from .._common.masker import Masker
+from .._common.messages import Json
 
 Digests = tuple[str, str]
 """The digests of a message with and without the mask."""

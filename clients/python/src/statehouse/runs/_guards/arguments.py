@@ -7,10 +7,10 @@ from copy import deepcopy
 from decimal import Decimal
 from typing import Any
 
-from ._digest import digest, text_of, to_json
-from ._placeholders import has_placeholder
+from .._common.digest import digest, text_of, to_json
+from .._common.messages import Json
+from .._common.placeholders import has_placeholder
 from .guard import GuardError
-from .messages import Json
 
 Place = tuple[str | int, ...]
 

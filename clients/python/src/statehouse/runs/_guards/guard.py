@@ -6,8 +6,8 @@ from enum import Enum
 from inspect import iscoroutinefunction
 from typing import Any, Final, Literal
 
-from ..exceptions import StatehouseError
-from .info import RunInfo
+from ...exceptions import StatehouseError
+from .._common.info import RunInfo
 
 
 class Finding(Enum):

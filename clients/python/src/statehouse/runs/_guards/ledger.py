@@ -10,38 +10,41 @@ from hashlib import sha256
 from inspect import signature
 from typing import Any
 
-from .. import _json
-from .._contract import RESULT_NOT_STORED
-from ..exceptions import StatehouseError
-from ..sync._io import repeating
-from ..sync.leases import SIGNS, sign
-from ._arguments import Arguments
-from ._digest import digest
-from ._placeholders import has_placeholder
-from ._settings import Settings
+from ... import _json
+from ..._contract import RESULT_NOT_STORED
+from ...exceptions import StatehouseError
+from ...sync._io import repeating
+from ...sync.leases import SIGNS, sign
+from .._common.digest import digest
+from .._common.info import RunInfo
+from .._common.masker import Masker
+from .._common.masking import MASK
+from .._common.messages import Json
+from .._common.placeholders import has_placeholder
+from .._events.journal import Journals
+from .arguments import Arguments
 from .guard import Guard, GuardError
-from .info import RunInfo
-from .masking import MASK
-from .messages import Json
 
 
 class Effect:
     """Describes one guarded call to the server."""
 
-    def __init__(self, settings: Settings, guard: Guard, tool: str, arguments: Arguments, call: str) -> None:
+    def __init__(
+        self, journals: Journals, mask: Masker, guard: Guard, tool: str, arguments: Arguments, call: str
+    ) -> None:
         self.guard, self.tool, self.arguments = guard, tool, arguments
         self.key: str = f"{tool}@{call}"
         """The key in the ledger, as of the last verdict."""
-        self._id, self._settings, self._db = self.key, settings, settings.journals.db
-        self._tools = self._db.tools(settings.journals.agent)
+        self._id, self._db, self._agent, self._mask = self.key, journals.db, journals.agent, mask
+        self._tools = self._db.tools(journals.agent)
 
     def describe(self, run: RunInfo) -> Json:
         """Applies the guard's functions, and returns the members of `guard.begin` that depend on guard and arguments."""
         guard, visible = self.guard, self.arguments.visible
-        masked = require_recorded(self.tool, self._settings.masked(visible))
+        masked = require_recorded(self.tool, self._mask(visible))
         return {
             "tool": self.tool,
-            "holder": f"{self._settings.journals.agent}@{socket.gethostname()}:{os.getpid()}",
+            "holder": f"{self._agent}@{socket.gethostname()}:{os.getpid()}",
             "id": self._id,
             **({"key": self._business_key(guard.key, run)} if guard.key else {}),
             "input": masked if masked == visible else masked | {"@digest": digest(visible)},
@@ -67,7 +70,7 @@ class Effect:
     def succeeded(self, content: Any) -> Json:
         """Returns the outcome for a result. A large one is uploaded first."""
         try:
-            output = self._tools._kept(_json.encode(self._settings.masked(content)).decode(), self.guard.keep)
+            output = self._tools._kept(_json.encode(self._mask(content)).decode(), self.guard.keep)
         except StatehouseError as error:
             output = f"{self.tool} succeeded, but its result could not be stored: {error}"
         return {"outcome": "succeeded", "output": output}
@@ -90,7 +93,7 @@ class Effect:
             shown = MASK
             with suppress(Exception):
                 shown = str(function(self.arguments.disguised, *extra))
-        shown = require_recorded(self.tool, self._settings.mask.shallow(shown))
+        shown = require_recorded(self.tool, self._mask.shallow(shown))
         return {
             "name": f"{self.tool}/{shown}" + ("" if shown == real else f"#{digest(real)}"),
             "sha256": sha256(f"{self.tool}/{real}".encode(errors="backslashreplace")).hexdigest(),

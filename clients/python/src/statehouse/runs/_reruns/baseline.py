@@ -3,10 +3,10 @@
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass
 
-from ._digest import canonical
-from ._log import Event, Log, step_of
-from .info import RunOptions
-from .messages import Json
+from .._common.digest import canonical
+from .._common.info import RunOptions
+from .._common.messages import Json
+from .._events.log import Event, Log, step_of
 from .report import Action
 
 WAITS = ("approval_requested", "tool_outcome_unknown")

@@ -10,18 +10,18 @@ from functools import partial
 from inspect import isawaitable, iscoroutinefunction
 from typing import TYPE_CHECKING, Any, Literal, TypedDict
 
-from .._ids import new_id
-from ..aio.client import AsyncClient
-from ..sync.client import Client
-from ._allowance import Allowance, Money
-from ._baseline import guarded_tools
-from ._ignore import Ignored
-from ._reporting import Reporter
-from ._rerun_hooks import install_hooks
-from ._threads import in_thread, offload
-from .messages import error_text
+from ..._ids import new_id
+from ...aio.client import AsyncClient
+from ...sync.client import Client
+from .._common.messages import error_text
+from .._common.threads import in_thread, offload
+from .allowance import Allowance, Money
+from .baseline import guarded_tools
+from .hooks import install_hooks
+from .ignore import Ignored
 from .recording import Recording, RerunMode
 from .report import RerunReport, RerunResult
+from .reporting import Reporter
 from .rerun import Rerun
 
 if TYPE_CHECKING:

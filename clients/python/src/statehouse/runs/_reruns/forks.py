@@ -5,15 +5,15 @@ from contextlib import suppress
 from dataclasses import dataclass
 from itertools import groupby
 
-from .._ids import new_id
-from .._placing import MAIN
-from .._requests import Moment
-from ..changes import Delete, Put
-from ..exceptions import Compacted, StatehouseError
-from ..options import Options
-from ..sync.client import Client
-from ._clients import blocking_client
-from .messages import Json
+from ..._ids import new_id
+from ..._placing import MAIN
+from ..._requests import Moment
+from ...changes import Delete, Put
+from ...exceptions import Compacted, StatehouseError
+from ...options import Options
+from ...sync.client import Client
+from .._common.clients import blocking_client
+from .._common.messages import Json
 
 _TTL_SECONDS = 3600.0
 """Removes the timelines of a rerun whose process died."""

@@ -1,10 +1,10 @@
 """Installs the bindings' process-wide hooks before a rerun, since only they can stop an agent that has no recorder."""
 
 import sys
-import threading
 from importlib import import_module
 
-from .guard import GuardError
+from .._core.active_rerun import recorder_created
+from .._guards.guard import GuardError
 
 _BINDINGS = {
     "langgraph": "langgraph_checkpoint_statehouse.middleware",
@@ -12,9 +12,6 @@ _BINDINGS = {
     "pydantic_ai": "statehouse_pydantic_ai",
 }
 """By framework, the module whose import installs the hooks."""
-
-recorder_created = threading.Event()
-"""The only evidence of a third-party binding."""
 
 
 def install_hooks(*, is_required: bool) -> None:

@@ -4,8 +4,8 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ._digest import to_json
-from .messages import ModelRequest
+from .._common.digest import to_json
+from .._common.messages import ModelRequest
 
 _MCP = re.compile(r"(?:^|[._])mcp(?:$|[._])")
 _NAMES = ("server_label", "mcp_server_name", "name", "type")

@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterable
 from typing import Any
 
-from .messages import Json
+from .._common.messages import Json
 
 Ignored = Iterable[str | re.Pattern[str]]
 

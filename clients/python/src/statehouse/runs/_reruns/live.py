@@ -5,27 +5,29 @@ from dataclasses import replace
 from decimal import Decimal
 from typing import Any, NoReturn
 
-from ..options import Options
-from ._allowance import Allowance
-from ._baseline import answer_of, calls_of
-from ._dangling import INTERRUPTED, explanation
-from ._digest import digest, to_json
-from ._hosted import hosted_servers
-from ._log import Event, step_of
-from ._masker import Masker
-from ._matching import Matcher
-from ._settings import Settings, running_tool
-from .guard import Pause, RunPaused
-from .messages import Json, ModelRequest, ToolResult
+from ...options import Options
+from .._common.digest import digest, to_json
+from .._common.masker import Masker
+from .._common.messages import Json, ModelRequest, ToolResult
+from .._core.active_rerun import ActiveLiveRerun, Recorded
+from .._core.running_tool import running_tool
+from .._core.settings import Settings
+from .._events.dangling import INTERRUPTED, explanation
+from .._events.log import Event, step_of
+from .._guards.guard import Pause, RunPaused
+from .allowance import Allowance
+from .baseline import answer_of, calls_of
+from .hosted import hosted_servers
+from .matching import Matcher
 from .report import Action, RerunResult, Transcript
-from .rerun import Recorded, Rerun, RerunSetup
+from .rerun import Rerun, RerunSetup
 
 _MODEL_CALLS_MIN = 50
 _MODEL_CALLS_FACTOR = 5
 """A rerun may make this many times the recorded number of model calls."""
 
 
-class LiveRerun(Rerun):
+class LiveRerun(Rerun, ActiveLiveRerun):
     """The context of `Recording.rerun(model="live")`. Leaving it raises errors, but not differences: read `result`."""
 
     def __init__(
@@ -141,7 +143,6 @@ class LiveRerun(Rerun):
                 )
 
     def _permit(self) -> None:
-        """Raises unless the provider may be called."""
         with self._lock:
             self._require_no_difference()
             with self._aborting_on_error():
@@ -152,7 +153,6 @@ class LiveRerun(Rerun):
             self._model_calls += 1
 
     def _begin_request(self, request: str, invocation: object) -> None:
-        """Tracks a request of the outermost agent. `invocation` is given if it ends with a user message."""
         with self._lock:
             if self._turn < 0 or (invocation not in (None, self._invocation) and self._turn in self._responses):
                 self._turn, self._last_effect = self._turn + 1, None
@@ -241,7 +241,6 @@ class LiveRerun(Rerun):
                 self._matcher.now[at] = replace(self._matcher.now[at], result=mask(content))
 
     def _missing_result(self, call_id: str) -> ToolResult:
-        """Returns the substitute result of a call that a pause interrupted."""
         step = self._matches.get(call_id)
         if recorded := self._log.events.get(f"{step}/result"):
             return replace(recorded.result, native=None)

@@ -2,8 +2,8 @@
 
 from collections.abc import Sequence
 
-from ._digest import canonical
-from ._ignore import Ignore
+from .._common.digest import canonical
+from .ignore import Ignore
 from .report import Action, Difference
 
 

@@ -3,12 +3,12 @@
 from collections.abc import Sequence
 from datetime import datetime
 
-from ._baseline import WAITS
-from ._log import Event, Lane, Log, step_of
-from ._path import is_among
-from ._rerun_errors import RecordedError
-from .guard import Pause
-from .messages import Json
+from .._common.messages import Json
+from .._core.path import is_among
+from .._events.log import Event, Lane, Log, step_of
+from .._guards.guard import Pause
+from .baseline import WAITS
+from .errors import RecordedError
 
 
 class RecordedSession:

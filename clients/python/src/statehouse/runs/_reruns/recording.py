@@ -9,22 +9,21 @@ from decimal import Decimal
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Literal
 
-from .._placing import MAIN
-from ..aio.client import AsyncClient
-from ..exceptions import Compacted, NotFound
-from ..review import RunFilter
-from ..sync.client import Client
-from ..values import EPOCH, Entry
-from ._allowance import Allowance, Money
-from ._clients import blocking_client
-from ._ignore import Ignore, Ignored
-from ._journal import is_run_event
-from ._masker import Masker
-from ._rerun_hooks import install_hooks
-from .info import RunOptions, info_of
+from ...aio.client import AsyncClient
+from ...exceptions import NotFound
+from ...review import RunFilter
+from ...sync.client import Client
+from .._common.clients import blocking_client
+from .._common.info import RunOptions, info_of
+from .._common.masker import Masker
+from .._common.masking import mask_secrets
+from .._common.messages import Json
+from .._events.journal import is_run_event
+from .._events.reads import entry_of
+from .allowance import Allowance, Money
+from .hooks import install_hooks
+from .ignore import Ignore, Ignored
 from .live import LiveRerun
-from .masking import mask_secrets
-from .messages import Json
 from .rerun import Rerun, RerunSetup
 
 if TYPE_CHECKING:
@@ -176,13 +175,3 @@ def _runs_of(db: Client, session_id: str) -> dict[str, RunOptions]:
         if page.get("next") is None:
             return runs
         request["after"] = page["next"]
-
-
-def entry_of(db: Client, read: Json) -> Entry | None:
-    """Returns the key version that an event lists in `reads`, or None if it is no longer stored."""
-    if read["version"] == 0:
-        return Entry(read["key"], None, 0, 0, EPOCH, False)
-    view = db.with_options(namespace=read["namespace"], timeline=read.get("timeline", MAIN))
-    with suppress(Compacted, NotFound):
-        return view.get(read["agent"], read["key"], version=read["version"])
-    return None

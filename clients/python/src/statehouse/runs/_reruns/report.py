@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from decimal import Decimal
 from typing import Any, Literal
 
-from ._digest import canonical
+from .._common.digest import canonical
 
 RerunStatus = Literal["same", "minor", "different", "failed", "error", "skipped"]
 

@@ -8,12 +8,12 @@ from dataclasses import replace
 from decimal import Decimal
 from typing import Any
 
-from ..aio.client import AsyncClient
-from ..exceptions import StatehouseError
-from ..sync.client import Client
-from ._clients import blocking_client
-from ._digest import canonical, to_json
-from .messages import Json
+from ...aio.client import AsyncClient
+from ...exceptions import StatehouseError
+from ...sync.client import Client
+from .._common.clients import blocking_client
+from .._common.digest import canonical, to_json
+from .._common.messages import Json
 from .recording import Recording
 from .report import RerunResult
 

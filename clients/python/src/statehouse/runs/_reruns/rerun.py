@@ -10,33 +10,29 @@ from decimal import Decimal
 from functools import cached_property
 from typing import Any, NoReturn, TypeVar
 
-from .. import _ambient
-from .._ids import new_id
-from ..options import Options
-from ._allowance import SpendingLimitReached
-from ._baseline import Baseline, Turn, guarded_tools, text_of
-from ._digest import canonical, to_json
-from ._forks import Forks
-from ._ignore import Ignore
-from ._log import Event, Lane
-from ._masker import Masker
-from ._placeholders import is_placeholder
-from ._recorded_session import RecordedSession
-from ._rerun_errors import Diverged as Diverged
-from ._rerun_errors import RecordedError as RecordedError
-from ._settings import Settings, running_tool
-from .guard import GuardError, Pause, RunPaused
-from .info import RunOptions
-from .masking import mask_secrets
-from .messages import Json, ToolResult, error_text
+from ... import _ambient
+from ..._ids import new_id
+from ...options import Options
+from .._common.digest import canonical, to_json
+from .._common.info import RunOptions
+from .._common.masker import Masker
+from .._common.masking import mask_secrets
+from .._common.messages import Json, error_text
+from .._common.placeholders import is_placeholder
+from .._core.active_rerun import RERUN_ID_PREFIX, ActiveRerun, Recorded, active_rerun_of
+from .._core.running_tool import running_tool
+from .._core.settings import Settings
+from .._events.log import Event, Lane
+from .._guards.guard import GuardError, RunPaused
+from .allowance import SpendingLimitReached
+from .baseline import Baseline, Turn, guarded_tools, text_of
+from .errors import Diverged, RecordedError
+from .forks import Forks
+from .ignore import Ignore
+from .recorded_session import RecordedSession
 from .report import RerunResult, RerunStatus, Transcript
 
-_ID_PREFIX = "statehouse-rerun-"
-
 _Self = TypeVar("_Self", bound="Rerun")
-
-Recorded = ToolResult | Pause | Exception | None
-"""The recorded outcome of a tool call, or None if the tool runs."""
 
 
 @dataclass(frozen=True)
@@ -49,7 +45,7 @@ class RerunSetup:
     guarded: Collection[str] = ()
 
 
-class Rerun:
+class Rerun(ActiveRerun):
     """The context of `Recording.rerun`. Leaving it raises `Diverged` if the agent differed or stopped early."""
 
     def __init__(
@@ -61,7 +57,7 @@ class Rerun:
         is_current: bool,
         setup: RerunSetup | None = None,
     ) -> None:
-        self.id: str = f"{_ID_PREFIX}{new_id()}"
+        self.id: str = f"{RERUN_ID_PREFIX}{new_id()}"
         """A unique id for the agent's in-memory thread or session."""
         self._setup = setup or RerunSetup()
         # A tool that was guarded in the recording has side effects, even if the current agent has no guard for it.
@@ -144,20 +140,17 @@ class Rerun:
         return Baseline(self._log, self._recorded.user_messages(), self._recorded.abandoned)
 
     def _join(self, settings: Settings) -> None:
-        """Registers a recorder's mask and guards."""
         with self._lock:
             self._mask = self._mask or settings.mask
             self._guarded.update(settings.guards)
 
     def _permit_tool(self, tool: str) -> bool:
-        """Returns whether a tool may really run."""
         if tool not in self._live or tool in self._guarded:
             return False
         self._permitted.add(tool)
         return True
 
     def _check_unrecorded(self, tool: str) -> None:
-        """Raises unless an agent without a recorder may run a tool."""
         if tool in self._guarded:
             self._refuse(f"{tool} is guarded, and this agent would run it during a rerun; give the agent its recorder")
 
@@ -210,7 +203,6 @@ class Rerun:
         return [one for one in self._seeds.get(step, ()) if one["namespace"] == namespace or not is_known]
 
     def _aside(self, lane: Lane, request: Json) -> Any:
-        """Like `_model`, for a call outside the main loop. Those may come in any order."""
         with self._lock:
             self._require_no_difference()
             expected, text = [one for one in self._asides if one.lane == lane], self._compared_text(request)
@@ -227,7 +219,6 @@ class Rerun:
             raise self._recorded.error(match.key)
 
     def _model(self, lane: Lane, request: Json, mask: Masker) -> Any:
-        """Returns the native form of the recorded response to a request."""
         with self._lock:
             self._require_no_difference()
             expected, text = [one for one in self._pending if one.lane == lane], self._compared_text(request)
@@ -266,7 +257,6 @@ class Rerun:
         return _native(response)
 
     def _tool(self, digest: str, call: Json, is_guarded: bool, is_check: bool = False) -> tuple[str, Recorded]:
-        """Returns the key of a call and its recorded outcome, or None instead of the outcome if it runs live."""
         with self._lock:
             self._require_no_difference()
             key, events = self._call_key(digest), self._log.events
@@ -284,7 +274,6 @@ class Rerun:
             return key, result.result if result else self._recorded.pause(key) or self._recorded.error(key)
 
     def _compare(self, key: str, name: str, content: Any, mask: Masker) -> None:
-        """Checks the result of a live tool."""
         with self._lock:
             event = self._log.events.get(f"{key}/result")
             recorded = event.result.content if event else str(self._recorded.error(key))
@@ -320,13 +309,8 @@ def current_rerun() -> Rerun | None:
 
 def rerun_of(session_id: str) -> Rerun | None:
     """Like `current_rerun`, but raises `GuardError` if a rerun's session is used outside it, where it would run for real."""
-    rerun = current_rerun()
-    if rerun is None and _ID_PREFIX in str(session_id):
-        raise GuardError(
-            f"session {session_id} belongs to a rerun, but this code runs outside it; call the agent in the rerun's "
-            "process, and enter other threads with asyncio.to_thread or contextvars.copy_context().run"
-        )
-    return rerun
+    rerun = active_rerun_of(session_id)
+    return rerun if isinstance(rerun, Rerun) else None
 
 
 def _status_of(error: BaseException) -> RerunStatus:

@@ -8,13 +8,13 @@ from functools import partial
 from inspect import isawaitable
 from typing import Any, TypedDict
 
-from ._run import Run
-from ._served import SERVED, Resume, ServedRun
-from ._settings import Settings
-from ._threads import in_thread, offload
-from .guard import Pause, RunPaused
-from .info import RunInfo, RunLost
-from .messages import error_text
+from .._common.info import RunInfo, RunLost
+from .._common.messages import error_text
+from .._common.threads import in_thread, offload
+from .._core.run import Run
+from .._core.served import SERVED, Resume, ServedRun
+from .._core.settings import Settings
+from .._guards.guard import Pause, RunPaused
 
 _log = logging.getLogger("statehouse.runs")
 

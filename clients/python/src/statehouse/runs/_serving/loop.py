@@ -5,15 +5,15 @@ import logging
 import time
 from functools import partial
 
-from ..exceptions import PermissionDenied, StatehouseError, Unauthenticated
-from ._attempt import Attempt, ServeOptions
-from ._clients import long_poll
-from ._journal import UNREACHABLE
-from ._run import Run
-from ._served import Resume
-from ._settings import Settings
-from ._threads import in_thread
-from .info import RunInfo, info_of
+from ...exceptions import PermissionDenied, StatehouseError, Unauthenticated
+from .._common.clients import long_poll
+from .._common.info import RunInfo, info_of
+from .._common.threads import in_thread
+from .._core.run import Run
+from .._core.served import Resume
+from .._core.settings import Settings
+from .._events.journal import UNREACHABLE
+from .attempt import Attempt, ServeOptions
 
 _log = logging.getLogger("statehouse.runs")
 

@@ -8,11 +8,11 @@ from collections.abc import AsyncIterator, Callable, Iterator
 from contextlib import asynccontextmanager, contextmanager, suppress
 from typing import TYPE_CHECKING, Any
 
-from ._attempt import ServeOptions
-from ._journal import UNREACHABLE
-from ._loop import ServeLoop
-from ._served import Resume
-from ._settings import Settings
+from .._core.served import Resume
+from .._core.settings import Settings
+from .._events.journal import UNREACHABLE
+from .attempt import ServeOptions
+from .loop import ServeLoop
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack

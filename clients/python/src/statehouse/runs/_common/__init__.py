@@ -1,0 +1,1 @@
+"""Messages, digests, masking and small helpers that every feature of runs uses."""

@@ -1,0 +1,1 @@
+"""Runs and their steps: ownership, scopes, model calls and tool calls."""

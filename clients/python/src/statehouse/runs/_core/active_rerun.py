@@ -1,0 +1,111 @@
+"""The interface through which a rerun takes over model calls and tool calls.
+
+Its members are private because the public classes `Rerun` and `LiveRerun` implement them.
+"""
+
+import threading
+from abc import ABC, abstractmethod
+from typing import Any
+
+from ... import _ambient
+from .._common.masker import Masker
+from .._common.messages import Json, ModelRequest, ToolResult
+from .._events.log import Lane, Log
+from .._guards.guard import GuardError, Pause
+from .settings import Settings
+
+RERUN_ID_PREFIX = "statehouse-rerun-"
+
+Recorded = ToolResult | Pause | Exception | None
+"""The recorded outcome of a tool call, or None if the tool runs."""
+
+recorder_created = threading.Event()
+"""A rerun's only evidence of a third-party binding."""
+
+
+class ActiveRerun(ABC):
+    """A rerun in progress, which answers steps from its recording."""
+
+    _log: Log
+    """The recorded events."""
+    _guarded: set[str]
+    """The tools that must not run."""
+    _has_asides: bool
+    """Whether the rerun handles the model calls outside the main loop."""
+
+    @abstractmethod
+    def _join(self, settings: Settings) -> None:
+        """Registers a recorder's mask and guards."""
+
+    @abstractmethod
+    def _model(self, lane: Lane, request: Json, mask: Masker) -> Any:
+        """Returns the native form of the recorded response to a request."""
+
+    @abstractmethod
+    def _aside(self, lane: Lane, request: Json) -> Any:
+        """Like `_model`, for a call outside the main loop. Those may come in any order."""
+
+    @abstractmethod
+    def _tool(self, digest: str, call: Json, is_guarded: bool, is_check: bool = False) -> tuple[str, Recorded]:
+        """Returns the key of a call and its recorded outcome, or None instead of the outcome if it runs live."""
+
+    @abstractmethod
+    def _compare(self, key: str, name: str, content: Any, mask: Masker) -> None:
+        """Checks the result of a live tool."""
+
+    @abstractmethod
+    def _permit_tool(self, tool: str) -> bool:
+        """Returns whether a tool may really run."""
+
+    @abstractmethod
+    def _check_unrecorded(self, tool: str) -> None:
+        """Raises unless an agent without a recorder may run a tool."""
+
+
+class ActiveLiveRerun(ActiveRerun):
+    """A rerun in progress that calls the real model. `LiveModelCall` reports to it."""
+
+    @abstractmethod
+    def _check_hosted(self, request: ModelRequest) -> None:
+        """Raises if the request lets the provider call an MCP server that may not run."""
+
+    @abstractmethod
+    def _permit(self) -> None:
+        """Raises unless the provider may be called."""
+
+    @abstractmethod
+    def _begin_request(self, request: str, invocation: object) -> None:
+        """Tracks a request of the outermost agent. `invocation` is given if it ends with a user message."""
+
+    @abstractmethod
+    def _respond(self, request: str, message: Json, is_outer: bool) -> None:
+        """Notes the response to the request with this digest."""
+
+    @abstractmethod
+    def _fail(self, request: str, error: BaseException) -> None:
+        """Notes that the request with this digest failed."""
+
+    @abstractmethod
+    def _charge(self, metadata: Json, is_answered: bool) -> None:
+        """Counts the cost of one provider call against the spending limit."""
+
+    @abstractmethod
+    def _missing_result(self, call_id: str) -> ToolResult:
+        """Returns the substitute result of a call that a pause interrupted."""
+
+
+def active_rerun() -> ActiveRerun | None:
+    """Returns the rerun that the calling code is part of, if any."""
+    rerun = _ambient.RERUN.get()
+    return rerun if isinstance(rerun, ActiveRerun) else None
+
+
+def active_rerun_of(session_id: str) -> ActiveRerun | None:
+    """Like `active_rerun`, but raises `GuardError` if a rerun's session is used outside it, where it would run for real."""
+    rerun = active_rerun()
+    if rerun is None and RERUN_ID_PREFIX in str(session_id):
+        raise GuardError(
+            f"session {session_id} belongs to a rerun, but this code runs outside it; call the agent in the rerun's "
+            "process, and enter other threads with asyncio.to_thread or contextvars.copy_context().run"
+        )
+    return rerun

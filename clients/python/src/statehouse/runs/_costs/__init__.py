@@ -1,0 +1,1 @@
+"""The prices of model calls, and their charges to the budgets."""

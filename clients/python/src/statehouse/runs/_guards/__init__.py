@@ -1,0 +1,1 @@
+"""Guards, and the identity of a guarded call in the tool ledger."""

@@ -1,0 +1,1 @@
+"""Recordings and their reruns, which plug into the core through `ActiveRerun`."""

@@ -1,0 +1,1 @@
+"""The loop that resumes runs without a caller."""

@@ -1,0 +1,40 @@
+"""The record of a run, and the errors that end a worker's part in it."""
+
+from ._common.exports import publish
+from ._common.info import (
+    Cancellation,
+    Hold,
+    RunCancelled,
+    RunHandedBack,
+    RunInfo,
+    RunLost,
+    RunNotRestorable,
+    RunOptions,
+    RunStatus,
+    RunSuperseded,
+    checked_labels,
+    checked_options,
+    hold_of,
+    info_of,
+    time_of,
+)
+
+__all__ = [
+    "Cancellation",
+    "Hold",
+    "RunCancelled",
+    "RunHandedBack",
+    "RunInfo",
+    "RunLost",
+    "RunNotRestorable",
+    "RunOptions",
+    "RunStatus",
+    "RunSuperseded",
+    "checked_labels",
+    "checked_options",
+    "hold_of",
+    "info_of",
+    "time_of",
+]
+
+publish(__name__)
