@@ -15,9 +15,10 @@ from graphs import talker, thread
 from langgraph.checkpoint.base.id import uuid6
 from nodes import Cluster
 
-from langgraph_checkpoint_statehouse import StatehouseSaver, _index
-from langgraph_checkpoint_statehouse._names import Place
-from langgraph_checkpoint_statehouse._writer import batches
+from langgraph_checkpoint_statehouse import StatehouseSaver
+from langgraph_checkpoint_statehouse._saver import index
+from langgraph_checkpoint_statehouse._saver.names import Place
+from langgraph_checkpoint_statehouse._saver.writer import batches
 from statehouse import Put
 
 SIZES = (1_000, 100_000)
@@ -39,10 +40,10 @@ def clones(saver: StatehouseSaver, group: int, count: int) -> Iterator[Put]:
     for user in range(count):
         place = Place(f"thread-{user}-{group}", "", str(uuid6()))
         metadata = model["metadata"] | {"user_id": f"user-{user}"}
-        terms = _index.terms(metadata)
+        terms = index.terms(metadata)
         yield Put(place.agent, place.checkpoint, model | {"metadata": metadata, "terms": terms})
         yield Put(place.agent, place.head, {"id": place.id, "last": {}})
-        yield from _index.entries(place, terms)
+        yield from index.entries(place, terms)
 
 
 def measure(saver: StatehouseSaver) -> float:

@@ -8,7 +8,7 @@ import pytest
 
 from statehouse import Client, Unauthenticated, Unavailable
 from statehouse.runs import Guard, Recorder, RunCancelled, RunHandedBack, RunNotRestorable, RunPaused, current_run
-from statehouse.runs._serving import loop as _loop
+from statehouse.runs._serving import loop
 from statehouse.runs.binding import ModelReply, ModelRequest, RunScope, ToolResult, text_part
 
 TENANT = ContextVar("tenant")
@@ -72,7 +72,7 @@ def house(statehouse_client):
 @pytest.fixture
 def polls(monkeypatch):
     """The polls so far. The first finds the cluster unreachable."""
-    made, original = [], _loop.long_poll
+    made, original = [], loop.long_poll
 
     def poll(db, method, request, wait):
         made.append(request)
@@ -80,7 +80,7 @@ def polls(monkeypatch):
             raise Unavailable("no leader")
         return original(db, method, request, 0.1)
 
-    monkeypatch.setattr(_loop, "long_poll", poll)
+    monkeypatch.setattr(loop, "long_poll", poll)
     return made
 
 

@@ -13,7 +13,7 @@ from langgraph.prebuilt import tools_condition
 from refunds import PAUSED
 
 from langgraph_checkpoint_statehouse import StatehouseSaver
-from langgraph_checkpoint_statehouse._conversion import neutral
+from langgraph_checkpoint_statehouse._runs.conversion import neutral
 from langgraph_checkpoint_statehouse.middleware import StatehouseMiddleware, aresume, resume
 
 

@@ -12,10 +12,11 @@ from langgraph.checkpoint.base import empty_checkpoint
 from nodes import IN_MEMORY, ROOT, Cluster
 from wire import open_stream
 
-from langgraph_checkpoint_statehouse import StatehouseSaver, _reads
-from langgraph_checkpoint_statehouse._codec import READABLE, Codec
-from langgraph_checkpoint_statehouse._names import Place
-from langgraph_checkpoint_statehouse._writer import _LINGER_SECONDS, _QUEUED_SECONDS_MAX, Writer
+from langgraph_checkpoint_statehouse import StatehouseSaver
+from langgraph_checkpoint_statehouse._common import reads as _reads
+from langgraph_checkpoint_statehouse._common.codec import READABLE, Codec
+from langgraph_checkpoint_statehouse._saver.names import Place
+from langgraph_checkpoint_statehouse._saver.writer import _LINGER_SECONDS, _QUEUED_SECONDS_MAX, Writer
 from statehouse import _wire
 from statehouse.erasure import Target
 

@@ -10,7 +10,8 @@ from langgraph.channels import DeltaChannel
 from langgraph.checkpoint.base import empty_checkpoint
 from langgraph.graph import START, StateGraph
 
-from langgraph_checkpoint_statehouse import StatehouseSaver, _listing
+from langgraph_checkpoint_statehouse import StatehouseSaver
+from langgraph_checkpoint_statehouse._saver import listing
 from statehouse import Client
 
 
@@ -44,7 +45,7 @@ def test_history_page_does_not_read_the_thread(saver: StatehouseSaver, reads: Re
 def test_listing_is_read_as_it_is_consumed(
     saver: StatehouseSaver, reads: Reads, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(_listing, "_PAGE", 3)
+    monkeypatch.setattr(listing, "_PAGE", 3)
     for number in range(30):
         add(saver, str(number))
     reads.reset()
@@ -69,8 +70,8 @@ def test_listing_a_user_does_not_read_other_threads(saver: StatehouseSaver, read
 
 @pytest.mark.parametrize("pages", [1, 10])
 def test_filter_that_matches_many_threads(saver: StatehouseSaver, monkeypatch: pytest.MonkeyPatch, pages: int) -> None:
-    monkeypatch.setattr(_listing, "_CANDIDATES_FEW", 3)
-    monkeypatch.setattr(_listing, "_BROAD_PAGES_MAX", pages)
+    monkeypatch.setattr(listing, "_CANDIDATES_FEW", 3)
+    monkeypatch.setattr(listing, "_BROAD_PAGES_MAX", pages)
     for number in range(12):
         add(saver, str(number), odd=number % 2)
     assert names(saver.list(None, filter={"odd": True}, limit=4)) == ["11", "9", "7", "5"]

@@ -7,7 +7,9 @@ import pytest
 from graphs import said, talker, thread
 from langchain_core.messages import HumanMessage
 
-from langgraph_checkpoint_statehouse import StatehouseSaver, ThreadTakenOver, _flows, _threads, _writer
+from langgraph_checkpoint_statehouse import StatehouseSaver, ThreadTakenOver
+from langgraph_checkpoint_statehouse._common import flows
+from langgraph_checkpoint_statehouse._saver import threads, writer
 from statehouse import Client, StatehouseError
 
 
@@ -21,14 +23,14 @@ def before_listing(monkeypatch: pytest.MonkeyPatch) -> Callable[[str, Callable[[
     """Has something done once, right before keys that begin so are listed."""
 
     def arrange(prefix: str, deed: Callable[[], object]) -> None:
-        keys, left = _flows.keys, [deed]
+        keys, left = flows.keys, [deed]
 
         def listed(agent: str, asked: str = "") -> Any:
             if asked == prefix and left:
                 left.pop()()
             return keys(agent, asked)
 
-        monkeypatch.setattr(_threads, "keys", listed)
+        monkeypatch.setattr(threads, "keys", listed)
 
     return arrange
 
@@ -61,7 +63,7 @@ def test_a_thread_of_any_size_is_deleted_while_it_is_begun_anew(
 
 def test_a_thread_that_a_run_begins_is_not_copied_over(saver: StatehouseSaver, monkeypatch: pytest.MonkeyPatch) -> None:
     talker(saver, 3, large).invoke({"count": 0}, thread("t1"))
-    pieces, calls = _writer.batches, []
+    pieces, calls = writer.batches, []
 
     def begun(puts: Any) -> Any:
         calls.append(puts)
@@ -70,7 +72,7 @@ def test_a_thread_that_a_run_begins_is_not_copied_over(saver: StatehouseSaver, m
             talker(saver, 2, lambda number: large(-number)).invoke({"count": 0}, thread("t2"))
         return pieces(puts)
 
-    monkeypatch.setattr(_threads, "batches", begun)
+    monkeypatch.setattr(threads, "batches", begun)
     with pytest.raises(StatehouseError, match="'t2' already exists"):
         saver.copy_thread("t1", "t2")
     assert said(talker(saver, 0).get_state(thread("t2")).values) == [large(-1), large(-2)]

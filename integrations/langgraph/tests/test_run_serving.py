@@ -9,7 +9,7 @@ from langgraph.checkpoint.memory import InMemorySaver
 from refund_agent import Agent, Graph, Scripted, answer, thread
 from refunds import PAUSED
 
-from langgraph_checkpoint_statehouse._names import TAKEN, agent
+from langgraph_checkpoint_statehouse._saver.names import TAKEN, agent
 from langgraph_checkpoint_statehouse.middleware import StatehouseMiddleware
 from statehouse.runs import Guard, GuardError, RunPaused
 

@@ -8,7 +8,8 @@ import pytest
 from langgraph.store.base import IndexConfig
 from langgraph.store.memory import InMemoryStore
 
-from langgraph_checkpoint_statehouse import StatehouseStore, _search
+from langgraph_checkpoint_statehouse import StatehouseStore
+from langgraph_checkpoint_statehouse._store import search
 from statehouse import LimitExceeded
 
 DOCS = ("docs",)
@@ -34,7 +35,7 @@ def test_query_is_ignored_without_an_index(address: str, namespace: str) -> None
 
 
 def test_ranking_equals_the_reference(store: StatehouseStore, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(_search, "_RANKING_PAGE", 2)
+    monkeypatch.setattr(search, "_RANKING_PAGE", 2)
     reference = InMemoryStore(index=INDEX)
     for one in (reference, store):
         one.put(DOCS, "near", {"text": "aab", "kind": 1})

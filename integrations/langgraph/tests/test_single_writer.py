@@ -12,7 +12,8 @@ from langgraph.checkpoint.base import BaseCheckpointSaver, empty_checkpoint
 from langgraph.graph import START, StateGraph
 from langgraph.types import Command, Send, interrupt
 
-from langgraph_checkpoint_statehouse import StatehouseSaver, ThreadTakenOver, _flows
+from langgraph_checkpoint_statehouse import StatehouseSaver, ThreadTakenOver
+from langgraph_checkpoint_statehouse._common import flows
 
 Saver = BaseCheckpointSaver[Any]
 
@@ -20,7 +21,7 @@ Saver = BaseCheckpointSaver[Any]
 @pytest.fixture
 def slow_commits(monkeypatch: pytest.MonkeyPatch) -> None:
     """Delays commits, so that a graph's output gets ahead of its checkpoints."""
-    send, asend = _flows._send, _flows._asend
+    send, asend = flows._send, flows._asend
 
     def slow(db: Any, request: Any) -> Any:
         time.sleep(0.02 * request.__qualname__.startswith("commit."))
@@ -30,8 +31,8 @@ def slow_commits(monkeypatch: pytest.MonkeyPatch) -> None:
         await asyncio.sleep(0.02 * request.__qualname__.startswith("commit."))
         return await asend(db, request)
 
-    monkeypatch.setattr(_flows, "_send", slow)
-    monkeypatch.setattr(_flows, "_asend", aslow)
+    monkeypatch.setattr(flows, "_send", slow)
+    monkeypatch.setattr(flows, "_asend", aslow)
 
 
 def asker(saver: Saver) -> Any:

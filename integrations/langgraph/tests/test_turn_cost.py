@@ -12,8 +12,10 @@ from langgraph.graph import START, MessagesState, StateGraph
 from refund_agent import AsyncAgent
 from refunds import commits
 
-from langgraph_checkpoint_statehouse import ThreadTakenOver, _conversion, _waiting, _writer
-from langgraph_checkpoint_statehouse._fence import FENCE, Fence
+from langgraph_checkpoint_statehouse import ThreadTakenOver
+from langgraph_checkpoint_statehouse._common.fence import FENCE, Fence
+from langgraph_checkpoint_statehouse._runs import conversion
+from langgraph_checkpoint_statehouse._saver import waiting, writer
 from statehouse import AsyncClient, Unavailable
 from statehouse.runs import Guard, RunLost
 
@@ -25,7 +27,7 @@ WRITE = ("task", "count", 7)
 def step(saver, monkeypatch):
     """The config of a run that has read its thread, and whose writes wait until a commit takes them."""
     talker(saver, 1).invoke({"count": 0}, CHAT)
-    monkeypatch.setattr(_writer, "_LINGER_SECONDS", 30)
+    monkeypatch.setattr(writer, "_LINGER_SECONDS", 30)
     return {"configurable": saver.get_tuple(CHAT).config["configurable"] | {"__pregel_runtime": None}}
 
 
@@ -43,7 +45,7 @@ def test_guarded_turn_takes_twelve_commits(shop, monkeypatch):
     shop.db.budgets.set("agent:support", money="10")
     agent = AsyncAgent(shop, guards={"refund": Guard()}, reserve="0.05", lease=600)
     agent.say("s", "hi")
-    monkeypatch.setattr(_writer, "_LINGER_SECONDS", 5)
+    monkeypatch.setattr(writer, "_LINGER_SECONDS", 5)
     saver = agent.graph.checkpointer
     steps, checkpoints = commits(shop.db), commits(saver._db)
     assert agent.say("s", "pay A 5") == "Done: sent 5"
@@ -52,8 +54,8 @@ def test_guarded_turn_takes_twelve_commits(shop, monkeypatch):
 
 
 def test_blocking_writes_are_part_of_the_checkpoints_commit(saver, step, monkeypatch):
-    is_waiting, wait, before = Event(), _waiting.wait, commits(saver._db)
-    monkeypatch.setattr(_waiting, "wait", lambda *arguments: is_waiting.set() or wait(*arguments))
+    is_waiting, wait, before = Event(), waiting.wait, commits(saver._db)
+    monkeypatch.setattr(waiting, "wait", lambda *arguments: is_waiting.set() or wait(*arguments))
     with ThreadPoolExecutor(1) as pool:
         writing = pool.submit(saver.put_writes, step, [WRITE[1:]], "task")
         assert is_waiting.wait(60)
@@ -115,14 +117,14 @@ def test_messages_are_converted_again_only_after_an_edit(monkeypatch):
         blocks = [AIMessage([{"type": "text", "text": name}], id=name, tool_calls=[call]) for name in "abc"]
         return [*blocks, *(ToolMessage("text", id=name, tool_call_id="c") for name in "def"), AIMessage("", id="g")]
 
-    cache, converted, neutral, first, second = {}, [], _conversion.neutral, history(), history()
-    _conversion.request_of("m", first, [], {}, cache)
+    cache, converted, neutral, first, second = {}, [], conversion.neutral, history(), history()
+    conversion.request_of("m", first, [], {}, cache)
     first[0].tool_calls[0]["args"]["amount"] = 2
     first[1].content[0]["text"] = "edited"
     first[2].tool_calls[0]["args"]["amount"] = True
     first[3].content = first[4].tool_call_id = "edited"
     first[6].tool_calls.append({"id": "d", "name": "pay", "args": {}})
     messages = [second[0], *first[1:]]
-    monkeypatch.setattr(_conversion, "neutral", lambda one: converted.append(one.id) or neutral(one))
-    assert repr(_conversion.request_of("m", messages, [], {}, cache).messages) == repr([*map(neutral, messages)])
+    monkeypatch.setattr(conversion, "neutral", lambda one: converted.append(one.id) or neutral(one))
+    assert repr(conversion.request_of("m", messages, [], {}, cache).messages) == repr([*map(neutral, messages)])
     assert converted == list("bcdeg")

@@ -29,14 +29,14 @@ from statehouse.runs.binding import (
     resuming,
 )
 
-from . import _chat_models
-from ._barrier import await_input, wait_for_input
-from ._context import agent_branch, node_branch, session
-from ._conversion import decode, definition, output_definition, reply_of, request_of, with_results
-from ._invocations import install
-from ._serve import resumer
-from ._stops import bubbling
-from ._tool_calls import AsyncHandler, Handler, arun_tool, report_handled_errors, run_tool
+from ._runs import chat_models
+from ._runs.barrier import await_input, wait_for_input
+from ._runs.context import agent_branch, node_branch, session
+from ._runs.conversion import decode, definition, output_definition, reply_of, request_of, with_results
+from ._runs.invocations import install
+from ._runs.serve import resumer
+from ._runs.stops import bubbling
+from ._runs.tool_calls import AsyncHandler, Handler, arun_tool, report_handled_errors, run_tool
 
 __all__ = ["StatehouseMiddleware", "aresume", "resume"]
 
@@ -173,7 +173,7 @@ class _Prompt:
         self._recorder, cache = recorder, recorder._settings.journals.get(session()).converted
         self._convert = partial(request_of, model, tools=tools, settings=settings, cache=cache)
         self._messages, self._request = messages, self._convert(messages)
-        self._is_intercepted = _chat_models.is_intercepted(model)
+        self._is_intercepted = chat_models.is_intercepted(model)
         self.completed: list[Any] | None = None
 
     def call(self, branch: str | None) -> ModelCall:
@@ -239,5 +239,5 @@ def _messages(input: LanguageModelInput) -> list[BaseMessage]:
 
 
 install()
-_chat_models.install()
+chat_models.install()
 report_handled_errors()

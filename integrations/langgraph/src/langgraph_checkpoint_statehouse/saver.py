@@ -20,17 +20,18 @@ from statehouse import AsyncClient, Client, Tls
 from statehouse.adapter import Role, namespace_of
 from statehouse.erasure import Erasure, LabelErasure, Progress, Shared, Target
 
-from . import _index, _inflight, _names, _reads, _threads, _transcripts, _versions
-from ._cache import Cache
-from ._checkpoints import Checkpoints
-from ._clients import connect
-from ._codec import Codec
-from ._fence import Fence
-from ._flows import Flow, arun, astream, run, stream
-from ._listing import Listing
-from ._memory import Memory
-from ._names import DELETED, TAKEN, Place, agent
-from ._writer import Writer
+from ._common import reads
+from ._common.clients import connect
+from ._common.codec import Codec
+from ._common.fence import Fence
+from ._common.flows import Flow, arun, astream, run, stream
+from ._saver import index, inflight, names, threads, transcripts, versions
+from ._saver.cache import Cache
+from ._saver.checkpoints import Checkpoints
+from ._saver.listing import Listing
+from ._saver.memory import Memory
+from ._saver.names import DELETED, TAKEN, Place, agent
+from ._saver.writer import Writer
 from .why import Step, why
 
 T = TypeVar("T")
@@ -183,24 +184,24 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
 
     def get_transcript(self, *, config: RunnableConfig, ref: _TranscriptRef) -> _Transcript:
         """Returns the entries of a `TranscriptChannel` up to `ref.head`. Raises `ValueError` if fewer are stored."""
-        return run(self._db, _transcripts.get(self._codec, Place.of(config), ref))
+        return run(self._db, transcripts.get(self._codec, Place.of(config), ref))
 
     async def aget_transcript(self, *, config: RunnableConfig, ref: _TranscriptRef) -> _Transcript:
         """Async version of `get_transcript`."""
-        return await arun(self._adb, _transcripts.get(self._codec, Place.of(config), ref))
+        return await arun(self._adb, transcripts.get(self._codec, Place.of(config), ref))
 
     def get_next_version(self, current: Any, channel: None = None) -> Any:
         """Returns the next channel version: an integer, or a string in a thread that came from another saver."""
-        return _versions.following(current)
+        return versions.following(current)
 
     def delete_thread(self, thread_id: str) -> None:
         """Deletes a thread. A run that is still in progress on it fails with `ThreadDeleted`."""
-        run(self._db, _threads.delete(self._codec, str(thread_id)))
+        run(self._db, threads.delete(self._codec, str(thread_id)))
         self._deleted(str(thread_id))
 
     async def adelete_thread(self, thread_id: str) -> None:
         """Async version of `delete_thread`."""
-        await arun(self._adb, _threads.delete(self._codec, str(thread_id)))
+        await arun(self._adb, threads.delete(self._codec, str(thread_id)))
         self._deleted(str(thread_id))
 
     def forget_thread(self, thread_id: str, *, reason: str, runs_namespace: str | None = None) -> Sequence[Erasure]:
@@ -268,27 +269,27 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
 
     def delete_for_runs(self, run_ids: Sequence[str]) -> None:
         """Deletes the checkpoints whose metadata has one of these run ids, in all threads."""
-        run(self._db, _threads.delete_for_runs(self._checkpoints, run_ids))
+        run(self._db, threads.delete_for_runs(self._checkpoints, run_ids))
 
     async def adelete_for_runs(self, run_ids: Sequence[str]) -> None:
         """Async version of `delete_for_runs`."""
-        await arun(self._adb, _threads.delete_for_runs(self._checkpoints, run_ids))
+        await arun(self._adb, threads.delete_for_runs(self._checkpoints, run_ids))
 
     def copy_thread(self, source_thread_id: str, target_thread_id: str) -> None:
         """Copies a thread with its whole history. Raises `StatehouseError` if the target exists."""
-        run(self._db, _threads.copy(self._codec, str(source_thread_id), str(target_thread_id)))
+        run(self._db, threads.copy(self._codec, str(source_thread_id), str(target_thread_id)))
 
     async def acopy_thread(self, source_thread_id: str, target_thread_id: str) -> None:
         """Async version of `copy_thread`."""
-        await arun(self._adb, _threads.copy(self._codec, str(source_thread_id), str(target_thread_id)))
+        await arun(self._adb, threads.copy(self._codec, str(source_thread_id), str(target_thread_id)))
 
     def prune(self, thread_ids: Sequence[str], *, strategy: str = "keep_latest") -> None:
         """Deletes all but the latest checkpoint of each namespace, or whole threads with `strategy="delete"`."""
-        run(self._db, _threads.prune(self._codec, thread_ids, strategy))
+        run(self._db, threads.prune(self._codec, thread_ids, strategy))
 
     async def aprune(self, thread_ids: Sequence[str], *, strategy: str = "keep_latest") -> None:
         """Async version of `prune`."""
-        await arun(self._adb, _threads.prune(self._codec, thread_ids, strategy))
+        await arun(self._adb, threads.prune(self._codec, thread_ids, strategy))
 
     def why(self, thread_id: str, *, checkpoint_ns: str = "") -> Sequence[Step]:
         """Returns which nodes ran in each step of a thread and what they read and wrote. Omits deleted checkpoints."""
@@ -303,11 +304,11 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
 
         The first such call does this automatically. Call it again if a 0.1 worker has written since. Reads every thread.
         """
-        run(self._db, _index.rebuild(self._codec))
+        run(self._db, index.rebuild(self._codec))
 
     async def areindex(self) -> None:
         """Async version of `reindex`."""
-        await arun(self._adb, _index.rebuild(self._codec))
+        await arun(self._adb, index.rebuild(self._codec))
 
     def close(self) -> None:
         """Closes the connections of the blocking methods."""
@@ -360,21 +361,21 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
         self._memory.deleted(thread_id)
         self._cache.discard_thread(thread_id)
 
-    def _key(self, config: RunnableConfig) -> _inflight.Key:
+    def _key(self, config: RunnableConfig) -> inflight.Key:
         return self._db.options.namespace, str(config.get("configurable", {}).get("thread_id"))
 
     def _writing(self, config: RunnableConfig, created: str = "", *, is_async: bool) -> AbstractContextManager[bool]:
         origin = config.get("configurable", {}).get("checkpoint_id")
-        return _inflight.writing(self._key(config), origin, created, is_async=is_async)
+        return inflight.writing(self._key(config), origin, created, is_async=is_async)
 
     def _settled(self, config: RunnableConfig, read: Callable[[], Flow[T]], *, is_async: bool) -> Flow[T]:
-        return _inflight.settled(self._key(config), read, is_async=is_async)
+        return inflight.settled(self._key(config), read, is_async=is_async)
 
     def _list(self, config: RunnableConfig | None, listing: Listing, *, is_async: bool) -> Flow[None]:
-        if config and _inflight.is_writing(key := self._key(config)):
+        if config and inflight.is_writing(key := self._key(config)):
 
             def round_trip() -> Flow[None]:
-                yield _reads.get(agent(key[1]), DELETED, None)
+                yield reads.get(agent(key[1]), DELETED, None)
 
             # A listing cannot be repeated once it has emitted results, so a cheap read does the waiting.
             yield from self._settled(config, round_trip, is_async=is_async)
@@ -382,4 +383,4 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
 
 
 def _erasure_targets(thread_id: str) -> Sequence[Target]:
-    return [Target.agent(_names.agent(thread_id)), Target.index(_index.AGENT)]
+    return [Target.agent(names.agent(thread_id)), Target.index(index.AGENT)]

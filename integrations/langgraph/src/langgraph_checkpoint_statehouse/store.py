@@ -11,11 +11,11 @@ from statehouse import AsyncClient, Client, Tls, UnserializableValue
 from statehouse.adapter import Role, report_reads, step_reads
 from statehouse.erasure import Erasure
 
-from ._batch import Batch, key_of
-from ._clients import connect
-from ._flows import arun, run
-from ._items import AGENT, erasure_target, plain
-from ._vectors import Embedded, Index
+from ._common.clients import connect
+from ._common.flows import arun, run
+from ._store.batch import Batch, key_of
+from ._store.items import AGENT, erasure_target, plain
+from ._store.vectors import Embedded, Index
 
 
 class StatehouseStore(BaseStore):

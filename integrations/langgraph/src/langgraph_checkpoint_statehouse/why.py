@@ -9,11 +9,12 @@ from langgraph.checkpoint.serde.types import TASKS
 
 from statehouse import Event
 
-from . import _reads, _transcripts
-from ._codec import READABLE, Codec, text
-from ._flows import Flow
-from ._names import DELETED, Place, agent
-from ._values import items, transcript_ref, whole
+from ._common import reads
+from ._common.codec import READABLE, Codec, text
+from ._common.flows import Flow
+from ._saver import transcripts
+from ._saver.names import DELETED, Place, agent
+from ._saver.values import items, transcript_ref, whole
 
 _SHOWN = 60
 
@@ -67,7 +68,7 @@ def _cut(line: str) -> str:
 def why(codec: Codec, thread_id: str, namespace: str) -> Flow[list[Step]]:
     """Returns the steps whose checkpoints still exist, in the order in which they were stored."""
     name = agent(thread_id)
-    deleted = yield _reads.get(name, DELETED, None)
+    deleted = yield reads.get(name, DELETED, None)
     account = _Account(codec, Place(thread_id, namespace))
     for event in (yield lambda db: db.replay(name, start=deleted.commit_ts or None)):
         account.take(event)
@@ -124,7 +125,7 @@ class _Account:
         # Items that retention has erased become None.
         if ref := transcript_ref(stored):
             numbers = items(self._held.get(self._place.transcript(ref.transcript_id)))[: ref.head]
-            return [self._held.get(self._place.item(_transcripts.CHANNEL, one), {}).get("value") for one in numbers]
+            return [self._held.get(self._place.item(transcripts.CHANNEL, one), {}).get("value") for one in numbers]
         return whole(stored, {number: self._held.get(self._place.item(channel, number)) for number in items(stored)})
 
     def _written(self, after: Mapping[str, Any], before: Mapping[str, Any]) -> dict[str, Any]:

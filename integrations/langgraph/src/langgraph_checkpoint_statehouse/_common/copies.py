@@ -11,7 +11,7 @@ from typing import Any
 
 from langchain_core.messages import BaseMessage
 
-from ._codec import READABLE, Codec, is_readable
+from .codec import READABLE, Codec, is_readable
 
 _MARSHAL_VERSION = 2
 """The last version whose output does not depend on reference counts or interning."""

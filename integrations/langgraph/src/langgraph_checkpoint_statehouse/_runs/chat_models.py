@@ -15,9 +15,9 @@ from langchain_core.outputs import ChatGeneration, ChatResult
 
 from statehouse.runs.binding import Bill, Json, ModelReply, ModelRequest, ProviderCall, enclosing_mask, is_intercepting
 
-from ._conversion import decode, model_name, reply_of, request_of
-from ._stops import bubbling
-from ._usage import bill_of
+from .conversion import decode, model_name, reply_of, request_of
+from .stops import bubbling
+from .usage import bill_of
 
 _UNRECORDED = ("run_manager", "tools", "extra_", "ls_", "config", "api_key", "headers")
 """The prefixes of the arguments that are not settings, or that may hold credentials."""

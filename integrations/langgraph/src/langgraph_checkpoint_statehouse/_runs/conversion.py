@@ -40,8 +40,8 @@ from statehouse.runs.binding import (
     tool_message,
 )
 
-from ._copies import MessageCopy
-from ._usage import bill_of
+from .._common.copies import MessageCopy
+from .usage import bill_of
 
 Mask = Callable[[Any], Any]
 Converted = dict[str, tuple[object, Json]]

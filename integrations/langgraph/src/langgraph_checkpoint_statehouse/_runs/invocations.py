@@ -29,13 +29,13 @@ from langgraph.types import Command, StateSnapshot
 from statehouse.runs import RunSuperseded
 from statehouse.runs.binding import Json, RunScope, current_rerun, enclosing_session, text_part, to_json
 
-from ._barrier import INPUT_STORED, signaling
-from ._conversion import decode, neutral
-from ._discovery import recorder_of
-from ._fence import FENCE, Fence
-from ._serve import is_agent, lost_input
-from ._tool_calls import Backstop, Graph, with_enclosing_guards
-from .saver import StatehouseSaver
+from .._common.fence import FENCE, Fence
+from ..saver import StatehouseSaver
+from .barrier import INPUT_STORED, signaling
+from .conversion import decode, neutral
+from .discovery import recorder_of
+from .serve import is_agent, lost_input
+from .tool_calls import Backstop, Graph, with_enclosing_guards
 
 Entry = Callable[[], AbstractContextManager[None]]
 

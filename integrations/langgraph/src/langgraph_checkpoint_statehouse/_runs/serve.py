@@ -11,8 +11,8 @@ from langgraph.pregel import Pregel
 from statehouse.runs import GuardError, Recorder
 from statehouse.runs.binding import Json, Resume, ServedRun, in_thread, media_uri
 
-from ._conversion import neutral
-from ._discovery import recorder_of
+from .conversion import neutral
+from .discovery import recorder_of
 
 _AGENTS = ("langchain_create_agent", "deepagents")
 

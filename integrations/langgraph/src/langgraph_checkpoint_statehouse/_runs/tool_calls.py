@@ -18,12 +18,12 @@ from langgraph.types import interrupt
 from statehouse.runs import GuardError, Pause, Recorder, current_call
 from statehouse.runs.binding import ToolResult, guarding_recorder, note_tool_error, refuse_in_rerun
 
-from ._barrier import await_input, wait_for_input
-from ._context import agent_branch, session
-from ._conversion import output_of, result_of, validated
-from ._discovery import nearest_recorder
-from ._once import ToolOnce
-from ._stops import bubbling
+from .barrier import await_input, wait_for_input
+from .context import agent_branch, session
+from .conversion import output_of, result_of, validated
+from .discovery import nearest_recorder
+from .once import ToolOnce
+from .stops import bubbling
 
 Graph = Pregel[Any, Any, Any, Any]
 Handler = Callable[[ToolCallRequest], Any]

@@ -5,10 +5,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from threading import Lock
 
-from ._codec import text
-from ._copies import Item
-from ._memory import Head, Parent
-from ._names import Place
+from .._common.codec import text
+from .._common.copies import Item
+from .memory import Head, Parent
+from .names import Place
 
 _ENTRY_BYTES = 4_000
 """An estimate of an entry's objects, without its record and items."""

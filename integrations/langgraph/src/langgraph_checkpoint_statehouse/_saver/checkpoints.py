@@ -11,14 +11,15 @@ from langgraph.checkpoint.base import Checkpoint, CheckpointTuple, DeltaChannelH
 from statehouse import Entry
 from statehouse.adapter import SnapshotRead
 
-from . import _reads
-from ._cache import Cache, Latest
-from ._codec import READABLE, Codec
-from ._copies import Item
-from ._flows import Flow
-from ._memory import Head, Memory, Parent, unique
-from ._names import FOLLOW, Place, item_of
-from ._values import assemble, items, join, spans
+from .._common import reads
+from .._common.codec import READABLE, Codec
+from .._common.copies import Item
+from .._common.flows import Flow
+from . import thread_reads
+from .cache import Cache, Latest
+from .memory import Head, Memory, Parent, unique
+from .names import FOLLOW, Place, item_of
+from .values import assemble, items, join, spans
 
 _ANCESTORS_FIRST_PAGE = 16
 _RANGES_MAX = 32
@@ -40,9 +41,9 @@ class Checkpoints:
         if cached and cached.is_loadable and (loaded := (yield from self._get_cached(place, cached))):
             return loaded
         if place.id:
-            read = yield _reads.snapshot(place.agent, [place.head, place.checkpoint], [place.writes])
+            read = yield reads.snapshot(place.agent, [place.head, place.checkpoint], [place.writes])
         else:
-            read = yield _reads.snapshot(place.agent, [place.head], follow=FOLLOW)
+            read = yield reads.snapshot(place.agent, [place.head], follow=FOLLOW)
         head = Head.of(read.entries[0])
         chosen = place.at(unique(place.id or head.newest))
         if read.entries[0].exists and chosen.id:
@@ -55,7 +56,7 @@ class Checkpoints:
     def _get_cached(self, place: Place, cached: Latest) -> Flow[CheckpointTuple | None]:
         """Returns the cached checkpoint if it is still the latest. Pending writes do not change the head, so they are read."""
         place = place.at(unique(cached.head.newest))
-        read = yield _reads.snapshot(place.agent, [place.head], [place.writes])
+        read = yield reads.snapshot(place.agent, [place.head], [place.writes])
         head = Head.of(read.entries[0])
         if not cached.is_current(head, read.erasure_epoch):
             self.cache.discard(place)
@@ -89,19 +90,19 @@ class Checkpoints:
         self, place: Place, record: Entry, known: Iterable[Entry]
     ) -> Flow[tuple[dict[str, Any], Parent, dict[str, list[Item]]]]:
         """Returns a checkpoint's values and copies of its items, reading the items that are not among `known`."""
-        found: _reads.Found = {}
+        found: thread_reads.Found = {}
         for entry in known:
             if entry.key.startswith("i/"):
                 channel, number = item_of(entry.key)
-                _reads.of(found, place, channel)[number] = entry.value
-        yield from _reads.items([(place, item_numbers(record.value))], record.read_ts, found)
+                thread_reads.of(found, place, channel)[number] = entry.value
+        yield from thread_reads.items([(place, item_numbers(record.value))], record.read_ts, found)
         copies: dict[str, list[Item]] = {}
         values = self._values(place, record.value["values"], found, copies)
         marks = {channel: {item.mark: item.number for item in some} for channel, some in copies.items()}
         return values, Parent(record.version, record.value, marks), copies
 
     def decode(
-        self, place: Place, record: Mapping[str, Any], writes: Sequence[Entry], found: _reads.Found
+        self, place: Place, record: Mapping[str, Any], writes: Sequence[Entry], found: thread_reads.Found
     ) -> CheckpointTuple:
         """Builds a checkpoint from its record, its pending writes and its items."""
         return self._tuple(place, record, writes, self._values(place, record["values"], found))
@@ -117,13 +118,17 @@ class Checkpoints:
         return CheckpointTuple(place.config, checkpoint, self.codec.decode(record["metadata"]), parent, pending)
 
     def _values(
-        self, place: Place, stored: Mapping[str, Any], found: _reads.Found, copies: dict[str, list[Item]] | None = None
+        self,
+        place: Place,
+        stored: Mapping[str, Any],
+        found: thread_reads.Found,
+        copies: dict[str, list[Item]] | None = None,
     ) -> dict[str, Any]:
         return {
             channel: join(
                 self.codec,
                 value,
-                _reads.of(found, place, channel),
+                thread_reads.of(found, place, channel),
                 None if copies is None else copies.setdefault(channel, []),
             )
             for channel, value in stored.items()
@@ -135,20 +140,20 @@ class Checkpoints:
         if not channels:
             return histories
         place = Place.of(config)
-        entry = yield _reads.get(place.agent, place.head, None)
+        entry = yield reads.get(place.agent, place.head, None)
         if not entry.exists:
             return histories
         at = entry.read_ts
         chain = yield from self._ancestors(place.at(place.id or entry.value["id"]), channels, at)
-        writes = yield from _reads.writes(chain, at)
+        writes = yield from thread_reads.writes(chain, at)
         seeds: dict[str, Any] = {}
         for ancestor, record in chain.items():
             for task, channel, value in reversed(_pending(writes[ancestor])):
                 if channel in histories and channel not in seeds:
                     histories[channel]["writes"].append((task, channel, self.codec.decode(value)))
             seeds = {channel: value for channel, value in record["values"].items() if channel in histories} | seeds
-        found: _reads.Found = {}
-        yield from _reads.items([(place, item_numbers({"values": seeds}))], at, found)
+        found: thread_reads.Found = {}
+        yield from thread_reads.items([(place, item_numbers({"values": seeds}))], at, found)
         for channel, seed in self._values(place, seeds, found).items():
             histories[channel]["seed"] = seed
         for history in histories.values():
@@ -158,7 +163,7 @@ class Checkpoints:
     def _ancestors(self, place: Place, channels: Iterable[str], at: int) -> Flow[dict[Place, Mapping[str, Any]]]:
         """Follows the parent chain until each channel has a stored value. Returns the records, newest first."""
         chain: dict[Place, Mapping[str, Any]] = {}
-        record = (yield _reads.get(place.agent, place.checkpoint, at)).value
+        record = (yield reads.get(place.agent, place.checkpoint, at)).value
         if record is None:
             return chain
         left = set(channels)
@@ -169,11 +174,11 @@ class Checkpoints:
             if place.id not in known:
                 # Ancestors have lower ids, so one page usually holds all of them. The space makes the bound inclusive.
                 prefix, start = place.at("").checkpoint, f"{place.checkpoint} "
-                page = yield _reads.scan(place.agent, prefix, at, order="last_key", after=start, limit=limit)
+                page = yield reads.scan(place.agent, prefix, at, order="last_key", after=start, limit=limit)
                 known |= {Place.of_key(place.agent, one.key).id: one.value for one in page}
                 limit *= 2 if len(page) == limit else 1
             if place.id not in known:
-                page = yield _reads.scan(place.agent, place.at("").ancestor, at)
+                page = yield reads.scan(place.agent, place.at("").ancestor, at)
                 known = {Place.of_key(place.agent, one.key).id: one.value for one in page} | known
             if place.id not in known:
                 break
@@ -204,7 +209,7 @@ def _followed(place: Place, read: SnapshotRead) -> Flow[tuple[Entry, list[Entry]
     # Items come last, so a response that was cut off among them has all the writes.
     if record and (read.has_followed_all or read.followed[-1].key.startswith("i/")):
         return record, [entry for entry in read.followed if entry.key.startswith(prefix)]
-    read = yield _reads.snapshot(place.agent, [key], [prefix], at=read.entries[0].read_ts)
+    read = yield reads.snapshot(place.agent, [key], [prefix], at=read.entries[0].read_ts)
     return read.entries[0], read.scans[0]
 
 

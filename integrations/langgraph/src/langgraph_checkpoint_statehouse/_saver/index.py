@@ -17,10 +17,10 @@ from uuid import UUID
 
 from statehouse import Entry, Put, PutIfAbsent
 
-from . import _reads
-from ._codec import Codec
-from ._flows import Flow, commit, first
-from ._names import Place
+from .._common import reads
+from .._common.codec import Codec
+from .._common.flows import Flow, commit, first
+from .names import Place
 
 AGENT = "%index"
 """No thread has this agent: `_names.agent` puts % only before @, % or nothing."""
@@ -100,13 +100,13 @@ def is_record(entry: Entry) -> bool:
 
 def threads(any_of: Iterable[str], limit: int | None = None) -> Flow[list[set[str]]]:
     """Returns the candidate threads of each term, reading at most `limit` entries per term."""
-    *found, overflow = yield [_reads.scan(AGENT, f"m/{term}/", None, limit=limit) for term in (*any_of, OVERFLOW)]
+    *found, overflow = yield [reads.scan(AGENT, f"m/{term}/", None, limit=limit) for term in (*any_of, OVERFLOW)]
     return [{entry.value for entry in (*listed, *overflow)} for listed in found]
 
 
 def is_ready() -> Flow[bool]:
     """Whether the index covers all threads."""
-    return bool((yield _reads.get(AGENT, _READY.key, None)).exists)
+    return bool((yield reads.get(AGENT, _READY.key, None)).exists)
 
 
 def start() -> Flow[None]:
@@ -121,7 +121,7 @@ def rebuild(codec: Codec) -> Flow[None]:
     for name in (yield lambda db: db.agents()):
         if name == AGENT or name.startswith("@"):
             continue
-        for entry in filter(is_record, (yield _reads.scan(name, "c/", None))):
+        for entry in filter(is_record, (yield reads.scan(name, "c/", None))):
             for put in entries(Place.of_key(name, entry.key), terms_of(codec, entry.value)):
                 pending[put.key] = PutIfAbsent(AGENT, put.key, put.value)
             if len(pending) >= _BATCH:

@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from typing import TypeVar
 
-from ._flows import Flow, wait
+from .._common.flows import Flow, wait
 
 T = TypeVar("T")
 

@@ -10,12 +10,13 @@ from langchain_core.runnables import RunnableConfig
 
 from statehouse import Entry, PermissionDenied, QuotaExceeded, StorageFull
 
-from . import _index, _reads
-from ._checkpoints import Checkpoints, item_numbers
-from ._flows import Emit, Flow, Request
-from ._matching import field_of
-from ._memory import Head, Parent, comes_from_run, unique
-from ._names import Place, agent, thread
+from .._common import reads
+from .._common.flows import Emit, Flow, Request
+from .._common.matching import field_of
+from . import index, thread_reads
+from .checkpoints import Checkpoints, item_numbers
+from .memory import Head, Parent, comes_from_run, unique
+from .names import Place, agent, thread
 
 _PAGE = 100
 _CANDIDATES_FEW = 500
@@ -47,11 +48,11 @@ class _Cursor:
 
     def request(self) -> Request:
         """Returns the request for the next page."""
-        return _reads.scan(self.agent, self.prefix, None, order="last_key", after=self.after, limit=self.limit)
+        return reads.scan(self.agent, self.prefix, None, order="last_key", after=self.after, limit=self.limit)
 
     def accept(self, page: list[Entry]) -> None:
         """Buffers the response to `request`."""
-        records = ((Place.of_key(self.agent, entry.key), entry) for entry in page if _index.is_record(entry))
+        records = ((Place.of_key(self.agent, entry.key), entry) for entry in page if index.is_record(entry))
         self.buffer = sorted(records, key=lambda one: one[0].id)
         self.has_more = len(page) == self.limit
         if self.has_more:
@@ -104,11 +105,11 @@ class Listing:
 
     def _starting_point(self, place: Place) -> Flow[None]:
         """Lists one checkpoint as a read: this is how a replayed subgraph finds where to start, possibly from nothing."""
-        head = Head.of((yield _reads.get(place.agent, place.head, None)))
+        head = Head.of((yield reads.get(place.agent, place.head, None)))
         yield from self._merge([place.thread_id])
         if self._page:
             found, record = self._page.pop()
-            writes = yield _reads.scan(found.agent, found.writes, record.read_ts)
+            writes = yield reads.scan(found.agent, found.writes, record.read_ts)
             yield Emit(
                 (yield from self._checkpoints.start_from(replace(found, id=unique(found.id)), head, record, writes))
             )
@@ -119,25 +120,25 @@ class Listing:
         if not (yield from ensure_index(self._checkpoints)):
             yield from self._merge((yield from all_threads()))
             return
-        terms = _index.filter_terms(self._filter)
+        terms = index.filter_terms(self._filter)
         if not terms:
             yield from self._newest(None)
             return
-        few = [found for found in (yield from _index.threads(terms, _CANDIDATES_FEW)) if len(found) < _CANDIDATES_FEW]
+        few = [found for found in (yield from index.threads(terms, _CANDIDATES_FEW)) if len(found) < _CANDIDATES_FEW]
         if few:
             yield from self._merge(set.intersection(*few))
         elif self._left is None or not (yield from self._newest(_BROAD_PAGES_MAX)):
-            yield from self._merge(set.intersection(*(yield from _index.threads(terms))))
+            yield from self._merge(set.intersection(*(yield from index.threads(terms))))
 
     def _newest(self, pages_max: int | None) -> Flow[bool]:
         """Walks the checkpoints of all threads by descending id. Returns whether the listing is complete."""
-        after = f"{_index.BY_ID}{self._before}" if self._before else None
+        after = f"{index.BY_ID}{self._before}" if self._before else None
         limit, pages = self._page_size, 0
         while pages != pages_max:
-            page = yield _reads.scan(_index.AGENT, _index.BY_ID, None, order="last_key", after=after, limit=limit)
-            places = [_index.place_of(entry) for entry in page]
+            page = yield reads.scan(index.AGENT, index.BY_ID, None, order="last_key", after=after, limit=limit)
+            places = [index.place_of(entry) for entry in page]
             wanted = [(place.agent, place.checkpoint) for place in places]
-            records = (yield _reads.pairs(wanted, page[0].read_ts)) if page else []
+            records = (yield reads.pairs(wanted, page[0].read_ts)) if page else []
             for place, record in zip(places, records, strict=True):
                 if record.exists:
                     yield from self._offer(place, record)
@@ -169,7 +170,7 @@ class Listing:
             cursors = [_Cursor(agent(thread_id), "c/", "") for thread_id in thread_ids]
         else:
             # A head bounds the ids of its namespace, which is therefore not read until the listing gets that far.
-            pages = yield [_reads.scan(agent(thread_id), "h/", None) for thread_id in thread_ids]
+            pages = yield [reads.scan(agent(thread_id), "h/", None) for thread_id in thread_ids]
             return [
                 self._cursor(Place.of_key(agent(thread_id), head.key), head.value["id"])
                 for thread_id, heads in zip(thread_ids, pages, strict=True)
@@ -208,20 +209,20 @@ class Listing:
         at = max(record.read_ts for _, record in page)
         if any(record.read_ts != at for _, record in page):
             # Reread at one snapshot, so that items and writes can be fetched together.
-            records = yield _reads.pairs([(place.agent, place.checkpoint) for place, _ in page], at)
+            records = yield reads.pairs([(place.agent, place.checkpoint) for place, _ in page], at)
             page = [(place, record) for (place, _), record in zip(page, records, strict=True) if record.exists]
-        writes = yield from _reads.writes((place for place, _ in page), at)
-        found: _reads.Found = {}
-        yield from _reads.items(((place, item_numbers(record.value)) for place, record in page), at, found)
+        writes = yield from thread_reads.writes((place for place, _ in page), at)
+        found: thread_reads.Found = {}
+        yield from thread_reads.items(((place, item_numbers(record.value)) for place, record in page), at, found)
         for place, record in page:
             yield Emit(self._checkpoints.decode(place, record.value, writes[place], found))
 
 
 def ensure_index(checkpoints: Checkpoints) -> Flow[bool]:
     """Indexes the threads that were stored without the index, once. Returns False if the caller cannot write."""
-    if not (yield from _index.is_ready()):
+    if not (yield from index.is_ready()):
         try:
-            yield from _index.rebuild(checkpoints.codec)
+            yield from index.rebuild(checkpoints.codec)
         except (PermissionDenied, QuotaExceeded, StorageFull):
             return False
     return True

@@ -10,9 +10,9 @@ from langchain_core.runnables import RunnableConfig
 
 from statehouse import Entry
 
-from ._names import Place
-from ._values import Marks
-from ._waiting import WaitingWrites
+from .names import Place
+from .values import Marks
+from .waiting import WaitingWrites
 
 _ENTRIES_MAX = 10_000
 _PARENTS_MAX = 1_000

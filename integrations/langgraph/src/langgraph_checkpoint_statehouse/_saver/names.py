@@ -20,21 +20,13 @@ from langchain_core.runnables import RunnableConfig
 
 from statehouse import item_key
 
+from .._common.escaping import escape, unescape
+
 DELETED = "deleted"
 TAKEN = "taken"
 FOLLOW = "keys"
 """The field of a head that lists the keys of its checkpoint, so that a node returns them with the head. It is optional."""
 PREFIXES = ("h/", "c/", "a/", "i/", "w/", "t/")
-
-
-def escape(name: str) -> str:
-    """Percent-encodes the slashes of a name."""
-    return name.replace("%", "%25").replace("/", "%2F")
-
-
-def unescape(name: str) -> str:
-    """Reverses `escape`."""
-    return name.replace("%2F", "/").replace("%25", "%")
 
 
 def agent(thread_id: str) -> str:

@@ -18,14 +18,16 @@ from statehouse import (
 )
 from statehouse.changes import Condition, Operation
 
-from . import _index, _reads, _transcripts
-from ._checkpoints import Checkpoints, item_numbers
-from ._codec import Codec
-from ._flows import Flow, commit, keys
-from ._listing import all_threads, ensure_index
-from ._names import DELETED, PREFIXES, Place, agent
-from ._values import items, transcript_ref
-from ._writer import batches
+from .._common import reads
+from .._common.codec import Codec
+from .._common.flows import Flow, commit, keys
+from . import index as _index
+from . import transcripts as _transcripts
+from .checkpoints import Checkpoints, item_numbers
+from .listing import all_threads, ensure_index
+from .names import DELETED, PREFIXES, Place, agent
+from .values import items, transcript_ref
+from .writer import batches
 
 _KEYS_MAX = 900
 
@@ -190,7 +192,7 @@ def _collect(name: str, kept: Mapping[Place, Mapping[str, Any]], unneeded: set[P
     for place, record in kept.items():
         used |= {place.item(channel, one) for channel, numbers in item_numbers(record).items() for one in numbers}
         used |= {place.transcript(ref.transcript_id) for ref in map(transcript_ref, record["values"].values()) if ref}
-    transcripts = yield _reads.scan(name, "t/", None)
+    transcripts = yield reads.scan(name, "t/", None)
     for entry in transcripts:
         if entry.key in used or entry.commit_ts > since:
             place = Place.of_key(name, entry.key)
@@ -202,7 +204,7 @@ def _collect(name: str, kept: Mapping[Place, Mapping[str, Any]], unneeded: set[P
 
 
 def _records(name: str, prefix: str) -> Flow[Records]:
-    entries = yield _reads.scan(name, prefix, None)
+    entries = yield reads.scan(name, prefix, None)
     return {Place.of_key(name, one.key): one for one in entries if prefix != "c/" or _index.is_record(one)}
 
 

@@ -12,18 +12,19 @@ from langgraph.checkpoint.serde.types import _Transcript, _TranscriptEntry, _Tra
 
 from statehouse import Put
 
-from . import _reads
-from ._codec import Codec
-from ._flows import Flow
-from ._names import Place
-from ._values import TRANSCRIPT_TYPES, Division, items, ranges, transcript_ref
+from .._common import reads
+from .._common.codec import Codec
+from .._common.flows import Flow
+from . import thread_reads
+from .names import Place
+from .values import TRANSCRIPT_TYPES, Division, items, ranges, transcript_ref
 
 CHANNEL = "@transcript"
 
 
 def get(codec: Codec, place: Place, ref: _TranscriptRef) -> Flow[_Transcript]:
     """Reads the entries up to `ref.head`."""
-    stored = yield _reads.get(place.agent, place.transcript(ref.transcript_id), None)
+    stored = yield reads.get(place.agent, place.transcript(ref.transcript_id), None)
     numbers = items(stored.value)
     if not 0 <= ref.head <= len(numbers):
         raise ValueError(f"transcript {ref.transcript_id} has {len(numbers)} entries; cannot read up to {ref.head}")
@@ -34,9 +35,9 @@ def get(codec: Codec, place: Place, ref: _TranscriptRef) -> Flow[_Transcript]:
 
 
 def _entries(place: Place, numbers: list[int], at: int) -> Flow[list[Any]]:
-    found: _reads.Found = {}
-    yield from _reads.items([(place, {CHANNEL: numbers})], at, found)
-    return [_reads.of(found, place, CHANNEL)[number] for number in numbers]
+    found: thread_reads.Found = {}
+    yield from thread_reads.items([(place, {CHANNEL: numbers})], at, found)
+    return [thread_reads.of(found, place, CHANNEL)[number] for number in numbers]
 
 
 def append(
@@ -67,7 +68,7 @@ def append(
     ids = list(
         {id for one in writes.values() for id in (one.transcript_id, one.parent_transcript_id) if id is not None}
     )
-    record, *found = yield _reads.pairs(
+    record, *found = yield reads.pairs(
         [(place.agent, key) for key in (place.checkpoint, *map(place.transcript, ids))], None
     )
     stored = {id: entry.value for id, entry in zip(ids, found, strict=True) if entry.exists}

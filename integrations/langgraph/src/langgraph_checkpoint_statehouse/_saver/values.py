@@ -9,8 +9,8 @@ from typing import Any, NamedTuple
 
 from langgraph.checkpoint.serde.types import _DeltaSnapshot, _TranscriptRef, _TranscriptWrite
 
-from ._codec import Codec, text
-from ._copies import Item
+from .._common.codec import Codec, text
+from .._common.copies import Item
 
 SMALL = 256
 """The longest JSON text, in characters, that is stored inline."""

@@ -13,7 +13,7 @@ from threading import RLock
 from statehouse import OutcomeUnknown, Put, PutIfAbsent, Unavailable
 from statehouse.changes import Condition
 
-from ._flows import Flow, wait
+from .._common.flows import Flow, wait
 
 
 @dataclass(eq=False)

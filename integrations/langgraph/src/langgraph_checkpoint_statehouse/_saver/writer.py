@@ -28,17 +28,21 @@ from statehouse import (
 )
 from statehouse.changes import Condition
 
-from . import _index, _reads, _transcripts, _versions
-from ._cache import Cache, Latest
-from ._checkpoints import Checkpoints, references
-from ._codec import READABLE, Codec, text
-from ._fence import Fence
-from ._flows import Flow, commit
-from ._memory import Head, Memory, Parent, Ticket, comes_from_run, unique
-from ._names import DELETED, FOLLOW, TAKEN, Place, unescape
-from ._values import Division
-from ._waiting import Offer
-from .errors import VALUE_LIMITS, ThreadDeleted, ThreadTakenOver, ValueTooLarge
+from .._common import reads as _reads
+from .._common.codec import READABLE, Codec, text
+from .._common.escaping import unescape
+from .._common.fence import Fence
+from .._common.flows import Flow, commit
+from ..errors import VALUE_LIMITS, ThreadDeleted, ThreadTakenOver, ValueTooLarge
+from . import index as _index
+from . import transcripts as _transcripts
+from . import versions
+from .cache import Cache, Latest
+from .checkpoints import Checkpoints, references
+from .memory import Head, Memory, Parent, Ticket, comes_from_run, unique
+from .names import DELETED, FOLLOW, TAKEN, Place
+from .values import Division
+from .waiting import Offer
 
 _LINGER_SECONDS = 0.003
 """Enough for LangGraph to finish a step and pass its checkpoint to the saver."""
@@ -79,7 +83,7 @@ class Writer:
         origin, is_run = Place.of(config), comes_from_run(config)
         # A run passes its own id object to the next put. Any other caller passes the one that is returned.
         place = origin.at(str(checkpoint["id"]) if is_run else unique(checkpoint["id"]))
-        checkpoint = _versions.uniform(checkpoint)
+        checkpoint = versions.uniform(checkpoint)
         merged = dict(get_serializable_checkpoint_metadata(config, metadata))
         self.memory.has_delta_channels |= "counters_since_delta_snapshot" in metadata
         frame = {name: part for name, part in checkpoint.items() if name not in ("id", "channel_values")}

@@ -10,11 +10,12 @@ from langgraph.store.base import GetOp, Item, ListNamespacesOp, MatchCondition, 
 from statehouse import Conflict, Delete, Entry, LimitExceeded, Put, Read, Refused, Unsupported, VersionIs
 from statehouse.changes import Operation
 
-from . import _items, _reads, _search, _vectors
-from ._flows import Flow, commit
-from ._items import AGENT
-from ._matching import is_match
-from .errors import VALUE_LIMITS, ValueTooLarge
+from .._common import reads as _reads
+from .._common.flows import Flow, commit
+from .._common.matching import is_match
+from ..errors import VALUE_LIMITS, ValueTooLarge
+from . import items, search, vectors
+from .items import AGENT
 
 _MINUTE = 60
 
@@ -24,8 +25,8 @@ class Batch:
     """Reads from one snapshot, then writes."""
 
     ops: Sequence[Op]
-    index: _vectors.Index | None
-    embedded: _vectors.Embedded
+    index: vectors.Index | None
+    embedded: vectors.Embedded
     search_items_max: int
     originals: Mapping[str, Item] = field(default_factory=dict)
     """The items that puts were copied from, by key; their times are preserved."""
@@ -68,16 +69,14 @@ class Batch:
                 return None, []
             case GetOp():
                 entry = stored.get(key_of(op))
-                return (Item(**_items.fields(entry)), [entry]) if entry else (None, [])
+                return (Item(**items.fields(entry)), [entry]) if entry else (None, [])
             case SearchOp():
                 if op.query and self.index:
                     query = self.embedded.queries[op.query]
-                    found = yield from _search.most_similar(op, query, at, self.search_items_max)
+                    found = yield from search.most_similar(op, query, at, self.search_items_max)
                 else:
-                    found = yield from _search.newest(op, at)
-                return [SearchItem(**_items.fields(one), score=score) for one, score in found], [
-                    one for one, _ in found
-                ]
+                    found = yield from search.newest(op, at)
+                return [SearchItem(**items.fields(one), score=score) for one, score in found], [one for one, _ in found]
             case ListNamespacesOp():
                 return (yield from _namespaces(op, at)), []
         raise TypeError(f"{op!r} is not a store operation")
@@ -86,14 +85,14 @@ class Batch:
         if op.value is None:
             return Delete(AGENT, key)
         value: dict[str, Any] = {"value": op.value}
-        if _items.is_shortened(key):
-            value["name"] = _items.name_of(op.namespace, op.key)
+        if items.is_shortened(key):
+            value["name"] = items.name_of(op.namespace, op.key)
         if original := self.originals.get(key):
             value |= {"created": original.created_at.isoformat(), "modified": original.updated_at.isoformat()}
         elif previous:
-            value["created"] = _items.created(previous).isoformat()
+            value["created"] = items.created(previous).isoformat()
         if self.index and (texts := self.index.texts(op)):
-            value["vectors"] = [_vectors.pack(self.embedded.documents[text]) for text in texts]
+            value["vectors"] = [vectors.pack(self.embedded.documents[text]) for text in texts]
         if op.ttl is None:
             return Put(AGENT, key, value)
         # LangGraph's stores accept a TTL that has already run out.
@@ -102,16 +101,16 @@ class Batch:
 
 def key_of(item: GetOp | PutOp | Item) -> str:
     """Returns the key under which an item is stored."""
-    return _items.key_of(_items.name_of(item.namespace, item.key))
+    return items.key_of(items.name_of(item.namespace, item.key))
 
 
 def _namespaces(op: ListNamespacesOp, at: int | None) -> Flow[list[tuple[str, ...]]]:
     conditions = op.match_conditions or ()
-    keys = yield lambda db: db.keys(AGENT, _items.scan_prefix(_common_prefix(conditions)), at=at)
-    names = [key for key in keys if not _items.is_shortened(key)]
-    if shortened := [(AGENT, key) for key in keys if _items.is_shortened(key)]:
-        names += [_items.stored_name(entry) for entry in (yield _reads.pairs(shortened, at)) if entry.exists]
-    found = {_items.split(name)[0] for name in names}
+    keys = yield lambda db: db.keys(AGENT, items.scan_prefix(_common_prefix(conditions)), at=at)
+    names = [key for key in keys if not items.is_shortened(key)]
+    if shortened := [(AGENT, key) for key in keys if items.is_shortened(key)]:
+        names += [items.stored_name(entry) for entry in (yield _reads.pairs(shortened, at)) if entry.exists]
+    found = {items.split(name)[0] for name in names}
     matching = {one[: op.max_depth] for one in found if all(is_match(condition, one) for condition in conditions)}
     return sorted(matching)[op.offset : op.offset + op.limit]
 
@@ -121,7 +120,7 @@ def _common_prefix(conditions: Iterable[MatchCondition]) -> str:
     for condition in conditions:
         if condition.match_type == "prefix":
             wildcard = condition.path.index("*") if "*" in condition.path else len(condition.path)
-            return _items.name_of(condition.path[:wildcard], "")
+            return items.name_of(condition.path[:wildcard], "")
     return ""
 
 
@@ -149,7 +148,7 @@ def _refresh(entries: Mapping[str, Entry]) -> Flow[None]:
     """Restarts the TTL of items by writing them again, except those that have changed since they were read."""
     left = dict(entries)
     while left:
-        puts = [Put(AGENT, key, _items.refreshed(one), ttl=one.value["ttl"] * _MINUTE) for key, one in left.items()]
+        puts = [Put(AGENT, key, items.refreshed(one), ttl=one.value["ttl"] * _MINUTE) for key, one in left.items()]
         try:
             yield commit(puts, [VersionIs(AGENT, key, entry.version) for key, entry in left.items()])
             return

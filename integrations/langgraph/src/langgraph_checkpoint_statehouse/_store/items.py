@@ -23,7 +23,7 @@ from uuid import UUID
 from statehouse import Entry
 from statehouse.erasure import Target
 
-from ._names import escape, unescape
+from .._common.escaping import escape, unescape
 
 AGENT = "store"
 

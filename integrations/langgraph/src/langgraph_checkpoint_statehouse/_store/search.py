@@ -7,9 +7,10 @@ from langgraph.store.base import SearchOp
 
 from statehouse import Entry, LimitExceeded
 
-from . import _items, _reads, _vectors
-from ._flows import Flow
-from ._matching import has_fields
+from .._common import reads
+from .._common.flows import Flow
+from .._common.matching import has_fields
+from . import items, vectors
 
 _FIRST_PAGE_MIN = 32
 _RANKING_PAGE = 500
@@ -31,8 +32,8 @@ def newest(op: SearchOp, at: int | None) -> Flow[list[Scored]]:
     best: list[Entry] = []
     after, limit, read = None, max(2 * wanted, _FIRST_PAGE_MIN), 0
     while True:
-        page = yield _reads.scan(_items.AGENT, prefix, at, order="last_key", after=after, limit=limit)
-        best = nlargest(wanted, [*best, *_matching(op, page)], key=_items.recency)
+        page = yield reads.scan(items.AGENT, prefix, at, order="last_key", after=after, limit=limit)
+        best = nlargest(wanted, [*best, *_matching(op, page)], key=items.recency)
         if len(page) < limit:
             break
         at, after, read, limit = page[0].read_ts, page[-1].key, read + limit, 4 * limit
@@ -48,23 +49,23 @@ def _by_commit(op: SearchOp, at: int, limit_max: int) -> Flow[list[Entry] | None
     wanted = op.offset + op.limit
     limit = 2 * wanted
     while limit <= limit_max:
-        page = yield _reads.scan(_items.AGENT, _prefix(op), at, order="newest", limit=limit)
-        best = nlargest(wanted, _matching(op, page), key=_items.recency)
+        page = yield reads.scan(items.AGENT, _prefix(op), at, order="newest", limit=limit)
+        best = nlargest(wanted, _matching(op, page), key=items.recency)
         # A TTL refresh commits an item without making it newer, so the scan must get past the last result's own time.
         if len(page) < limit or (
-            len(best) == wanted and (page[-1].time, page[-1].commit_ts) < _items.recency(best[-1])[:2]
+            len(best) == wanted and (page[-1].time, page[-1].commit_ts) < items.recency(best[-1])[:2]
         ):
             return best
         limit *= 4
     return None
 
 
-def most_similar(op: SearchOp, query: _vectors.Vector, at: int | None, items_max: int) -> Flow[list[Scored]]:
+def most_similar(op: SearchOp, query: vectors.Vector, at: int | None, items_max: int) -> Flow[list[Scored]]:
     """Returns a page of the matching items by descending similarity. Items without vectors come last, without a score."""
     best: list[Scored] = []
     after, count = None, 0
     while True:
-        page = yield _reads.scan(_items.AGENT, _prefix(op), at, after=after, limit=_RANKING_PAGE)
+        page = yield reads.scan(items.AGENT, _prefix(op), at, after=after, limit=_RANKING_PAGE)
         matching = _matching(op, page)
         count += len(matching)
         if count > items_max:
@@ -74,21 +75,19 @@ def most_similar(op: SearchOp, query: _vectors.Vector, at: int | None, items_max
                 "LIMIT_EXCEEDED",
                 {"limit": "search_items_max", "max": str(items_max), "actual": str(count)},
             )
-        best += [(one, _vectors.score(query, one.value.get("vectors", ()), one.key)) for one in matching]
-        best = nlargest(
-            op.offset + op.limit, best, key=lambda one: (one[1] is not None, one[1], _items.recency(one[0]))
-        )
+        best += [(one, vectors.score(query, one.value.get("vectors", ()), one.key)) for one in matching]
+        best = nlargest(op.offset + op.limit, best, key=lambda one: (one[1] is not None, one[1], items.recency(one[0])))
         if len(page) < _RANKING_PAGE:
             return best[op.offset :]
         at, after = page[0].read_ts, page[-1].key
 
 
 def _prefix(op: SearchOp) -> str:
-    return _items.scan_prefix(_items.name_of(op.namespace_prefix, ""))
+    return items.scan_prefix(items.name_of(op.namespace_prefix, ""))
 
 
 def _matching(op: SearchOp, entries: Iterable[Entry]) -> list[Entry]:
-    prefix, filter = _items.name_of(op.namespace_prefix, ""), _items.plain(op.filter or {})
+    prefix, filter = items.name_of(op.namespace_prefix, ""), items.plain(op.filter or {})
     return [
-        one for one in entries if _items.stored_name(one).startswith(prefix) and has_fields(one.value["value"], filter)
+        one for one in entries if items.stored_name(one).startswith(prefix) and has_fields(one.value["value"], filter)
     ]

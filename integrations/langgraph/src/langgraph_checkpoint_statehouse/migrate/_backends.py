@@ -13,10 +13,10 @@ from typing import Any
 from langgraph.checkpoint.base import BaseCheckpointSaver
 from langgraph.store.base import BaseStore, Item
 
-from .. import _items
-from .._flows import run
-from .._listing import all_threads
-from .._names import Place, agent
+from .._common.flows import run
+from .._saver.listing import all_threads
+from .._saver.names import Place, agent
+from .._store import items
 from ..saver import StatehouseSaver
 from ..store import StatehouseStore
 
@@ -59,8 +59,8 @@ def item_refs(store: BaseStore) -> list[ItemRef]:
     """Returns all unexpired items, least recently updated first."""
     if isinstance(store, StatehouseStore):
         found = [
-            (_items.recency(one), ItemRef(*_items.split(_items.stored_name(one)), one.value.get("ttl")))
-            for one in store._db.scan(_items.AGENT)
+            (items.recency(one), ItemRef(*items.split(items.stored_name(one)), one.value.get("ttl")))
+            for one in store._db.scan(items.AGENT)
         ]
         return [ref for _, ref in sorted(found, key=lambda one: one[0])]
     if _is_sqlite(store) or is_postgres(store):

@@ -6,7 +6,7 @@ import ormsgpack
 from langgraph.checkpoint.serde import jsonplus
 from langgraph.checkpoint.serde.types import _DeltaSnapshot, _TranscriptRef
 
-from .._codec import MESSAGE_CLASSES
+from .._common.codec import MESSAGE_CLASSES
 
 
 def passthrough() -> jsonplus.JsonPlusSerializer:

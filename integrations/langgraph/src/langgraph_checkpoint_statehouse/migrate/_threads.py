@@ -16,8 +16,8 @@ from langgraph.checkpoint.base import (
 )
 from langgraph.checkpoint.serde.types import RESUME, _TranscriptRef
 
-from .. import _versions
-from .._names import Place
+from .._saver import versions as _versions
+from .._saver.names import Place
 from . import _backends
 from ._report import FATAL, Progress, Report
 

@@ -1,0 +1,1 @@
+"""Helpers that the saver, the store and recorded runs share."""

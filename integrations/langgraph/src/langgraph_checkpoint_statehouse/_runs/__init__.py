@@ -1,0 +1,1 @@
+"""The parts of `StatehouseMiddleware`. Only they need LangChain and the graph runtime."""
