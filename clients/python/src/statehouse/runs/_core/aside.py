@@ -11,7 +11,7 @@ from ...exceptions import Refused
 from .._common.digest import digest, to_json
 from .._common.messages import Json, ModelReply, ModelRequest
 from .._events.journal import Write
-from .._events.log import ASIDE, Event
+from .._events.log import ASIDE, RunEvent
 from .model import ModelCall
 from .run import End
 from .settings import StepRecorder
@@ -60,7 +60,7 @@ class AsideCall(ModelCall):
     def _user_input(self, roles: list[str], literals: list[int]) -> list[int]:
         return []
 
-    def _event(self, type: str, key: str, fields: Json, metadata: Json = {}, *after: str | None) -> Event:
+    def _event(self, type: str, key: str, fields: Json, metadata: Json = {}, *after: str | None) -> RunEvent:
         event = super()._event(type, key, fields | {"aside": True}, metadata, *after)
         event.payload.pop("branch", None)
         return event

@@ -4,7 +4,7 @@ from .._common.digest import digest, to_json
 from .._common.messages import ModelReply, ModelRequest
 from .._common.usage import Bill
 from .._costs.charges import Charge
-from .._events.log import Event
+from .._events.log import RunEvent
 from .active_rerun import ActiveLiveRerun
 from .model import ModelCall
 from .scope import current_scope, ends_with_user
@@ -48,5 +48,5 @@ class LiveModelCall(ModelCall):
         self._live._fail(self._digest, error)
 
     def _record_unused(self, charge: Charge) -> None:
-        (event,) = charge.settlement(self._settings, Event("llm_response", {})).events
+        (event,) = charge.settlement(self._settings, RunEvent("llm_response", {})).events
         self._live._charge(event.metadata, is_answered=charge.error is None)

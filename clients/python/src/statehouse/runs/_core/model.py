@@ -20,7 +20,7 @@ from .._costs.bills import NotSent
 from .._costs.charges import Charge
 from .._costs.meter import Meter, Metering
 from .._events.journal import READS_PER_COMMIT, Write
-from .._events.log import Event, delta, new_event, user_input
+from .._events.log import RunEvent, delta, new_event, user_input
 from .._guards.guard import Pause, RunPaused
 from .active_rerun import active_rerun_of
 from .path import repeats_runless_turn
@@ -139,7 +139,7 @@ class ModelCall:
     def _whole(self, setup: Json) -> Json:
         return setup | {"messages": [*map(self._settings.mask.message, self._request.messages)]}
 
-    def _start(self, mode: Mode, setup: Json, reads: _ambient.Reads) -> Event | None:
+    def _start(self, mode: Mode, setup: Json, reads: _ambient.Reads) -> RunEvent | None:
         """Makes the run's first request. Returns the response to replay, if there is one."""
         # A large read set is recorded ahead of its request, which must then not be refused as stale.
         if (
@@ -181,7 +181,7 @@ class ModelCall:
         if mode != "new" or run.is_named:
             run.acquire(mode)
 
-    def _replay_or_record(self, setup: Json, reads: _ambient.Reads) -> Event | None:
+    def _replay_or_record(self, setup: Json, reads: _ambient.Reads) -> RunEvent | None:
         """Returns the response to replay, or else records the request."""
         run, journal, is_missing = self._run, self._journal, False
         while True:
@@ -218,12 +218,12 @@ class ModelCall:
         events, in_flight = self._journal.log.events, self._run.path.in_flight
         return next(key for key in keys if f"{key}/response" not in events and key not in in_flight)
 
-    def _event(self, type: str, key: str, fields: Json, metadata: Json = {}, *after: str | None) -> Event:
+    def _event(self, type: str, key: str, fields: Json, metadata: Json = {}, *after: str | None) -> RunEvent:
         branch = {"branch": self._track[1]} if self._track[1] and type.startswith("llm_") else {}
         fields = {"run": self._run.info.id, **self._trace, **branch, **fields}
         return new_event(type, key, self._lane, fields, metadata, *after)
 
-    def _events(self, setup: Json) -> list[Event]:
+    def _events(self, setup: Json) -> list[RunEvent]:
         """Returns the new user messages, and the request as a delta against the lane's previous one."""
         log, messages, names = self._journal.log, self._request.messages, self._names
         key = self._key = self._next_key()
@@ -264,7 +264,7 @@ class ModelCall:
     def _user_input(self, roles: list[str], literals: list[int]) -> list[int]:
         return [at for at in user_input(roles, literals) if at not in self._request.injected][-_USER_EVENTS_MAX:]
 
-    def _user_event(self, key: str, message: Json) -> Event:
+    def _user_event(self, key: str, message: Json) -> RunEvent:
         masked = self._settings.mask.message(message)
         return self._event(
             "user_message",
@@ -274,7 +274,7 @@ class ModelCall:
         )
 
     def _record_request(
-        self, events: list[Event], reads: _ambient.Reads, fence: Json, expected: int | None = None
+        self, events: list[RunEvent], reads: _ambient.Reads, fence: Json, expected: int | None = None
     ) -> None:
         journal, run = self._journal, self._run
         write = Write(events, labels=run.labels(self._settings), run=fence, first_sequence=journal.first_sequence)
@@ -346,7 +346,7 @@ class ModelCall:
         self._leave(None if response.call_digests else "completed")
         return None if is_own else to_json(response.payload["native"])
 
-    def _record_response(self, reply: ModelReply) -> tuple[Event, bool]:
+    def _record_response(self, reply: ModelReply) -> tuple[RunEvent, bool]:
         """Returns the response with which the run continues, and whether that is this call's own."""
         journal, write = self._journal, self._response(reply)
         own = write.events[0]
@@ -404,7 +404,7 @@ class ModelCall:
         self._run.path.in_flight.discard(self._key)
         self._membership.leave(end, error)
 
-    def _error(self, text: str) -> Event:
+    def _error(self, text: str) -> RunEvent:
         key, fields = self._journal.log.error_key(self._key), {"error": self._settings.masked(text)}
         return self._event("error", key, fields, {"model": self._request.model}, self._key)
 

@@ -7,7 +7,7 @@ from itertools import dropwhile, takewhile
 
 from .._common.digest import digest
 from .._common.messages import Json
-from .._events.log import Event, Lane, Log, Track, step_of
+from .._events.log import Lane, Log, RunEvent, Track, step_of
 
 
 class RunPath:
@@ -21,20 +21,20 @@ class RunPath:
         self.replayed: set[str] = set()
         self.broken: set[Track] = set()
         """The tracks in which the last step raised or paused."""
-        self.kept: list[Event] = []
+        self.kept: list[RunEvent] = []
         """The outermost responses of earlier attempts that had not been replaced when this attempt began."""
-        self.input: list[Event] = []
+        self.input: list[RunEvent] = []
         """The user messages of the run's first request."""
-        self.first_request: Event | None = None
+        self.first_request: RunEvent | None = None
         self.first_messages: list[Json] = []
         self._run_id = run_id
-        self._earlier: list[Event] = []
-        self._asides: list[Event] = []
+        self._earlier: list[RunEvent] = []
+        self._asides: list[RunEvent] = []
         self._unusable: set[str] = set()
         self._reached: set[str] = set()
         self._rivals: set[str] = set()
         """The responses that followed another answer to the request of a restored plan."""
-        self._open: dict[Track, list[Event]] = {}
+        self._open: dict[Track, list[RunEvent]] = {}
         """The plans that each track has been given since its last final response."""
         self._plans: dict[str, dict[str | None, str]] = {}
         """The response that planned each call, by the call's digest and the branch; the latest is last."""
@@ -77,7 +77,7 @@ class RunPath:
             if response.track in ended:
                 self._unusable.add(response.key)
 
-    def replay(self, log: Log, track: Track, request: str, names: list[str], is_resuming: bool) -> Event | None:
+    def replay(self, log: Log, track: Track, request: str, names: list[str], is_resuming: bool) -> RunEvent | None:
         """Returns the recorded response to a request, given by its digest and the digests of its messages."""
         with self._lock:
             skipped = self._unusable | self._reached
@@ -104,7 +104,7 @@ class RunPath:
                 self._give(response, track)
             return response
 
-    def replay_aside(self, request: str) -> Event | None:
+    def replay_aside(self, request: str) -> RunEvent | None:
         """Returns an earlier attempt's response to an identical request outside the main loop, at most once."""
         with self._lock:
             response = next((one for one in self._asides if one.payload["request"] == request), None)
@@ -118,7 +118,7 @@ class RunPath:
         last = max(calls, default=-1)
         self._asides = [one for one in self._asides if one.position < last]
 
-    def give(self, response: Event, track: Track) -> None:
+    def give(self, response: RunEvent, track: Track) -> None:
         """Notes that the agent has received a response."""
         with self._lock:
             self._give(response, track)
@@ -135,7 +135,7 @@ class RunPath:
     def is_given(self, plan: str | None) -> bool:
         return plan in self._reached
 
-    def reach(self, log: Log, plan: Event) -> None:
+    def reach(self, log: Log, plan: RunEvent) -> None:
         """Notes that a tool of a response runs. If the framework restored that response, earlier ones are in the past."""
         with self._lock:
             if plan.key in self._reached:
@@ -181,7 +181,7 @@ class RunPath:
     def _is_rival(self, response: str) -> bool:
         return response in self._rivals and response not in self._reached
 
-    def _rivals_of(self, log: Log, plan: Event) -> set[str]:
+    def _rivals_of(self, log: Log, plan: RunEvent) -> set[str]:
         """An overtaken worker can still checkpoint its plan, after its successor has asked again and run the tools."""
         request = log.events.get(step_of(plan.key))
         if request is None:
@@ -195,7 +195,7 @@ class RunPath:
         names = log.digests(request.key) if later else []
         return {key for _, key in dropwhile(lambda one: not log.has_messages(one[0].key, names), later)}
 
-    def _give(self, response: Event, track: Track) -> None:
+    def _give(self, response: RunEvent, track: Track) -> None:
         self._reached.add(response.key)
         self.broken.discard(track)
         if response.call_digests:
@@ -207,7 +207,7 @@ class RunPath:
             branches.pop(track[1], None)
             branches[track[1]] = response.key
 
-    def _retried(self, log: Log, track: Track, request: str) -> Event | None:
+    def _retried(self, log: Log, track: Track, request: str) -> RunEvent | None:
         """Returns the started plan of a turn that a retry loop begins again. A new plan would repeat its effects."""
         for other, plans in self._open.items():
             if other == track or (other[0] == track[0] and other in self.broken):
@@ -226,7 +226,7 @@ def repeats_runless_turn(log: Log, lane: Lane, request: str, names: list[str]) -
     )
 
 
-def is_among(log: Log, response: Event, names: Sequence[str], call_ids: Collection[str]) -> bool:
+def is_among(log: Log, response: RunEvent, names: Sequence[str], call_ids: Collection[str]) -> bool:
     """Whether a request contains a response. An equal message or a reused call id of an earlier turn does not count."""
     if any(call_id in call_ids and len(log.planners.get(call_id, ())) == 1 for call_id in response.call_ids):
         return True

@@ -15,7 +15,7 @@ from .._common.placeholders import has_placeholder, or_placeholder
 from .._common.threads import offload
 from .._common.trace import trace_fields
 from .._events.journal import WAIT_SECONDS, Write
-from .._events.log import Event, Log, Track, new_event
+from .._events.log import Log, RunEvent, Track, new_event
 from .._guards.arguments import Arguments
 from .._guards.guard import NOT_DONE, UNKNOWN, CallInfo, ErrorResult, Finding, Guard, GuardError, Pause, RunPaused
 from .._guards.ledger import Effect, require_recorded
@@ -68,7 +68,7 @@ class ToolCall:
         self._plan: str | None = None
         self._effect: Effect | None = None
         self._step: RunningTool | None = None
-        self._unsent: list[Event] = []
+        self._unsent: list[RunEvent] = []
         self._trace = trace_fields()
         self._began = time.monotonic()
 
@@ -375,7 +375,7 @@ class ToolCall:
     def _text(self, error: BaseException) -> str:
         return self._settings.mask.without_echoes(error_text(error), self._call.arguments)
 
-    def _error(self, error: BaseException) -> Event:
+    def _error(self, error: BaseException) -> RunEvent:
         suffix = self._journal.log.error_key(self._key).removeprefix(f"{self._key}/")
         return self._event("error", suffix, {"error": self._text(error)})
 
@@ -395,16 +395,16 @@ class ToolCall:
         place = {"session_id": self._journal.id, "run": self._run.fence, "agent": self._lane[0], "step": self._key}
         return place | {"call_id": self._call.id} | ({"parent": self._lane[1]} if self._lane[1] else {})
 
-    def _event(self, type: str, suffix: str, fields: Json, cause: str | None = None) -> Event:
+    def _event(self, type: str, suffix: str, fields: Json, cause: str | None = None) -> RunEvent:
         key, metadata = f"{self._key}/{suffix}", {"tool_name": self._call.name}
         fields = {"run": self._run.info.id, "call_id": self._call.id} | self._trace | fields
         return new_event(type, key, self._lane, fields, metadata, cause, f"{self._key}/called")
 
-    def _missing(self, event: Event) -> list[Event]:
+    def _missing(self, event: RunEvent) -> list[RunEvent]:
         is_known = event.key in self._journal.log.events or any(one.key == event.key for one in self._unsent)
         return [] if is_known else [event]
 
-    def _append(self, events: list[Event], finish: Json | None = None, *, has_reads: bool = False) -> None:
+    def _append(self, events: list[RunEvent], finish: Json | None = None, *, has_reads: bool = False) -> None:
         with self._journal.lock:
             unsent, self._unsent = [one for one in self._unsent if one.key not in self._journal.log.events], []
             write = Write([*unsent, *events], labels=self._run.labels(self._settings))

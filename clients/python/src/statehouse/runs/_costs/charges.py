@@ -11,7 +11,7 @@ from typing import Any, Protocol
 from .._common.messages import Json
 from .._common.usage import Bill, Usage
 from .._events.journal import Write
-from .._events.log import Event
+from .._events.log import RunEvent
 from .bills import may_be_billed
 from .prices import list_price
 
@@ -43,7 +43,7 @@ class Charge:
     def is_ended(self) -> bool:
         return self.bill is not None or self.error is not None
 
-    def settlement(self, settings: Pricing, event: Event) -> Write:
+    def settlement(self, settings: Pricing, event: RunEvent) -> Write:
         """Adds the usage and the cost to an event, and returns the commit that also ends the reservation."""
         bill = self.bill or Bill()
         bill, usage = replace(bill, model=str(bill.model or self.model)), bill.usage
@@ -70,7 +70,7 @@ class Charge:
             event.metadata["cost_basis"] = "unknown"
         return self._write(event, "budget.settle", spent | {"estimated": True})
 
-    def _write(self, event: Event, method: str, params: Json) -> Write:
+    def _write(self, event: RunEvent, method: str, params: Json) -> Write:
         model = {"model": event.metadata["model"] or None} if method == "budget.settle" else {}
         return Write([event], method, {"id": self.reservation} | params | model) if self.reservation else Write([event])
 

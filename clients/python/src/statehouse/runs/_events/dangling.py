@@ -30,18 +30,18 @@ class MissingResult:
 
 
 @dataclass(frozen=True)
-class Dangling:
+class DanglingCall:
     position: int
     part: Json
     later: int
     """The number of identical calls that follow, since some providers reuse call ids."""
 
 
-def dangling_calls(messages: Sequence[Json]) -> list[Dangling]:
+def dangling_calls(messages: Sequence[Json]) -> list[DanglingCall]:
     """Returns the calls that have no result before their id is used again."""
     if _is_complete(messages):
         return []
-    found: list[Dangling] = []
+    found: list[DanglingCall] = []
     answered: set[str] = set()
     later: dict[str, list[Json]] = {}
     position = len(messages)
@@ -51,7 +51,7 @@ def dangling_calls(messages: Sequence[Json]) -> list[Dangling]:
         calls = [part for part in parts if part.get("type") == "tool_call"]
         for call in reversed(calls):
             if call["id"] not in answered:
-                found.append(Dangling(position, call, later.get(call["id"], []).count(call)))
+                found.append(DanglingCall(position, call, later.get(call["id"], []).count(call)))
             later.setdefault(call["id"], []).append(call)
         answered -= {call["id"] for call in calls}
         # A response may be split into consecutive messages, but the next one begins after the results.
@@ -76,7 +76,7 @@ def _is_complete(messages: Sequence[Json]) -> bool:
     return not unanswered
 
 
-def step_of_call(log: Log, call: Dangling, masked: Callable[[Any], Any]) -> str | None:
+def step_of_call(log: Log, call: DanglingCall, masked: Callable[[Any], Any]) -> str | None:
     """Returns the key of a call, or None if its plan was not recorded. The mask may have changed since."""
     name = digest([call.part["id"], call.part["name"], masked(call.part["arguments"])])
     if name not in log.plans and len(planners := log.planners.get(call.part["id"], [])) == 1:
@@ -86,7 +86,7 @@ def step_of_call(log: Log, call: Dangling, masked: Callable[[Any], Any]) -> str 
     return f"tool/{name}/{max(count - 1 - call.later, 0)}" if count else None
 
 
-def settled_result(log: Log, call: Dangling, step: str | None, masked: Callable[[Any], Any]) -> ToolResult | None:
+def settled_result(log: Log, call: DanglingCall, step: str | None, masked: Callable[[Any], Any]) -> ToolResult | None:
     """Returns the text that an earlier request had for the call, so that the history stays the same, or its result."""
     plan = log.plan_of(step, call.part["id"]) if step else None
     for text in (WITHDRAWN, UNKNOWN, INTERRUPTED, CANCELLED):

@@ -17,7 +17,7 @@ from ...exceptions import NotFound, OutcomeUnknown, Refused, StatehouseError, Un
 from ...sync import _large
 from ...sync.client import Client
 from .._common.messages import Json
-from .log import Event, Log, new_event
+from .log import Log, RunEvent, new_event
 from .seen import SeenMessages
 
 _log = logging.getLogger("statehouse.runs")
@@ -41,7 +41,7 @@ _INLINE_BYTES_MAX = 512 << 10
 class Write:
     """The content of one commit: events, and optionally the agent method with which they are recorded."""
 
-    events: Sequence[Event]
+    events: Sequence[RunEvent]
     method: str | None = None
     params: Json = field(default_factory=dict)
     reads: Sequence[Json] = ()
@@ -263,7 +263,7 @@ class Journal:
                 self._send(gap)
             self._dropped = 0
 
-    def attach_reads(self, write: Write, event: Event, reads: Reads) -> None:
+    def attach_reads(self, write: Write, event: RunEvent, reads: Reads) -> None:
         """Makes `reads` the read set of an event. Those beyond the limit of a commit are recorded separately."""
         sources = list(reads)
         for number, start in enumerate(range(0, len(sources), READS_PER_COMMIT)):
@@ -369,7 +369,9 @@ class Journal:
     def _fold(self, write: Write, response: Json) -> None:
         """Notes where the events were stored, and reads those that another worker stored before them."""
         recorded = response.get("recorded") or {}
-        added = [Event(one["type"], one["payload"], sequence=one["sequence"]) for one in response.get("events") or ()]
+        added = [
+            RunEvent(one["type"], one["payload"], sequence=one["sequence"]) for one in response.get("events") or ()
+        ]
         if not (recorded or added):
             return
         sequences = recorded.get("sequences") or []
@@ -400,7 +402,7 @@ class Journal:
         try:
             for stored in self._db.sessions.events(self.id, start=self.count + 1):
                 if is_run_event(stored.payload):
-                    self.log.add(Event(stored.type, stored.payload, sequence=stored.sequence))
+                    self.log.add(RunEvent(stored.type, stored.payload, sequence=stored.sequence))
                 self.count, self.first_sequence = stored.sequence, self.first_sequence or stored.sequence
         except NotFound:
             self.reset()

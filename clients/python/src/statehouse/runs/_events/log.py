@@ -24,7 +24,7 @@ Track = tuple[Lane, str | None]
 
 
 @dataclass(eq=False)
-class Event:
+class RunEvent:
     """An event of a run. `sequence` is None until it is stored, and `after` has the keys of its causes."""
 
     type: str
@@ -74,17 +74,17 @@ class Event:
         return ToolResult(content, self.payload["status"], None if is_placeholder(native) else native)
 
 
-def new_event(type: str, key: str, lane: Lane, fields: Json, metadata: Json = {}, *after: str | None) -> Event:
+def new_event(type: str, key: str, lane: Lane, fields: Json, metadata: Json = {}, *after: str | None) -> RunEvent:
     """Returns an event with the fields that all payloads share."""
     parent = {"parent": lane[1]} if lane[1] else {}
-    return Event(type, {"v": 1, "key": key, "agent": lane[0], **parent, **fields}, dict(metadata), after)
+    return RunEvent(type, {"v": 1, "key": key, "agent": lane[0], **parent, **fields}, dict(metadata), after)
 
 
 class Log:
     """Folds events in order. Adding an event whose key is known only notes its sequence number."""
 
     def __init__(self) -> None:
-        self.events: dict[str, Event] = {}
+        self.events: dict[str, RunEvent] = {}
         self.size: int = 0
         """The approximate bytes that the events take in memory."""
         self.carriers: dict[str, str] = {}
@@ -117,7 +117,7 @@ class Log:
         self._messages: dict[str, Json] = {}
         self._expanded: dict[str, list[str]] = {}
 
-    def add(self, event: Event) -> None:
+    def add(self, event: RunEvent) -> None:
         key, payload = event.key, event.payload
         if known := self.events.get(key):
             known.sequence = event.sequence or known.sequence
@@ -141,7 +141,7 @@ class Log:
         elif event.type == "tool_result":
             self._unseen_errors.pop((event.lane, payload["call_id"]), None)
 
-    def _add_request(self, event: Event) -> None:
+    def _add_request(self, event: RunEvent) -> None:
         self.setups.update(event.payload.get("setups", {}))
         self.last_request[event.lane] = event.key
         if event.is_aside:
@@ -155,7 +155,7 @@ class Log:
                 if part.get("type") == "tool_call_response" and (event.lane, part["id"]) in self._unseen_errors:
                     self.seen_errors[self._unseen_errors.pop((event.lane, part["id"]))] = part["response"]
 
-    def _mark_late(self, response: Event) -> None:
+    def _mark_late(self, response: RunEvent) -> None:
         """Responses are not fenced, and a successor cannot list in `replaces` one that it has not seen."""
         attempt, latest = response.payload.get("attempt", 1), self._attempts.get(response.run, 1)
         late = {response.key} if attempt < latest else set()
@@ -167,7 +167,7 @@ class Log:
         self.late |= late
         self.replaced |= late
 
-    def _add_response(self, event: Event) -> None:
+    def _add_response(self, event: RunEvent) -> None:
         self.responses[event.run].append(event.key)
         if event.key not in self.late:
             self.replaced.update(event.payload.get("replaces", ()))
@@ -188,13 +188,13 @@ class Log:
         plans = self.plans.get(call, [])
         return f"tool/{call}/{plans.index(plan) if plan in plans else max(len(plans) - 1, 0)}"
 
-    def plan_of(self, step: str, call_id: str) -> Event | None:
+    def plan_of(self, step: str, call_id: str) -> RunEvent | None:
         """Returns the response that planned a tool call. If the mask has changed since, only a unique id finds it."""
         _, call, number = step.split("/")
         plans, planners = self.plans.get(call, [])[int(number) :], self.planners.get(call_id, [])
         return self.events[plans[0]] if plans else self.events[planners[0]] if len(planners) == 1 else None
 
-    def is_started(self, response: Event) -> bool:
+    def is_started(self, response: RunEvent) -> bool:
         """Whether one of a response's tool calls has been recorded."""
         return any(f"{self.call_key(call, response.key)}/called" in self.events for call in response.call_digests)
 
@@ -219,7 +219,7 @@ class Log:
 
     def digests(self, request: str | None) -> list[str]:
         """Returns the digests of a request's messages."""
-        chain: list[Event] = []
+        chain: list[RunEvent] = []
         while request in self.events and request not in self._expanded:
             chain.append(self.events[request])
             request = chain[-1].payload["base"]

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from .._common.digest import canonical
 from .._common.info import RunOptions
 from .._common.messages import Json
-from .._events.log import Event, Log, step_of
+from .._events.log import Log, RunEvent, step_of
 from .report import Action
 
 WAITS = ("approval_requested", "tool_outcome_unknown")
@@ -24,16 +24,16 @@ class Turn:
 class Baseline:
     """The path that a conversation finally took. `users` are its user messages, and `abandoned` the responses off it."""
 
-    def __init__(self, log: Log, users: Sequence[Event], abandoned: Collection[str]) -> None:
+    def __init__(self, log: Log, users: Sequence[RunEvent], abandoned: Collection[str]) -> None:
         self._log, self._abandoned = log, abandoned
-        runs: dict[str, list[Event]] = {}
+        runs: dict[str, list[RunEvent]] = {}
         for one in users:
             inputs = runs.setdefault(one.run or step_of(one.key), [])
             # Later user messages of a run come from the agent's own code.
             if not inputs or step_of(inputs[0].key) == step_of(one.key):
                 inputs.append(one)
         self.turns = list(runs.values())
-        self.calls: list[Event] = []
+        self.calls: list[RunEvent] = []
         dropped: set[str] = set()
         for call in (one for one in log.events.values() if one.type == "tool_called"):
             plan = log.plan_of(step_of(call.key), call.payload["call_id"])
@@ -69,7 +69,7 @@ class Baseline:
                 found.append(at)
         return found
 
-    def _turn_of(self, event: Event) -> int:
+    def _turn_of(self, event: RunEvent) -> int:
         begun = [turn[0] for turn in self.turns if turn[0].position < event.position]
         return next((at for at, one in enumerate(begun) if one.run and one.run == event.run), max(len(begun) - 1, 0))
 

@@ -13,7 +13,7 @@ from .._core.active_rerun import ActiveLiveRerun, Recorded
 from .._core.running_tool import running_tool
 from .._core.settings import Settings
 from .._events.dangling import INTERRUPTED, explanation
-from .._events.log import Event, step_of
+from .._events.log import RunEvent, step_of
 from .._guards.guard import Pause, RunPaused
 from .allowance import Allowance
 from .baseline import answer_of, calls_of
@@ -48,7 +48,7 @@ class LiveRerun(Rerun, ActiveLiveRerun):
         self._responses: dict[int, Json] = {}
         """The outermost agent's last response in each turn."""
         self._is_between_turns = True
-        self._last_effect: Event | None = None
+        self._last_effect: RunEvent | None = None
         """The latest recorded result that a guarded call of this turn has received."""
         self._planned: dict[str, Json] = {}
         """The calls that the model has planned and the framework has not made, by digest."""

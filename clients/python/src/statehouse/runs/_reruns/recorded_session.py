@@ -5,7 +5,7 @@ from datetime import datetime
 
 from .._common.messages import Json
 from .._core.path import is_among
-from .._events.log import Event, Lane, Log, step_of
+from .._events.log import Lane, Log, RunEvent, step_of
 from .._guards.guard import Pause
 from .baseline import WAITS
 from .errors import RecordedError
@@ -18,7 +18,7 @@ class RecordedSession:
         self._session_id, self.log = session_id, Log()
         self._times = {one["payload"]["key"]: one["time"] for one in events}
         for one in events:
-            self.log.add(Event(one["type"], one["payload"], sequence=one["sequence"]))
+            self.log.add(RunEvent(one["type"], one["payload"], sequence=one["sequence"]))
         if gap := next(iter(self.of_type("gap")), None):
             raise ValueError(f"session {session_id} cannot be rerun: events were lost before event {gap.sequence}")
         # A resumed run that planned differently recorded some steps twice. A rerun follows the last attempt.
@@ -29,10 +29,10 @@ class RecordedSession:
         if not (self.requests or self.asides):
             raise ValueError(f"session {session_id} has no recorded model call")
 
-    def of_type(self, *types: str) -> list[Event]:
+    def of_type(self, *types: str) -> list[RunEvent]:
         return [event for event in self.log.events.values() if event.type in types]
 
-    def user_messages(self) -> list[Event]:
+    def user_messages(self) -> list[RunEvent]:
         users = [event for event in self.of_type("user_message") if event.lane == self._first_lane]
         steps = {step_of(event.key) for event in users}
         replacing = (one for one in self.of_type("llm_response") if step_of(one.key) in steps)
@@ -44,9 +44,9 @@ class RecordedSession:
         }
         return [event for event in users if step_of(event.key) not in repeated]
 
-    def same_turn(self, requests: Sequence[Event]) -> list[Event]:
+    def same_turn(self, requests: Sequence[RunEvent]) -> list[RunEvent]:
         """Returns the requests that were made before any of them got a final response."""
-        turn: list[Event] = []
+        turn: list[RunEvent] = []
         for request in requests:
             answered = (self.response(one) for one in turn)
             if any(one and not one.call_digests and (one.sequence or 0) < (request.sequence or 0) for one in answered):
@@ -74,14 +74,14 @@ class RecordedSession:
         error: RecordedError = type(name, (RecordedError,), {})(text)
         return error
 
-    def response(self, request: Event) -> Event | None:
+    def response(self, request: RunEvent) -> RunEvent | None:
         response = self.log.events.get(f"{request.key}/response")
         if response and response.key in self.abandoned:
             later = (self.log.events[key] for key in self.log.responses[request.run])
             return next((one for one in later if one.key.startswith(f"{response.key}/")), None)
         return response
 
-    def _replaced_by(self, response: Event) -> list[str]:
+    def _replaced_by(self, response: RunEvent) -> list[str]:
         """Returns the responses that this one replaces, unless its request contains them."""
         if response.key in self.log.late:
             return []
@@ -89,7 +89,7 @@ class RecordedSession:
         names = self.log.digests(step_of(response.key)) if replaced else []
         return [] if any(is_among(self.log, one, names, ()) for one in replaced) else [one.key for one in replaced]
 
-    def _is_replaced(self, request: Event) -> bool:
+    def _is_replaced(self, request: RunEvent) -> bool:
         return f"{request.key}/response" in self.abandoned and not self.response(request)
 
     @property

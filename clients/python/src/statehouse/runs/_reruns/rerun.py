@@ -22,7 +22,7 @@ from .._common.placeholders import is_placeholder
 from .._core.active_rerun import RERUN_ID_PREFIX, ActiveRerun, Recorded, active_rerun_of
 from .._core.running_tool import running_tool
 from .._core.settings import Settings
-from .._events.log import Event, Lane
+from .._events.log import Lane, RunEvent
 from .._guards.guard import GuardError, RunPaused
 from .allowance import SpendingLimitReached
 from .baseline import Baseline, Turn, guarded_tools, text_of
@@ -244,11 +244,11 @@ class Rerun(ActiveRerun):
     def _compared_text(self, request: Json) -> str:
         return canonical(self._setup.ignore.request(request))
 
-    def _request_differs(self, expected: Event, request: Json) -> NoReturn:
+    def _request_differs(self, expected: RunEvent, request: Json) -> NoReturn:
         recorded, now = map(self._setup.ignore.request, (self._log.request(expected.key), request))
         self._diverge(expected.sequence, "the model request differs", recorded, now)
 
-    def _replay_response(self, request: Event) -> Any:
+    def _replay_response(self, request: RunEvent) -> Any:
         response = self._recorded.response(request)
         self._pending.remove(request)
         if response is None:
@@ -319,7 +319,7 @@ def _status_of(error: BaseException) -> RerunStatus:
     return "skipped" if isinstance(error, SpendingLimitReached) else "error"
 
 
-def _native(response: Event) -> Any:
+def _native(response: RunEvent) -> Any:
     if is_placeholder(native := response.payload["native"]):
         raise RecordedError(f"the response in event {response.sequence} cannot be replayed: {native}")
     return to_json(native)

@@ -40,7 +40,7 @@ class ServeOptions(TypedDict, total=False):
     """Seconds for which a shutdown waits for the steps in flight; 25 by default."""
 
 
-class Attempt:
+class ServedAttempt:
     """Runs in a task of its own, whose context the callbacks and the framework share."""
 
     def __init__(

@@ -13,7 +13,7 @@ from .._core.run import Run
 from .._core.served import Resume
 from .._core.settings import Settings
 from .._events.journal import UNREACHABLE
-from .attempt import Attempt, ServeOptions
+from .attempt import ServedAttempt, ServeOptions
 
 _log = logging.getLogger("statehouse.runs")
 
@@ -43,7 +43,7 @@ class ServeLoop:
         if options.get("same_version") and settings.version is None:
             raise ValueError("same_version is set, but the recorder has no version")
         self._settings, self._version = settings, settings.version if options.get("same_version") else None
-        self._new_attempt = partial(Attempt, settings, resume=resume, options=options, is_blocking=is_blocking)
+        self._new_attempt = partial(ServedAttempt, settings, resume=resume, options=options, is_blocking=is_blocking)
         self._attempts: dict[_Key, asyncio.Task[None]] = {}
         self._backoffs: dict[_Key, tuple[float, float]] = {}
         """The time and the delay of each run whose last attempt was skipped or broke off."""
