@@ -22,11 +22,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The state of a rerun in progress: serves recorded responses and results, and keeps the first difference. */
-final class Replayer implements RunHooks.Scope {
+final class ActiveRerun implements RunHooks.Scope {
     private final Recording recording;
     private final Set<String> liveTools;
     private final boolean usesCurrentState;
-    private final RunLog log = new RunLog();
+    private final Log log = new Log();
     private final Map<String, String> plans = new HashMap<>();
     private final Map<String, Instant> times = new HashMap<>();
     private final List<RunEvent> requests;
@@ -35,7 +35,7 @@ final class Replayer implements RunHooks.Scope {
     private final Forks forks = new Forks();
     private @Nullable DivergedError difference;
 
-    Replayer(Recording recording, Set<String> liveTools, boolean usesCurrentState) {
+    ActiveRerun(Recording recording, Set<String> liveTools, boolean usesCurrentState) {
         this.recording = recording;
         this.liveTools = liveTools;
         this.usesCurrentState = usesCurrentState;
@@ -96,7 +96,7 @@ final class Replayer implements RunHooks.Scope {
     }
 
     /** Returns the text of each user message in a lane. Later attempts of a run may record its input again. */
-    static List<String> inputs(RunLog log, Lane lane) {
+    static List<String> inputs(Log log, Lane lane) {
         Map<String, String> firstRequests = new HashMap<>();
         return log.ofType(RunEvent.USER_MESSAGE).stream()
                 .filter(event -> event.lane().equals(lane))
@@ -145,7 +145,7 @@ final class Replayer implements RunHooks.Scope {
     }
 
     /** Release 0.2 did not mask inside strings, so a recorded value also counts as today's mask leaves it. */
-    private static boolean isSame(JsonElement recorded, JsonElement now, Mask mask) {
+    private static boolean isSame(JsonElement recorded, JsonElement now, Masker mask) {
         String canonical = Digests.canonical(now);
         return Digests.canonical(recorded).equals(canonical)
                 || Digests.canonical(new EmbeddedValues(mask::value).rewrite(recorded))
@@ -157,7 +157,7 @@ final class Replayer implements RunHooks.Scope {
                 .filter(one -> one.lane().equals(lane))
                 .findFirst()
                 .filter(next -> next.run() != null)
-                .map(next -> MissingResults.of(log, callId, tool));
+                .map(next -> DanglingCalls.of(log, callId, tool));
     }
 
     /** Returns the key under which a tool call was recorded. */
@@ -202,7 +202,7 @@ final class Replayer implements RunHooks.Scope {
         throw new RunPausedException(kind, pause.text("id"), recording.sessionId(), tool);
     }
 
-    synchronized void compareResult(String key, String tool, JsonElement content, Mask mask) {
+    synchronized void compareResult(String key, String tool, JsonElement content, Masker mask) {
         RunEvent event = log.get(key + "/result");
         JsonElement recorded = Trees.of(
                 event == null ? recordedError(key).getMessage() : event.result().content());

@@ -4,7 +4,7 @@ import io.statehouse.client.Json;
 import java.util.List;
 
 /** Supplies the results of tool calls that a pause or a crash left in a conversation without one. */
-final class MissingResults {
+final class DanglingCalls {
     private static final String WAITED =
             "Not executed: the user sent another message while this call waited for approval."
                     + " Call the tool again if it is still needed.";
@@ -15,9 +15,9 @@ final class MissingResults {
     /** The reason with which the server withdraws the approvals of a cancelled run. */
     private static final String CANCEL_REASON = "its run was cancelled";
 
-    private MissingResults() {}
+    private DanglingCalls() {}
 
-    static Json of(RunLog log, String callId, String tool) {
+    static Json of(Log log, String callId, String tool) {
         List<String> steps = log.ofType(RunEvent.TOOL_CALLED).stream()
                 .filter(called -> called.text("call_id").equals(callId)
                         && called.text("name").equals(tool))
@@ -42,7 +42,7 @@ final class MissingResults {
     }
 
     /** Says that a call was not executed only if it has requested an approval and was never claimed. */
-    private static String explanation(RunLog log, String step) {
+    private static String explanation(Log log, String step) {
         List<RunEvent> events =
                 log.ofType(RunEvent.APPROVAL_REQUESTED, RunEvent.APPROVAL_DECIDED, RunEvent.OUTCOME_UNKNOWN).stream()
                         .filter(event -> event.step().equals(step))
@@ -50,7 +50,7 @@ final class MissingResults {
         if (events.isEmpty() || events.stream().anyMatch(event -> event.type.equals(RunEvent.OUTCOME_UNKNOWN))) {
             return UNKNOWN;
         }
-        if (events.stream().anyMatch(MissingResults::isCancellation)) {
+        if (events.stream().anyMatch(DanglingCalls::isCancellation)) {
             return CANCELLED;
         }
         return events.stream().anyMatch(event -> event.text("status").equals("approved")) ? UNKNOWN : WAITED;

@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class Digests {
     private static final int DIGEST_BYTES = 12;
 
-    /** The digests of a message with the mask, with {@link Mask#shallow} and without a mask. */
+    /** The digests of a message with the mask, with {@link Masker#shallow} and without a mask. */
     record OfMessage(String masked, String shallow, String real) {
         /** A message that release 0.2 recorded keeps its digest, so that its turn can be resumed. */
-        String in(RunLog log) {
+        String in(Log log) {
             return log.carrier(shallow) == null ? masked : shallow;
         }
     }

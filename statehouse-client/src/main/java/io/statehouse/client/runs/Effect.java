@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 record Effect(Run run, Guard guard, String tool, Arguments arguments, String step) {
     /** Applies the guard's functions, and returns the members of {@code guard.begin} that state identity and policy. */
     JsonObject fields() {
-        RunInfo info = run.scope().info();
+        RunInfo info = run.ownership().info();
         var values = new ToolArguments(arguments.json());
         JsonObject fields = Trees.with(arguments.fields(), "id", tool + "@" + Digests.ofList(info.sessionId(), step));
         if (guard.key != null) {

@@ -96,7 +96,7 @@ record EmbeddedValues(UnaryOperator<JsonElement> function) {
         int depth = 0;
         boolean isInString = false;
         boolean isEscaped = false;
-        for (int index = start; index < text.length() && depth <= Mask.DEPTH_MAX; index++) {
+        for (int index = start; index < text.length() && depth <= Masker.DEPTH_MAX; index++) {
             char next = text.charAt(index);
             if (next == '"' && !isEscaped) {
                 isInString = !isInString;

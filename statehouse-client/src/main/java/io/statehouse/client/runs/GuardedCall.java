@@ -84,12 +84,12 @@ final class GuardedCall {
             }
         }
         if (call.run.mustHandBack()) {
-            throw call.run.scope().handBack();
+            throw call.run.ownership().handBack();
         }
         if (call.run.journals.isClosed()) {
             throw new GuardException("the recorder was closed while " + key + " was waiting; the tool was not run");
         }
-        request.addProperty("wait_ms", RunScope.WAIT_MILLIS);
+        request.addProperty("wait_ms", Ownership.WAIT_MILLIS);
     }
 
     private ToolResult reuse(JsonObject verdict) {

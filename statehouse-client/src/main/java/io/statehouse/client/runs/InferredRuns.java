@@ -18,14 +18,14 @@ final class InferredRuns {
 
     /** A run, and the steps that keep it alive. */
     final class Inferred {
-        final RunScope scope;
+        final Ownership ownership;
 
         private final AtomicInteger steps = new AtomicInteger();
         private volatile long idleSince = System.nanoTime();
 
-        private Inferred(RunScope scope) {
-            this.scope = scope;
-            scope.droppedWhen(() -> steps.get() == 0
+        private Inferred(Ownership ownership) {
+            this.ownership = ownership;
+            ownership.droppedWhen(() -> steps.get() == 0
                     && System.nanoTime() - idleSince > settings.lease().toNanos());
         }
 
@@ -40,9 +40,9 @@ final class InferredRuns {
                 return;
             }
             if (error != null) {
-                scope.releaseQuietly(error);
-            } else if (isLast || !scope.pauses.isEmpty()) {
-                scope.release(null);
+                ownership.releaseQuietly(error);
+            } else if (isLast || !ownership.pauses.isEmpty()) {
+                ownership.release(null);
             }
         }
     }
@@ -57,27 +57,27 @@ final class InferredRuns {
         Inferred previous;
         Inferred next;
         synchronized (this) {
-            bySession.values().removeIf(one -> one.scope.isReleased());
+            bySession.values().removeIf(one -> one.ownership.isReleased());
             previous = bySession.get(sessionId);
             if (previous != null && !startsTurn) {
                 return previous;
             }
-            next = new Inferred(new RunScope(settings, journals.get(sessionId), options));
+            next = new Inferred(new Ownership(settings, journals.get(sessionId), options));
             bySession.put(sessionId, next);
         }
         if (previous != null && previous.steps.get() == 0) {
-            interrupt(run, previous.scope);
+            interrupt(run, previous.ownership);
         }
         return next;
     }
 
     /** An unanswered run counts as failed, so that the same message continues it instead of repeating its tools. */
-    private static void interrupt(Run run, RunScope scope) {
-        synchronized (scope.journal) {
-            RunLog log = scope.journal.log();
+    private static void interrupt(Run run, Ownership ownership) {
+        synchronized (ownership.journal) {
+            Log log = ownership.journal.log();
             List<RunEvent> turn = log.lastTurn(run.lane);
             boolean isAnswered = !turn.isEmpty() && run.hasReturnedDirectly(log, turn.get(turn.size() - 1));
-            scope.release(isAnswered ? null : new CancellationException("the turn ended without an answer"));
+            ownership.release(isAnswered ? null : new CancellationException("the turn ended without an answer"));
         }
     }
 }

@@ -35,7 +35,7 @@ final class Journal {
 
     private final Settings settings;
     private final Deque<Write> outbox = new ArrayDeque<>();
-    private volatile RunLog log = new RunLog();
+    private volatile Log log = new Log();
     private boolean isLoaded;
     private long storedCount;
     private long firstSequence;
@@ -48,7 +48,7 @@ final class Journal {
         this.waitingReads = waitingReads;
     }
 
-    RunLog log() {
+    Log log() {
         return log;
     }
 
@@ -222,7 +222,7 @@ final class Journal {
     /** Forgets the log, which the next read loads again. */
     void reset() {
         firstSequence = 0;
-        log = new RunLog();
+        log = new Log();
         storedCount = 0;
         isLoaded = false;
     }
@@ -252,11 +252,11 @@ final class Journal {
         try {
             return write.events.isEmpty() ? new JsonObject() : send(write);
         } catch (Refused refusal) {
-            if (RunScope.hasReason(refusal, "run_exists") && write.options.remove("run") != null) {
+            if (Ownership.hasReason(refusal, "run_exists") && write.options.remove("run") != null) {
                 write.onRunExists.run();
                 return deliver(write);
             }
-            if (RunScope.hasReason(refusal, "held")
+            if (Ownership.hasReason(refusal, "held")
                     && write.options.get("run") instanceof JsonObject run
                     && !run.has("held_by")) {
                 // The request was made during an outage, so it must be recorded in spite of the hold.

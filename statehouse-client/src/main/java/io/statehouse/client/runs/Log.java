@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** The events of one session, indexed for recording, resuming and rerunning. Not thread-safe. */
-final class RunLog {
+final class Log {
     private static final int EXPANDED_MAX = 16;
 
     private final Map<String, RunEvent> events = new LinkedHashMap<>();

@@ -15,8 +15,8 @@ final class MaskedRequest {
     private static final int USER_EVENTS_MAX = 50;
 
     private final Run run;
-    private final Mask mask;
-    private final RunScope scope;
+    private final Masker mask;
+    private final Ownership ownership;
     private final Journal journal;
     private final ModelRequest request;
     private final JsonObject setup;
@@ -27,8 +27,8 @@ final class MaskedRequest {
     MaskedRequest(Run run, ModelRequest request) {
         this.run = run;
         this.mask = run.settings.mask();
-        this.scope = run.scope();
-        this.journal = scope.journal;
+        this.ownership = run.ownership();
+        this.journal = ownership.journal;
         this.request = request;
         this.setup = mask.members(Trees.object(
                 "model",
@@ -51,7 +51,7 @@ final class MaskedRequest {
         return Trees.text(Trees.of(message).getAsJsonObject(), "role");
     }
 
-    /** Returns the request in the form of {@link RunLog#request}. */
+    /** Returns the request in the form of {@link Log#request}. */
     JsonObject whole() {
         return Trees.with(
                 setup.deepCopy(),
@@ -78,13 +78,13 @@ final class MaskedRequest {
 
     /** Returns the new user messages, and the request as a delta against the lane's previous one. */
     List<RunEvent> events(String key) {
-        RunLog log = journal.log();
+        Log log = journal.log();
         String base = log.lastRequest(run.lane);
         RunEvent previous = log.get(base);
         boolean isOver = log.has(base + "/response")
                 || (previous != null
                         && previous.run() != null
-                        && !scope.info().id().equals(previous.run()));
+                        && !ownership.info().id().equals(previous.run()));
         Delta delta = Delta.of(log.digests(base), digests, endsWithUser(request) && isOver);
         List<Integer> input = run.isAside ? List.of() : delta.userInput(roles);
         List<Integer> users = input.subList(Math.max(input.size() - USER_EVENTS_MAX, 0), input.size());
@@ -138,9 +138,9 @@ final class MaskedRequest {
     private JsonObject userFields(int position) {
         JsonObject message = maskedMessage(position);
         JsonObject fields = Trees.object("message", message);
-        if (run.lane.parent() == null && position == roles.lastIndexOf("user") && !scope.prompt.isEmpty()) {
+        if (run.lane.parent() == null && position == roles.lastIndexOf("user") && !ownership.prompt.isEmpty()) {
             String sent = RunEvent.textOf(message);
-            String own = mask.text(scope.prompt);
+            String own = mask.text(ownership.prompt);
             // Text that the application has removed from the message, perhaps to redact it, stays out of the log.
             if (sent.contains(own) && !sent.equals(own)) {
                 fields.addProperty("prompt", own);

@@ -14,7 +14,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the application's mask to everything in a value, and substitutes placeholders where that fails. */
-record Mask(UnaryOperator<Json> function) {
+record Masker(UnaryOperator<Json> function) {
     /** Leaves room for an event's own levels within the server's default limit of 200. */
     static final int DEPTH_MAX = 180;
 
@@ -81,7 +81,7 @@ record Mask(UnaryOperator<Json> function) {
         collectChanges(message, maskedMessage, changes);
         return changes.isEmpty()
                 ? value(form)
-                : new Mask(inner -> Trees.json(replace(apply(Trees.of(inner)), changes))).value(form);
+                : new Masker(inner -> Trees.json(replace(apply(Trees.of(inner)), changes))).value(form);
     }
 
     private JsonObject unrecorded(JsonObject part, JsonElement placeholder) {

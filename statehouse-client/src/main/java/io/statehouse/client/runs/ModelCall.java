@@ -27,7 +27,7 @@ public final class ModelCall {
 
     private final Run run;
     private final Settings settings;
-    private final RunScope scope;
+    private final Ownership ownership;
     private final Journal journal;
     private final ModelRequest request;
     private final MaskedRequest masked;
@@ -45,8 +45,8 @@ public final class ModelCall {
     ModelCall(Run run, ModelRequest request) {
         this.run = run;
         this.settings = run.settings;
-        this.scope = run.scope();
-        this.journal = scope.journal;
+        this.ownership = run.ownership();
+        this.journal = ownership.journal;
         this.request = request;
         this.masked = new MaskedRequest(run, request);
     }
@@ -62,8 +62,8 @@ public final class ModelCall {
      * @throws DivergedError during a rerun, if the request differs from the recorded one
      */
     public @Nullable Json begin() {
-        if (run.replayer != null) {
-            return run.replayer.respond(run, masked.whole());
+        if (run.rerun != null) {
+            return run.rerun.respond(run, masked.whole());
         }
         run.beginStep();
         RunEvent recorded;
@@ -170,7 +170,7 @@ public final class ModelCall {
         }
         try {
             synchronized (journal) {
-                scope.path.returnRequestKey(key);
+                ownership.path.returnRequestKey(key);
                 append(errorEvent(error), charge);
             }
         } finally {
@@ -180,29 +180,29 @@ public final class ModelCall {
 
     /** Returns whether the call, such as that of a summarizer, precedes the request that identifies its run. */
     private boolean isBeforeRun() {
-        return run.lane.parent() != null && !scope.isStarted();
+        return run.lane.parent() != null && !ownership.isStarted();
     }
 
     private @Nullable RunEvent replayOrRecord() {
         StepReads.Snapshot reads = run.lane.parent() == null ? journal.waitingReads.take() : StepReads.Snapshot.NONE;
-        scope.requireOpen();
-        scope.pauses.close(run, null);
+        ownership.requireOpen();
+        ownership.pauses.close(run, null);
         RunStart start = null;
         synchronized (journal) {
             boolean endsWithUser = MaskedRequest.endsWithUser(request);
             // Another worker may have recorded the user's message.
-            if (!journal.isLoaded() || endsWithUser || !scope.isStarted()) {
+            if (!journal.isLoaded() || endsWithUser || !ownership.isStarted()) {
                 journal.catchUp(false);
             }
             digest = masked.digest();
-            if (!scope.isStarted() && !isBeforeRun()) {
-                scope.identifyBy(masked.identity());
+            if (!ownership.isStarted() && !isBeforeRun()) {
+                ownership.identifyBy(masked.identity());
                 start = RunStart.of(run, masked.compared(), endsWithUser);
             }
         }
         for (int attempt = 1; ; attempt++) {
             if (start != null && start.mode() != null) {
-                scope.acquire(
+                ownership.acquire(
                         start.mode(),
                         start.known(),
                         settings.reserve() != null || !settings.guards().isEmpty());
@@ -213,22 +213,22 @@ public final class ModelCall {
                 if (attempt == ATTEMPTS_MAX || !isRecoverable(refusal)) {
                     throw refusal;
                 }
-                if (RunScope.hasReason(refusal, "held")) {
+                if (Ownership.hasReason(refusal, "held")) {
                     heldBy = refusal.details().get("scope");
                     if (isBeforeRun()) {
                         holdRun();
                     }
                 }
-                start = RunScope.hasReason(refusal, "run_exists") ? RunStart.REFUSED : null;
+                start = Ownership.hasReason(refusal, "run_exists") ? RunStart.REFUSED : null;
             }
         }
     }
 
     /** Starts and pauses the run with the user's message alone, because a hold keeps it from reaching its first request. */
     private void holdRun() {
-        if (!scope.prompt.isEmpty()) {
+        if (!ownership.prompt.isEmpty()) {
             JsonObject message = Trees.object(
-                    "role", "user", "parts", List.of(Trees.object("type", "text", "content", scope.prompt)));
+                    "role", "user", "parts", List.of(Trees.object("type", "text", "content", ownership.prompt)));
             var first = new ModelCall(
                     run.outermost(),
                     new ModelRequest("", null, List.of(Trees.json(message)), List.of(), Json.EMPTY_OBJECT));
@@ -238,26 +238,26 @@ public final class ModelCall {
     }
 
     private static boolean isRecoverable(StatehouseException.Refused refusal) {
-        return RunScope.hasReason(refusal, "held")
-                || RunScope.hasReason(refusal, "run_exists")
-                || RunScope.hasReason(refusal, "session_restarted");
+        return Ownership.hasReason(refusal, "held")
+                || Ownership.hasReason(refusal, "run_exists")
+                || Ownership.hasReason(refusal, "session_restarted");
     }
 
     private @Nullable RunEvent replayOrRecord(StepReads.Snapshot reads) {
         synchronized (journal) {
-            RunEvent recorded = heldBy == null ? scope.path.replay(masked.compared()) : null;
+            RunEvent recorded = heldBy == null ? ownership.path.replay(masked.compared()) : null;
             if (recorded != null) {
                 return recorded;
             }
-            replaces = scope.path.leftBehind(masked.compared());
-            String tag = Digests.of(Trees.of(scope.info().id())).substring(0, TAG_LENGTH);
-            key = scope.path.takeRequestKey("llm/" + digest + "/" + tag + "-");
+            replaces = ownership.path.leftBehind(masked.compared());
+            String tag = Digests.of(Trees.of(ownership.info().id())).substring(0, TAG_LENGTH);
+            key = ownership.path.takeRequestKey("llm/" + digest + "/" + tag + "-");
             try {
                 recordRequest(reads);
             } catch (RuntimeException failure) {
-                scope.path.returnRequestKey(key);
+                ownership.path.returnRequestKey(key);
                 if (failure instanceof StatehouseException.Refused refusal
-                        && RunScope.hasReason(refusal, "session_restarted")) {
+                        && Ownership.hasReason(refusal, "session_restarted")) {
                     journal.reset();
                     journal.catchUp(true);
                 }
@@ -280,7 +280,7 @@ public final class ModelCall {
             last.payload.add("usage", charge.usage());
         }
         synchronized (journal) {
-            Write write = charge.ending(reservation, scope.write(List.of(last.describedBy(charge.metadata()))));
+            Write write = charge.ending(reservation, ownership.write(List.of(last.describedBy(charge.metadata()))));
             reservation = null;
             journal.append(write);
         }
@@ -291,7 +291,7 @@ public final class ModelCall {
         synchronized (journal) {
             RunEvent stored = journal.log().get(own.key());
             if (stored == null || Digests.of(stored.payload).equals(Digests.of(own.payload))) {
-                scope.path.noteReturned(own, run.branch, false);
+                ownership.path.noteReturned(own, run.branch, false);
                 return own;
             }
             // Both count toward the cost, but only one plan may be carried out.
@@ -307,15 +307,15 @@ public final class ModelCall {
                 fields.add("replaces", Trees.of(left));
             }
             RunEvent second = RunEvent.stored(RunEvent.RESPONSE, fields, 0).describedBy(own.metadata);
-            journal.append(scope.write(List.of(second)));
-            scope.path.noteReturned(isUsable ? stored : second, run.branch, isUsable);
+            journal.append(ownership.write(List.of(second)));
+            ownership.path.noteReturned(isUsable ? stored : second, run.branch, isUsable);
             return isUsable ? stored : own;
         }
     }
 
     private void recordRequest(StepReads.Snapshot reads) {
         List<RunEvent> events = journal.log().has(key) ? List.of() : masked.events(key);
-        Write write = scope.write(events);
+        Write write = ownership.write(events);
         if (journal.firstSequence() > 0) {
             write.options.addProperty("first_sequence", journal.firstSequence());
         }
@@ -324,14 +324,14 @@ public final class ModelCall {
             // The request holds the run's input, without which no other worker could continue it.
             recordUnbudgeted(write);
             throw heldBy == null
-                    ? scope.handBack()
+                    ? ownership.handBack()
                     : OpenPauses.note(run, key, RunPausedException.of("hold", heldBy, journal.sessionId, ""));
         }
         if (settings.reserve() == null) {
             recordUnbudgeted(write);
             return;
         }
-        List<String> labels = scope.labels(settings).entrySet().stream()
+        List<String> labels = ownership.labels(settings).entrySet().stream()
                 .map(label -> label.getKey() + "=" + label.getValue())
                 .toList();
         JsonObject spender = Trees.object("agent", run.lane.agent(), "session", journal.sessionId, "labels", labels);
@@ -340,7 +340,7 @@ public final class ModelCall {
         write.calling("budget.reserve", spender);
         try {
             reservation =
-                    Trees.text(isBeforeRun() ? journal.commit(write) : scope.commitRequest(write, requester()), "id");
+                    Trees.text(isBeforeRun() ? journal.commit(write) : ownership.commitRequest(write, requester()), "id");
         } catch (StatehouseException.Refused refusal) {
             if (refusal.code() == RefusalCode.QUOTA_EXCEEDED) {
                 var refused = new Write(Stream.concat(events.stream(), Stream.of(errorEvent(refusal)))
@@ -360,12 +360,12 @@ public final class ModelCall {
             return;
         }
         try {
-            scope.commitRequest(write, requester());
+            ownership.commitRequest(write, requester());
         } catch (StatehouseException.Refused refusal) {
             if (isRecoverable(refusal)) {
                 throw refusal;
             }
-            scope.buffer(write);
+            ownership.buffer(write);
         }
     }
 
@@ -379,8 +379,8 @@ public final class ModelCall {
         JsonElement nativeForm = settings.mask().nativeForm(reply.nativeForm(), original.get("message"), message);
         JsonObject fields = Trees.object("message", message, "native", nativeForm);
         Trees.with(fields, "masked", !fields.equals(original) || Placeholders.occurIn(fields), "request", digest);
-        if (scope.info().attempt() > 1) {
-            Trees.with(fields, "attempt", scope.info().attempt(), "horizon", scope.path.horizon());
+        if (ownership.info().attempt() > 1) {
+            Trees.with(fields, "attempt", ownership.info().attempt(), "horizon", ownership.path.horizon());
         }
         return replaces.isEmpty() ? fields : Trees.with(fields, "replaces", replaces);
     }

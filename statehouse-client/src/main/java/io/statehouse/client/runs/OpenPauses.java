@@ -23,7 +23,7 @@ final class OpenPauses {
     static RunPausedException note(Run run, String step, RunPausedException exception) {
         var pause = new Pause(run, step, exception);
         for (Run at = run; at != null; at = at.enclosing == null ? null : at.enclosing.run()) {
-            at.scope().pauses.add(pause);
+            at.ownership().pauses.add(pause);
         }
         return exception;
     }

@@ -10,19 +10,19 @@ import java.util.concurrent.TimeUnit;
 final class OwnedRuns {
     final Set<RunServer> servers = ConcurrentHashMap.newKeySet();
 
-    private final Set<RunScope> scopes = new HashSet<>();
+    private final Set<Ownership> runs = new HashSet<>();
 
-    synchronized void add(RunScope scope) {
-        scopes.add(scope);
+    synchronized void add(Ownership ownership) {
+        runs.add(ownership);
     }
 
-    synchronized void remove(RunScope scope) {
-        scopes.remove(scope);
+    synchronized void remove(Ownership ownership) {
+        runs.remove(ownership);
         notifyAll();
     }
 
-    synchronized List<RunScope> list() {
-        return List.copyOf(scopes);
+    synchronized List<Ownership> list() {
+        return List.copyOf(runs);
     }
 
     /** Returns whether runs must be handed back at their next step. */
@@ -31,7 +31,7 @@ final class OwnedRuns {
     }
 
     synchronized void awaitNone(long deadlineNanos) throws InterruptedException {
-        while (!scopes.isEmpty() && deadlineNanos - System.nanoTime() > 0) {
+        while (!runs.isEmpty() && deadlineNanos - System.nanoTime() > 0) {
             TimeUnit.NANOSECONDS.timedWait(this, deadlineNanos - System.nanoTime());
         }
     }

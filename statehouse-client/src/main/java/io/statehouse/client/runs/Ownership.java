@@ -14,10 +14,10 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt at a run: starts or acquires the run, fences its steps and releases it. Subagents share their caller's scope.
+ * One attempt at a run: starts or acquires the run, fences its steps and releases it. Subagents share their caller's.
  * The journal's lock guards the state.
  */
-final class RunScope {
+final class Ownership {
     /** How long the server may hold a request that waits for another worker. */
     static final long WAIT_MILLIS = 1_000;
 
@@ -49,7 +49,7 @@ final class RunScope {
     private volatile boolean isHandedBack;
     private volatile boolean isServed;
 
-    RunScope(Settings settings, Journal journal, RunOptions options) {
+    Ownership(Settings settings, Journal journal, RunOptions options) {
         this.settings = settings;
         this.journal = journal;
         this.options = options;

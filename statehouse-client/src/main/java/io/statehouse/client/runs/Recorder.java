@@ -203,7 +203,7 @@ public final class Recorder implements AutoCloseable {
         Journal journal = journals.get(sessionId);
         synchronized (journal) {
             journal.catchUp(true);
-            List<String> inputs = Replayer.inputs(journal.log(), new Lane(settings.agent(), null));
+            List<String> inputs = ActiveRerun.inputs(journal.log(), new Lane(settings.agent(), null));
             if (inputs.isEmpty()) {
                 throw new NoSuchElementException(
                         "session " + sessionId + " has no user message to " + settings.agent());
@@ -222,8 +222,8 @@ public final class Recorder implements AutoCloseable {
      * @return the result of {@code reader}
      */
     public <T> T reading(String sessionId, Supplier<T> reader) {
-        Replayer replayer = Rerun.active(sessionId);
-        RunHooks.Scope scope = replayer == null ? journals.get(sessionId).waitingReads : replayer;
+        ActiveRerun rerun = Rerun.active(sessionId);
+        RunHooks.Scope scope = rerun == null ? journals.get(sessionId).waitingReads : rerun;
         try {
             return RunHooks.within(scope, reader::get);
         } catch (RuntimeException failure) {
@@ -460,7 +460,7 @@ public final class Recorder implements AutoCloseable {
                     Map.copyOf(labels),
                     reserve,
                     prices,
-                    new Mask(mask),
+                    new Masker(mask),
                     isStrict,
                     lease,
                     onMessage.name().toLowerCase(Locale.ROOT),

@@ -65,7 +65,7 @@ public final class Recording {
                 if (entry != null) {
                     JsonObject value =
                             Trees.with(read.deepCopy(), "commit_ts", entry.commitTs(), "exists", entry.exists());
-                    Trees.with(value, "value", new Mask(mask).value(entry.value()))
+                    Trees.with(value, "value", new Masker(mask).value(entry.value()))
                             .remove("timeline");
                     state.asMap()
                             .computeIfAbsent(owner, key -> new JsonArray())

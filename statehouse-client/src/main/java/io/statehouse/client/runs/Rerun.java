@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  * rerun that reads no state needs no server.
  */
 public final class Rerun {
-    private static final Map<String, Replayer> BY_SESSION = new ConcurrentHashMap<>();
+    private static final Map<String, ActiveRerun> BY_SESSION = new ConcurrentHashMap<>();
 
     /** Catches a body that uses another session ID, which would otherwise run with real side effects. */
-    private static final ThreadLocal<@Nullable Replayer> ON_THREAD = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable ActiveRerun> ON_THREAD = new ThreadLocal<>();
 
     private final Recording recording;
     private final Set<String> liveTools;
@@ -59,28 +59,28 @@ public final class Rerun {
      * @throws IllegalArgumentException if the recording has no model call or has lost events
      */
     public void run(Consumer<Script> body) {
-        var replayer = new Replayer(recording, liveTools, usesCurrentState);
+        var rerun = new ActiveRerun(recording, liveTools, usesCurrentState);
         String sessionId = "rerun-" + UUID.randomUUID();
-        Replayer outer = ON_THREAD.get();
-        BY_SESSION.put(sessionId, replayer);
-        ON_THREAD.set(replayer);
+        ActiveRerun outer = ON_THREAD.get();
+        BY_SESSION.put(sessionId, rerun);
+        ON_THREAD.set(rerun);
         try {
-            body.accept(new Script(sessionId, replayer.inputs()));
+            body.accept(new Script(sessionId, rerun.inputs()));
         } catch (RuntimeException failure) {
             // A framework may have wrapped the difference.
-            replayer.requireNoDifference();
+            rerun.requireNoDifference();
             throw failure;
         } finally {
             ON_THREAD.set(outer);
             BY_SESSION.remove(sessionId);
-            replayer.deleteForks();
+            rerun.deleteForks();
         }
-        replayer.requireComplete();
+        rerun.requireComplete();
     }
 
     /** Returns the rerun that a call in a session belongs to, if any. */
-    static @Nullable Replayer active(String sessionId) {
-        Replayer named = BY_SESSION.get(sessionId);
+    static @Nullable ActiveRerun active(String sessionId) {
+        ActiveRerun named = BY_SESSION.get(sessionId);
         return named == null ? ON_THREAD.get() : named;
     }
 }

@@ -27,7 +27,7 @@ public final class Run {
     /** Empty outside {@link #inBranch}. */
     final String branch;
 
-    final @Nullable Replayer replayer;
+    final @Nullable ActiveRerun rerun;
 
     /** The tool that made this request, in any session. */
     final @Nullable RunningTool enclosing;
@@ -42,8 +42,8 @@ public final class Run {
     /** The trace in which the request began, since a stream continues on threads that have none. */
     private final @Nullable String traceId;
 
-    /** Null if each step finds its scope in {@link #inferredRuns}. */
-    private final @Nullable RunScope scope;
+    /** Null if each step finds its ownership in {@link #inferredRuns}. */
+    private final @Nullable Ownership ownership;
 
     private final @Nullable InferredRuns inferredRuns;
     private final InferredRuns.@Nullable Inferred inferred;
@@ -67,14 +67,14 @@ public final class Run {
         this.isResuming = new AtomicBoolean(options.isResuming);
         RunningTool tool = RunningTool.current();
         this.enclosing = tool;
-        this.replayer = tool != null && tool.run().replayer != null ? tool.run().replayer : Rerun.active(sessionId);
+        this.rerun = tool != null && tool.run().rerun != null ? tool.run().rerun : Rerun.active(sessionId);
         if (tool != null && tool.info().sessionId().equals(sessionId) && isSameStore(tool.run())) {
             this.lane = new Lane(settings.agent(), tool.key());
-            this.scope = tool.scope();
+            this.ownership = tool.ownership();
         } else {
             this.lane = new Lane(settings.agent(), null);
-            boolean isInferred = inferredRuns != null && replayer == null;
-            this.scope = isInferred ? null : new RunScope(settings, journals.get(sessionId), options);
+            boolean isInferred = inferredRuns != null && rerun == null;
+            this.ownership = isInferred ? null : new Ownership(settings, journals.get(sessionId), options);
         }
     }
 
@@ -95,9 +95,9 @@ public final class Run {
         this.isResuming = request.isResuming;
         this.branch = branch;
         this.enclosing = request.enclosing;
-        this.replayer = request.replayer;
+        this.rerun = request.rerun;
         this.lane = lane;
-        this.scope = inferred == null ? request.scope : inferred.scope;
+        this.ownership = inferred == null ? request.ownership : inferred.ownership;
     }
 
     /**
@@ -116,7 +116,7 @@ public final class Run {
      * recorded and charged, and is no part of the run's input or identity. This request must come from {@link Recorder#open}.
      */
     public Run aside() {
-        if (scope == null) {
+        if (ownership == null) {
             throw new IllegalStateException("an inferred run has no calls outside its loop; use Recorder.open");
         }
         return new Run(
@@ -129,7 +129,7 @@ public final class Run {
 
     /** {@return false if this request must bypass the recorder: in a rerun of a recording from 0.2, which left it out} */
     public boolean isRecorded() {
-        return !isAside || replayer == null || replayer.hasRuns();
+        return !isAside || rerun == null || rerun.hasRuns();
     }
 
     /**
@@ -138,8 +138,8 @@ public final class Run {
      * @param text the message as the application passed it
      */
     public void startsWith(String text) {
-        if (scope != null && lane.parent() == null) {
-            scope.prompt = text;
+        if (ownership != null && lane.parent() == null) {
+            ownership.prompt = text;
         }
     }
 
@@ -164,7 +164,7 @@ public final class Run {
 
     /** {@return whether this run is part of a {@link Rerun}, in which no tool may run outside {@link #callTool}} */
     public boolean isRerun() {
-        return replayer != null;
+        return rerun != null;
     }
 
     /** {@return the names of the tools that this run's recorder, or that of an enclosing run, guards} */
@@ -268,13 +268,13 @@ public final class Run {
      * @param tool the tool's name
      */
     public Optional<Json> missingResult(String callId, String tool) {
-        if (replayer != null) {
-            return replayer.missingResult(lane, callId, tool);
+        if (rerun != null) {
+            return rerun.missingResult(lane, callId, tool);
         }
-        Journal journal = scope == null ? journals.get(sessionId) : scope.journal;
+        Journal journal = ownership == null ? journals.get(sessionId) : ownership.journal;
         synchronized (journal) {
             journal.catchUp(false);
-            return Optional.of(MissingResults.of(journal.log(), callId, tool));
+            return Optional.of(DanglingCalls.of(journal.log(), callId, tool));
         }
     }
 
@@ -284,8 +284,8 @@ public final class Run {
      * @throws StatehouseException if the recorder is strict and the run's end cannot be stored
      */
     public void complete() {
-        if (scope != null && lane.parent() == null && !scope.isServed()) {
-            scope.release(null);
+        if (ownership != null && lane.parent() == null && !ownership.isServed()) {
+            ownership.release(null);
         }
     }
 
@@ -295,8 +295,8 @@ public final class Run {
      * @param error the cause
      */
     public void fail(Throwable error) {
-        if (scope != null && lane.parent() == null && !scope.isServed()) {
-            scope.releaseQuietly(error);
+        if (ownership != null && lane.parent() == null && !ownership.isServed()) {
+            ownership.releaseQuietly(error);
         }
     }
 
@@ -305,27 +305,27 @@ public final class Run {
         if (lane.parent() == null) {
             // Every view of this object refers to the same set.
             var handle = new WeakReference<>(directTools);
-            scope().droppedWhen(() -> handle.refersTo(null));
+            ownership().droppedWhen(() -> handle.refersTo(null));
         }
         return this;
     }
 
     /** Returns whether to hand the run back instead of making a step. Inside a tool, that would interrupt the tool. */
     boolean mustHandBack() {
-        return enclosing == null && lane.parent() == null && scope().isDraining();
+        return enclosing == null && lane.parent() == null && ownership().isDraining();
     }
 
     /** Returns the outermost request of this one's run. */
     Run outermost() {
-        return new Run(this, "", inferred, new Lane(scope().settings.agent(), null), false);
+        return new Run(this, "", inferred, new Lane(ownership().settings.agent(), null), false);
     }
 
-    RunScope scope() {
-        return Objects.requireNonNull(scope);
+    Ownership ownership() {
+        return Objects.requireNonNull(ownership);
     }
 
     boolean isSameLane(Run other) {
-        return scope().equals(other.scope()) && lane.equals(other.lane) && branch.equals(other.branch);
+        return ownership().equals(other.ownership()) && lane.equals(other.lane) && branch.equals(other.branch);
     }
 
     /** Returns the recorder's guard for a tool, or else that of the nearest enclosing recorder unless the call is inside it. */
@@ -343,7 +343,7 @@ public final class Run {
         return inherited;
     }
 
-    boolean hasReturnedDirectly(RunLog log, RunEvent response) {
+    boolean hasReturnedDirectly(Log log, RunEvent response) {
         return response.callDigests().stream()
                 .map(call -> log.callKey(call, response.key()))
                 .allMatch(call -> {
@@ -359,7 +359,7 @@ public final class Run {
         String trace = traceId == null ? ActiveTrace.id() : traceId;
         // Of a large payload, the server's totals read only the leading members.
         JsonObject all = trace == null ? fields : Trees.merge(Trees.object("trace_id", trace), fields);
-        return RunEvent.of(type, key, lane, scope().info().id(), all);
+        return RunEvent.of(type, key, lane, ownership().info().id(), all);
     }
 
     void beginStep() {
@@ -375,7 +375,7 @@ public final class Run {
     }
 
     private Run step(boolean startsTurn) {
-        if (scope != null || inferredRuns == null) {
+        if (ownership != null || inferredRuns == null) {
             return this;
         }
         RunOptions options = isResuming.getAndSet(false) ? RunOptions.DEFAULT.resuming() : RunOptions.DEFAULT;

@@ -26,7 +26,7 @@ public final class RunFollower {
     RunFollower(AgentCalls calls, String sessionId, String runId, long after) {
         this.calls = calls;
         this.request =
-                Trees.object("session_id", sessionId, "id", runId, "after", after, "wait_ms", RunScope.WAIT_MILLIS);
+                Trees.object("session_id", sessionId, "id", runId, "after", after, "wait_ms", Ownership.WAIT_MILLIS);
     }
 
     /**

@@ -72,7 +72,7 @@ public record RunInfo(
     /** {@return the current run, or empty if this thread is not running a tool or a reconcile function} */
     public static Optional<RunInfo> current() {
         return RunHooks.current() instanceof RunningTool tool
-                ? Optional.of(tool.scope().info())
+                ? Optional.of(tool.ownership().info())
                 : Optional.empty();
     }
 

@@ -52,7 +52,7 @@ final class RunPath {
     /** @param isExplicit whether the application resumed or named the run, instead of only sending the same message again */
     void load(String runId, boolean isExplicit) {
         this.isExplicit = isExplicit;
-        RunLog log = journal.log();
+        Log log = journal.log();
         earlier = log.ofType(RunEvent.RESPONSE).stream()
                 .filter(response -> !Trees.isTrue(response.payload, "duplicate"))
                 .filter(response ->
@@ -75,7 +75,7 @@ final class RunPath {
     /** Returns the response to use instead of calling the model, if any. */
     @Nullable
     RunEvent replay(Request request) {
-        RunLog log = journal.log();
+        Log log = journal.log();
         List<RunEvent> unused = earlier.stream()
                 .filter(one -> !replayed.contains(one.key()) && !one.isMasked() && !log.isReplaced(one.key()))
                 .filter(one -> !unusable.contains(one.key()) && matches(one, request))
@@ -97,7 +97,7 @@ final class RunPath {
      * repeats no call. A subagent that has answered may be asked the same question again.
      */
     private @Nullable RunEvent startedPlan(Request request) {
-        RunLog log = journal.log();
+        Log log = journal.log();
         return returned.stream()
                 .filter(one -> !one.isMasked() && reached.contains(one.key()) && matches(one, request))
                 .filter(one -> one.branch().equals(request.branch()))
@@ -112,7 +112,7 @@ final class RunPath {
      * the turn's own result, so only the messages from the user's last one on are compared.
      */
     private boolean matches(RunEvent response, Request request) {
-        RunLog log = journal.log();
+        Log log = journal.log();
         RunEvent recorded = log.get(response.step());
         if (recorded == null || !response.lane().equals(request.lane())) {
             return false;
@@ -145,7 +145,7 @@ final class RunPath {
 
     /** An overtaken worker can still store its plan, after its successor has asked again and run the tools. */
     private void noteRivals(RunEvent plan) {
-        RunLog log = journal.log();
+        Log log = journal.log();
         List<String> messages = log.digests(plan.step());
         earlier.subList(earlier.indexOf(plan) + 1, earlier.size()).stream()
                 .filter(one -> one.lane().equals(plan.lane()) && one.branch().equals(plan.branch()))
@@ -193,7 +193,7 @@ final class RunPath {
 
     /** Returns the keys of the tool calls whose plan, or an enclosing call's plan, was replaced or left for a restored one. */
     List<String> displaced() {
-        RunLog log = journal.log();
+        Log log = journal.log();
         List<String> steps = new ArrayList<>();
         // A subagent's responses follow the plan of its enclosing call.
         for (RunEvent response : earlier) {

@@ -77,7 +77,7 @@ public final class RunServer implements AutoCloseable {
         } catch (InterruptedException impatient) {
             Thread.currentThread().interrupt();
         } finally {
-            journals.runs.list().forEach(scope -> scope.releaseQuietly(scope.handBack()));
+            journals.runs.list().forEach(ownership -> ownership.releaseQuietly(ownership.handBack()));
             journals.runs.servers.remove(this);
         }
     }
@@ -111,13 +111,13 @@ public final class RunServer implements AutoCloseable {
     private List<RunInfo> offers() {
         // A run that this process still executes is offered if its lease has lapsed.
         List<JsonObject> busy = Stream.concat(
-                        dispatched.stream(), journals.runs.list().stream().map(scope -> reference(scope.info())))
+                        dispatched.stream(), journals.runs.list().stream().map(ownership -> reference(ownership.info())))
                 .distinct()
                 .limit(POLL_RUNS_MAX)
                 .toList();
         JsonObject request = Trees.object("agent", settings.agent(), "exclude", busy, "limit", options.concurrency);
         request.addProperty("version", options.isSameVersion ? settings.version() : null);
-        request.addProperty("wait_ms", busy.isEmpty() ? RunScope.WAIT_MILLIS : BUSY_WAIT_MILLIS);
+        request.addProperty("wait_ms", busy.isEmpty() ? Ownership.WAIT_MILLIS : BUSY_WAIT_MILLIS);
         return Trees.objects(settings.calls().query("runs.poll", request), "runs").stream()
                 .map(RunInfo::of)
                 .toList();
@@ -146,38 +146,38 @@ public final class RunServer implements AutoCloseable {
         RunOptions named =
                 RunOptions.DEFAULT.runId(offered.id()).labels(offered.labels()).resuming();
         var run = new Run(settings, journals, offered.sessionId(), named, null);
-        RunScope scope = run.scope();
+        Ownership ownership = run.ownership();
         try {
-            if (scope.acquireIfReady()) {
+            if (ownership.acquireIfReady()) {
                 if (isClosing()) {
-                    throw scope.handBack();
+                    throw ownership.handBack();
                 }
                 handler.accept(new ServedRun(run));
-                scope.release(null);
+                ownership.release(null);
             }
         } catch (Throwable failure) {
-            end(scope, failure);
+            end(ownership, failure);
         }
     }
 
-    private void end(RunScope scope, Throwable failure) {
+    private void end(Ownership ownership, Throwable failure) {
         boolean isExpected = Failures.causes(failure).stream()
                 .anyMatch(cause -> cause instanceof RunPausedException || cause instanceof RunLostException);
-        boolean isOfferedAgain = !scope.isStarted() || Failures.isOutage(failure);
+        boolean isOfferedAgain = !ownership.isStarted() || Failures.isOutage(failure);
         try {
             if (!isExpected) {
                 Journals.LOG.log(
                         Level.WARNING,
-                        "serving run " + scope.info().id() + " failed: "
+                        "serving run " + ownership.info().id() + " failed: "
                                 + settings.maskedText(RunEvent.errorText(failure)));
                 if (!isOfferedAgain) {
-                    options.onError.accept(scope.info(), failure);
+                    options.onError.accept(ownership.info(), failure);
                 }
             }
         } catch (RuntimeException callbackFailure) {
             Journals.LOG.log(Level.ERROR, "the error callback failed", callbackFailure);
         } finally {
-            scope.releaseQuietly(failure);
+            ownership.releaseQuietly(failure);
         }
         if (isOfferedAgain) {
             backOff();

@@ -19,8 +19,8 @@ record RunStart(@Nullable String mode, @Nullable String known) {
 
     /** The caller holds the journal's lock. */
     static RunStart of(Run run, RunPath.Request request, boolean endsWithUser) {
-        RunLog log = run.scope().journal.log();
-        if (run.scope().options.isResuming) {
+        Log log = run.ownership().journal.log();
+        if (run.ownership().options.isResuming) {
             return new RunStart("resume", repeatedRun(log, request));
         }
         if (repeatsTurnWithoutRun(run, log, request)) {
@@ -53,7 +53,7 @@ record RunStart(@Nullable String mode, @Nullable String known) {
      * <p>The server cannot always recognize that run: a chat memory may have stored its answer or dropped older messages, and
      * {@link Recorder#lastInput} returns the message with its secrets masked.
      */
-    private static @Nullable String repeatedRun(RunLog log, RunPath.Request request) {
+    private static @Nullable String repeatedRun(Log log, RunPath.Request request) {
         RunEvent last = log.get(log.lastRequest(request.lane()));
         String latest = last == null ? null : last.run();
         if (latest == null) {
@@ -70,7 +70,7 @@ record RunStart(@Nullable String mode, @Nullable String known) {
         return isExact != null && (isExact || !hasSameSetup.containsValue(true)) ? latest : null;
     }
 
-    private static boolean repeatsTurnWithoutRun(Run run, RunLog log, RunPath.Request request) {
+    private static boolean repeatsTurnWithoutRun(Run run, Log log, RunPath.Request request) {
         List<RunEvent> turn = log.lastTurn(request.lane());
         RunEvent last = log.get(log.lastRequest(request.lane()));
         if (last == null || last.run() != null || !log.isTurnOpen(request.lane())) {

@@ -19,8 +19,8 @@ record RunningTool(
         return ledgerKey != null && info.tool().equals(tool);
     }
 
-    RunScope scope() {
-        return run.scope();
+    Ownership ownership() {
+        return run.ownership();
     }
 
     @Override
@@ -30,6 +30,6 @@ record RunningTool(
 
     @Override
     public StatehouseClient redirect(StatehouseClient origin) {
-        return run.replayer == null ? origin : run.replayer.forkOfTool(origin, key);
+        return run.rerun == null ? origin : run.rerun.forkOfTool(origin, key);
     }
 }

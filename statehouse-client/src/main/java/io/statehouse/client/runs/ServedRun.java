@@ -8,7 +8,7 @@ import java.util.Locale;
 /** For bindings: a run that a {@link RunServer} has acquired, with the recorded input from which to continue it. */
 public final class ServedRun {
     private final Run run;
-    private final RunScope scope;
+    private final Ownership ownership;
     private final JsonObject request;
     private final String input;
     private final List<String> maskedSections;
@@ -25,9 +25,9 @@ public final class ServedRun {
 
     ServedRun(Run run) {
         this.run = run;
-        this.scope = run.scope();
-        synchronized (scope.journal) {
-            RunLog log = scope.journal.log();
+        this.ownership = run.ownership();
+        synchronized (ownership.journal) {
+            Log log = ownership.journal.log();
             RunEvent first = log.ofType(RunEvent.REQUEST).stream()
                     .filter(event ->
                             info().id().equals(event.run()) && event.lane().equals(run.lane))
@@ -55,7 +55,7 @@ public final class ServedRun {
 
     /** {@return the run, with its labels and context} */
     public RunInfo info() {
-        return scope.info();
+        return ownership.info();
     }
 
     /** {@return the text of the user's message, masked} */
@@ -83,7 +83,7 @@ public final class ServedRun {
      * @throws RunLostException if the run was cancelled, handed back or taken over during its last step
      */
     public void requireOwned() {
-        scope.requireOpen();
+        ownership.requireOpen();
         RunInfo own = info();
         RunInfo now = RunInfo.of(
                 run.settings.calls().query("runs.get", Trees.object("session_id", own.sessionId(), "id", own.id())));
@@ -97,6 +97,6 @@ public final class ServedRun {
 
     private IllegalStateException withoutInput() {
         return new IllegalStateException(
-                "the input of run " + scope.info().id() + " was not recorded; resume it by sending its message again");
+                "the input of run " + ownership.info().id() + " was not recorded; resume it by sending its message again");
     }
 }

@@ -20,7 +20,7 @@ record Settings(
         Map<String, String> labels,
         @Nullable BigDecimal reserve,
         Recorder.Prices prices,
-        Mask mask,
+        Masker mask,
         boolean isStrict,
         Duration lease,
         String onMessage,

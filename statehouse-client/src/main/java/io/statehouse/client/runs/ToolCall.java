@@ -20,7 +20,7 @@ final class ToolCall {
     final String tool;
 
     private final Settings settings;
-    private final RunScope scope;
+    private final Ownership ownership;
     private final Journal journal;
     private final String callId;
     private final Json arguments;
@@ -34,7 +34,7 @@ final class ToolCall {
 
     private String digest;
 
-    /** Whether the call's plan was recorded under {@link Mask#shallow}. */
+    /** Whether the call's plan was recorded under {@link Masker#shallow}. */
     private boolean isShallow;
 
     private String key = "";
@@ -46,8 +46,8 @@ final class ToolCall {
     ToolCall(Run run, String callId, String tool, Json arguments) {
         this.run = run;
         this.settings = run.settings;
-        this.scope = run.scope();
-        this.journal = scope.journal;
+        this.ownership = run.ownership();
+        this.journal = ownership.journal;
         this.callId = callId;
         this.tool = tool;
         this.arguments = arguments;
@@ -61,15 +61,15 @@ final class ToolCall {
     }
 
     ToolResult run(ValidatingTool body) throws Exception {
-        if (run.replayer != null) {
-            return replay(run.replayer, () -> body.execute(arguments));
+        if (run.rerun != null) {
+            return replay(run.rerun, () -> body.execute(arguments));
         }
         ToolResult recorded = open();
         if (recorded != null) {
             return recorded;
         }
         if (run.mustHandBack()) {
-            throw scope.handBack();
+            throw ownership.handBack();
         }
         if (guard == null) {
             return runUnguarded(() -> body.execute(arguments));
@@ -85,7 +85,7 @@ final class ToolCall {
     }
 
     void requestApproval(UnaryOperator<Json> validator) {
-        if (guard == null || run.replayer != null) {
+        if (guard == null || run.rerun != null) {
             return;
         }
         Arguments validated;
@@ -110,41 +110,41 @@ final class ToolCall {
                 validator.apply(arguments));
     }
 
-    private ToolResult replay(Replayer replayer, Callable<Json> execute) throws Exception {
-        identifyAsPlanned(replayer::isPlanned);
-        key = replayer.callKey(digest, Trees.object("call_id", callId, "name", tool, "arguments", shownArguments));
-        if (guard != null || !replayer.enterLive(key, tool)) {
-            return replayer.recordedOutcome(key, tool);
+    private ToolResult replay(ActiveRerun rerun, Callable<Json> execute) throws Exception {
+        identifyAsPlanned(rerun::isPlanned);
+        key = rerun.callKey(digest, Trees.object("call_id", callId, "name", tool, "arguments", shownArguments));
+        if (guard != null || !rerun.enterLive(key, tool)) {
+            return rerun.recordedOutcome(key, tool);
         }
         ToolResult result = resultOf(execute);
-        replayer.compareResult(key, tool, shownResult(result.content()), settings.mask());
+        rerun.compareResult(key, tool, shownResult(result.content()), settings.mask());
         return result;
     }
 
     /** Identifies the call. Returns its recorded result or error if the tool must not run again. */
     private @Nullable ToolResult open() {
-        scope.requireOpen();
+        ownership.requireOpen();
         if (run.lane.parent() == null) {
-            scope.acquireForTool(guard != null);
-        } else if (guard != null && !scope.isStarted()) {
+            ownership.acquireForTool(guard != null);
+        } else if (guard != null && !ownership.isStarted()) {
             throw new GuardException(tool + " is guarded, so it cannot run before the agent's first model request");
         }
         synchronized (journal) {
             identifyAsPlanned(call -> journal.log().plan(call) != null);
-            String given = scope.path.plan(run.lane, run.branch, digest);
+            String given = ownership.path.plan(run.lane, run.branch, digest);
             if (!journal.isLoaded()
                     || given == null
                     || journal.log().has(journal.log().callKey(digest, given) + "/called")) {
                 journal.catchUp(guard != null);
             }
-            RunLog log = journal.log();
+            Log log = journal.log();
             plan = given == null ? log.plan(digest) : given;
             key = log.callKey(digest, plan);
-            scope.path.noteStarted(plan);
-            scope.pauses.close(run, key);
+            ownership.path.noteStarted(plan);
+            ownership.pauses.close(run, key);
             RunEvent recorded = log.get(key + "/result");
             // A different outcome would change the next request, and the run would leave its recorded path.
-            boolean isReplay = scope.path.isReplayed(plan);
+            boolean isReplay = ownership.path.isReplayed(plan);
             if (recorded != null && (guard != null || (isReplay && !recorded.isMasked()))) {
                 return recorded.result();
             }
@@ -198,10 +198,10 @@ final class ToolCall {
         try {
             content = inside(body);
         } catch (Exception error) {
-            scope.pauses.requireNoneInside(run, key);
+            ownership.pauses.requireNoneInside(run, key);
             throw RunPausedException.causeOf(error);
         }
-        scope.pauses.requireNoneInside(run, key);
+        ownership.pauses.requireNoneInside(run, key);
         return content;
     }
 
@@ -223,14 +223,14 @@ final class ToolCall {
 
     /** Returns the members that name this call in {@code guard.begin} and {@code guard.finish}. */
     JsonObject fields() {
-        JsonObject fields = Trees.object("session_id", journal.sessionId, "run", scope.fence(), "step", key);
+        JsonObject fields = Trees.object("session_id", journal.sessionId, "run", ownership.fence(), "step", key);
         return Trees.with(fields, "agent", run.lane.agent(), "parent", run.lane.parent(), "call_id", callId);
     }
 
     /** Returns the members from which the server recognizes a call that an earlier attempt made. */
     JsonObject position() {
         synchronized (journal) {
-            return Trees.object("tool", tool, "plan", plan, "displaced", scope.path.displaced());
+            return Trees.object("tool", tool, "plan", plan, "displaced", ownership.path.displaced());
         }
     }
 
@@ -262,7 +262,7 @@ final class ToolCall {
 
     /** Calls a fenced method. The staged events stay staged unless the method recorded them. */
     JsonObject commit(String method, JsonObject params) {
-        JsonObject response = scope.commit(scope.write(unsent).calling(method, params));
+        JsonObject response = ownership.commit(ownership.write(unsent).calling(method, params));
         if (Trees.has(response, "recorded")) {
             unsent.clear();
         }
@@ -271,7 +271,7 @@ final class ToolCall {
 
     /** Records the staged events and the tool's reads, with {@code guard.finish} if its parameters are given. Bufferable. */
     void append(@Nullable JsonObject finish) {
-        Write write = scope.write(unsent);
+        Write write = ownership.write(unsent);
         unsent.clear();
         StepReads.Snapshot taken = reads.take();
         synchronized (journal) {

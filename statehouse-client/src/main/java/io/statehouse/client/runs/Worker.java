@@ -21,7 +21,7 @@ final class Worker {
     final String id = ProcessHandle.current().pid() + "-" + UUID.randomUUID();
 
     private final Duration lease;
-    private final Set<RunScope> owned = new HashSet<>();
+    private final Set<Ownership> owned = new HashSet<>();
     private boolean isBeating;
     private volatile boolean isRetired;
 
@@ -42,9 +42,9 @@ final class Worker {
         return Trees.object("worker", id, "lease_ms", lease.toMillis());
     }
 
-    synchronized void own(RunScope scope) {
-        owned.add(scope);
-        scope.journal.owner.runs.add(scope);
+    synchronized void own(Ownership ownership) {
+        owned.add(ownership);
+        ownership.journal.owner.runs.add(ownership);
         if (!isBeating) {
             isBeating = true;
             var thread = new Thread(this::beat, "statehouse-runs-lease");
@@ -53,9 +53,9 @@ final class Worker {
         }
     }
 
-    synchronized void disown(RunScope scope) {
-        owned.remove(scope);
-        scope.journal.owner.runs.remove(scope);
+    synchronized void disown(Ownership ownership) {
+        owned.remove(ownership);
+        ownership.journal.owner.runs.remove(ownership);
     }
 
     /** Gives later runs another worker, so that a run which this one may own without knowing it is eventually abandoned. */
@@ -74,33 +74,33 @@ final class Worker {
                 continue;
             }
             next = System.nanoTime() + interval;
-            List<RunScope> scopes;
+            List<Ownership> runs;
             synchronized (this) {
-                scopes = List.copyOf(owned);
-                isBeating = !scopes.isEmpty();
+                runs = List.copyOf(owned);
+                isBeating = !runs.isEmpty();
             }
-            if (scopes.isEmpty()) {
+            if (runs.isEmpty()) {
                 return;
             }
-            renew(scopes);
+            renew(runs);
         }
     }
 
-    private void renew(List<RunScope> scopes) {
+    private void renew(List<Ownership> runs) {
         try {
-            scopes.get(0).settings.calls().execute("runs.heartbeat", fields());
+            runs.get(0).settings.calls().execute("runs.heartbeat", fields());
         } catch (IllegalStateException closed) {
-            scopes.forEach(this::disown);
+            runs.forEach(this::disown);
             return;
         } catch (RuntimeException failure) {
             Journals.LOG.log(System.Logger.Level.DEBUG, "a heartbeat failed; the lease may still be valid", failure);
         }
-        for (RunScope scope : scopes) {
-            if (scope.isDropped()) {
-                disown(scope);
+        for (Ownership ownership : runs) {
+            if (ownership.isDropped()) {
+                disown(ownership);
                 // Releasing waits for the session's journal, which must not delay the next heartbeat.
                 var thread = new Thread(
-                        () -> scope.releaseQuietly(new CancellationException("the run was dropped")),
+                        () -> ownership.releaseQuietly(new CancellationException("the run was dropped")),
                         "statehouse-runs-release");
                 thread.setDaemon(true);
                 thread.start();

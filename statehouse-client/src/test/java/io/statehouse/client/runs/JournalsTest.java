@@ -77,7 +77,7 @@ class JournalsTest {
                 Map.of(),
                 null,
                 (model, usage) -> null,
-                new Mask(Secrets::mask),
+                new Masker(Secrets::mask),
                 false,
                 Duration.ofSeconds(15),
                 "supersede",

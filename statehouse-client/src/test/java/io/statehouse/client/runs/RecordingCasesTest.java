@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /** The cases of costs and masking, including those that all clients share. */
 class RecordingCasesTest {
-    private static final Mask PINS = new Mask(value -> Trees.json(hide(Trees.of(value), "pin")));
+    private static final Masker PINS = new Masker(value -> Trees.json(hide(Trees.of(value), "pin")));
 
     public static final class HttpException extends RuntimeException {
         private final long status;
@@ -79,7 +79,7 @@ class RecordingCasesTest {
 
     @Test
     void nativeFormHidesWhatTheMessageHidesUnderAnotherName() {
-        var mask = new Mask(value -> Trees.json(hide(Trees.of(value), "content")));
+        var mask = new Masker(value -> Trees.json(hide(Trees.of(value), "content")));
         JsonObject message = message("assistant", Trees.object("type", "text", "content", "heron"));
 
         assertThat(mask.nativeForm(Json.of(Map.of("text", "heron")), message, mask.message(message)))

@@ -79,7 +79,7 @@ class RunOwnershipTest {
             Run again = workers.get("b").open("s", RunOptions.DEFAULT);
             // Holding this lock keeps the retry thread from ending the simulated outage.
             synchronized (again.journals) {
-                again.journals.defer(again.scope().journal, 0);
+                again.journals.defer(again.ownership().journal, 0);
                 answer(again);
             }
 
