@@ -58,7 +58,7 @@ final class PauseSweep {
      * @param runless the scope in which pauses without a run are removed too, or null to keep them
      * @param runlessReason the reason for withdrawing the approvals of those
      */
-    void removeStale(RunTable table, @Nullable RunScope runless, String runlessReason) {
+    void removeStale(RunTable table, @Nullable RunSelection runless, String runlessReason) {
         latest = later -> removeStale(later, runless, runlessReason);
         remove(table, open -> {
             if (open.run() == null) {

@@ -118,7 +118,7 @@ final class RunAdmission {
         }
         StoredRun run = named(id);
         if (run == null
-                || !RunScope.of(spec).contains(run)
+                || !RunSelection.of(spec).contains(run)
                 || !table.views().isOffered(run, table.views().status(run))) {
             table.change().discard();
             return new RunAcquisition(AcquireVerdict.SKIPPED, null, null, null);
@@ -181,7 +181,7 @@ final class RunAdmission {
                 .max(Comparator.comparingLong(StoredRun::order))
                 .orElse(null);
         Stream<Pauses.Open> pauses = paused == null
-                ? views.pauses().stream().filter(open -> RunScope.of(spec).containsRunless(table.change(), open))
+                ? views.pauses().stream().filter(open -> RunSelection.of(spec).containsRunless(table.change(), open))
                 : views.pausesOf(paused);
         PausedCall pause = pauses.min(Comparator.comparing(views::isReady))
                 .map(views::describe)
@@ -191,7 +191,7 @@ final class RunAdmission {
     }
 
     private void supersede() {
-        RunScope scope = RunScope.of(spec);
+        RunSelection scope = RunSelection.of(spec);
         List<StoredRun> superseded = table.unfinished().stream()
                 .filter(run -> scope.contains(run) && !candidates.isRunningHere(run))
                 .filter(run -> table.views().status(run) != RunStatus.RUNNING)

@@ -81,7 +81,7 @@ final class RunCandidates {
 
     /** A run that began at a tool call has no input, and so matches any. */
     private boolean mayContinue(StoredRun run) {
-        return RunScope.of(spec).contains(run)
+        return RunSelection.of(spec).contains(run)
                 && isOfSameUser(run)
                 && (spec.input() == null || run.input() == null || spec.input().equals(run.input()));
     }
@@ -91,7 +91,7 @@ final class RunCandidates {
     }
 
     private Optional<StoredRun> recentlyEnded() {
-        RunScope scope = RunScope.of(spec);
+        RunSelection scope = RunSelection.of(spec);
         if (spec.history() != null) {
             return table.ended().stream()
                     .filter(run -> scope.contains(run)

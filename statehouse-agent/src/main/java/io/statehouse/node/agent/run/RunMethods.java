@@ -131,7 +131,7 @@ public final class RunMethods {
             case READY -> table.handBack(run);
             case COMPLETED -> {
                 table.end(run, RunStatus.COMPLETED, request.error());
-                sweep.removeStale(table, RunScope.of(run), PauseSweep.COMPLETED);
+                sweep.removeStale(table, RunSelection.of(run), PauseSweep.COMPLETED);
             }
             case FAILED -> {
                 table.end(run, RunStatus.FAILED, request.error());

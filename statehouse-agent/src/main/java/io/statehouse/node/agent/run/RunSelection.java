@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param agent null for all agents
  */
-record RunScope(@Nullable String agent) {
-    static RunScope of(RunSpec spec) {
-        return new RunScope(spec.supersede() == SupersedeScope.SESSION ? null : spec.agent());
+record RunSelection(@Nullable String agent) {
+    static RunSelection of(RunSpec spec) {
+        return new RunSelection(spec.supersede() == SupersedeScope.SESSION ? null : spec.agent());
     }
 
-    static RunScope of(StoredRun run) {
-        return new RunScope(run.agent().isEmpty() ? null : run.agent());
+    static RunSelection of(StoredRun run) {
+        return new RunSelection(run.agent().isEmpty() ? null : run.agent());
     }
 
     boolean contains(StoredRun run) {
