@@ -339,8 +339,8 @@ public final class ModelCall {
         spender.addProperty("on_expiry", "charge");
         write.calling("budget.reserve", spender);
         try {
-            reservation =
-                    Trees.text(isBeforeRun() ? journal.commit(write) : ownership.commitRequest(write, requester()), "id");
+            reservation = Trees.text(
+                    isBeforeRun() ? journal.commit(write) : ownership.commitRequest(write, requester()), "id");
         } catch (StatehouseException.Refused refusal) {
             if (refusal.code() == RefusalCode.QUOTA_EXCEEDED) {
                 var refused = new Write(Stream.concat(events.stream(), Stream.of(errorEvent(refusal)))

@@ -111,7 +111,8 @@ public final class RunServer implements AutoCloseable {
     private List<RunInfo> offers() {
         // A run that this process still executes is offered if its lease has lapsed.
         List<JsonObject> busy = Stream.concat(
-                        dispatched.stream(), journals.runs.list().stream().map(ownership -> reference(ownership.info())))
+                        dispatched.stream(),
+                        journals.runs.list().stream().map(ownership -> reference(ownership.info())))
                 .distinct()
                 .limit(POLL_RUNS_MAX)
                 .toList();

@@ -96,7 +96,7 @@ public final class ServedRun {
     }
 
     private IllegalStateException withoutInput() {
-        return new IllegalStateException(
-                "the input of run " + ownership.info().id() + " was not recorded; resume it by sending its message again");
+        return new IllegalStateException("the input of run " + ownership.info().id()
+                + " was not recorded; resume it by sending its message again");
     }
 }
