@@ -9,7 +9,7 @@ from pathlib import Path
 from statehouse import Add, Client
 from statehouse.testing import Cluster as Cluster
 from statehouse.testing import Node as Node
-from statehouse.testing import free_port as free_port
+from statehouse.testing._ports import ReservedPort
 
 ROOT = Path(__file__).resolve().parents[3]
 SMALL_JVM = {"STATEHOUSE_JVM_OPTS": "-Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC"}
@@ -18,6 +18,14 @@ GUARDED = {**IN_MEMORY, "STATEHOUSE_AUTH": "true", "STATEHOUSE_AUTH_BOOTSTRAP": 
 """The settings of a node that requires a token."""
 
 leader = Cluster.leader
+
+_reserved: list[ReservedPort] = []
+
+
+def reserve_port() -> int:
+    """Returns a port for a server that starts later. It stays reserved until this process ends."""
+    _reserved.append(port := ReservedPort())
+    return port.number
 
 
 def distribution() -> Path:

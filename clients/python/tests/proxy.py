@@ -6,7 +6,6 @@ from contextlib import contextmanager
 from typing import Any, Literal
 
 import grpc
-from nodes import free_port
 
 from statehouse import _wire
 
@@ -57,8 +56,7 @@ def proxy(node: str, *fates: Fate) -> Iterator[str]:
     """Its address. The first calls fare as is said here, the others are carried."""
     with grpc.insecure_channel(node, [("grpc.enable_http_proxy", 0)]) as channel:
         server = grpc.server(ThreadPoolExecutor(8), [_Proxy(channel, fates)])
-        address = f"127.0.0.1:{free_port()}"
-        server.add_insecure_port(address)
+        address = f"127.0.0.1:{server.add_insecure_port('127.0.0.1:0')}"
         server.start()
         try:
             yield address

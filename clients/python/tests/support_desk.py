@@ -11,7 +11,7 @@ from contextlib import contextmanager, suppress
 from urllib.request import ProxyHandler, Request, build_opener
 from uuid import uuid4
 
-from nodes import ROOT, free_port
+from nodes import ROOT, reserve_port
 
 DESK = ROOT / "examples/support-desk"
 TIMEOUT = 180
@@ -59,7 +59,7 @@ class Desk:
 
 @contextmanager
 def serving(command, folder, variables):
-    port, log = free_port(), folder / "desk.log"
+    port, log = reserve_port(), folder / "desk.log"
     with log.open("w") as output:
         process = subprocess.Popen(
             [*command, f"--port={port}"],

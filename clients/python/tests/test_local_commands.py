@@ -6,7 +6,7 @@ import subprocess
 import sys
 
 import pytest
-from nodes import ROOT, SMALL_JVM, free_port
+from nodes import ROOT, SMALL_JVM, reserve_port
 from test_local import TIMEOUT
 from test_readme import examples
 
@@ -83,7 +83,7 @@ def test_guide_grows_a_local_directory_into_a_cluster(tmp_path):
     page = (ROOT / "docs/operations.md").read_text().partition("### From local mode to a cluster")[2]
     ports = {}
     guide = re.search(r"```sh local-to-cluster\n(.*?)```", page, re.DOTALL)[1]
-    guide = re.sub(r"(?<=:)\d{4,5}\b", lambda port: str(ports.setdefault(port[0], free_port())), guide)
+    guide = re.sub(r"(?<=:)\d{4,5}\b", lambda port: str(ports.setdefault(port[0], reserve_port())), guide)
     script = (
         f"trap 'kill -9 $(jobs -p) 2>/dev/null; wait' EXIT\n{guide}echo grown\nread\nkill -9 %1\necho killed\nread\n"
     )

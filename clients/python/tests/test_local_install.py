@@ -19,7 +19,7 @@ from urllib.parse import urlsplit
 import pins
 import pytest
 import support_desk
-from nodes import ROOT, distribution, free_port
+from nodes import ROOT, distribution, reserve_port
 from test_local import announced, processes, until
 
 import statehouse
@@ -217,7 +217,7 @@ def test_first_use_builds_the_startup_cache_and_the_next_maps_it(home, project):
 
 def test_dev_loads_the_example_agents(home, project):
     dev = [home / "bin/statehoused", "dev", "--demo", "--addr=127.0.0.1:0", "--http-addr=127.0.0.1:0"]
-    dev.append(f"--raft-addr=127.0.0.1:{free_port()}")
+    dev.append(f"--raft-addr=127.0.0.1:{reserve_port()}")
     variables = environment(project, os.defpath)
     with subprocess.Popen(dev, cwd=project, env=variables, stdout=subprocess.PIPE) as node:
         try:

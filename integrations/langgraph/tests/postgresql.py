@@ -10,7 +10,7 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 import psycopg
-from nodes import free_port
+from nodes import reserve_port
 
 READY_SECONDS = 60
 OWNER = "postgres"
@@ -55,7 +55,7 @@ def _prepare(home: Path, program: Path, *arguments: str) -> Path:
 
 @contextmanager
 def _server(home: Path, programs: Path, *settings: str) -> Iterator[str]:
-    port = free_port()
+    port = reserve_port()
     command = [*_as_owner(programs / "postgres"), "-D", str(home), "-p", str(port), "-k", ""]
     with home.with_suffix(".log").open("w") as log:
         server = subprocess.Popen(

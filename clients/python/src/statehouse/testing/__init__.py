@@ -3,6 +3,7 @@
 Requires the `statehouse-server` package, or a build named by STATEHOUSE_DIST.
 """
 
-from ._nodes import Cluster, Node, free_port, new_namespace
+from ._nodes import Cluster, Node, new_namespace
+from ._ports import free_port
 
 __all__ = ["Cluster", "Node", "free_port", "new_namespace"]

@@ -2,24 +2,23 @@
 
 import http.client
 import itertools
-import os
 import shutil
 import signal
-import socket
 import subprocess
 import tempfile
 import time
 import uuid
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from pathlib import Path
 
 from .. import _programs, _wire
 from ..exceptions import LocalNodeError
 from ..sync import Client
+from ._ports import CAN_RESERVE, ReservedPort
 
 _READY_TIMEOUT = 300.0
 _POLL_INTERVAL = 0.05
-_START_ATTEMPTS = 3
+_START_ATTEMPTS = 1 if CAN_RESERVE else 3
 _PORT_TAKEN_EXIT_CODES = (1, 78)
 _JVM_OPTIONS = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"
 _EXIT_WITH_STDIN = "-Dstatehouse.exitWithStdin=true"
@@ -30,28 +29,6 @@ def new_namespace() -> str:
     return f"test-{uuid.uuid4().hex[:12]}"
 
 
-def _ports() -> Iterator[int]:
-    first = os.environ.get("STATEHOUSE_TEST_PORT")
-    for port in itertools.count(int(first)) if first else itertools.repeat(0):
-        with socket.socket() as probe:
-            try:
-                probe.bind(("127.0.0.1", port))
-            except OSError:
-                if first:
-                    continue
-                raise
-            port = probe.getsockname()[1]
-        yield port
-
-
-_free = _ports()
-
-
-def free_port() -> int:
-    """Returns a free loopback port. If STATEHOUSE_TEST_PORT is set, ports are taken in order starting from it."""
-    return next(_free)
-
-
 class Node:
     """One `statehoused` process, with its data and log in `home`. It exits with this process, even after `kill -9`.
 
@@ -60,9 +37,10 @@ class Node:
 
     def __init__(self, name: str, home: Path, environment: Mapping[str, str]) -> None:
         self.name: str = name
-        self.api: str = f"127.0.0.1:{free_port()}"
-        self.raft: str = f"127.0.0.1:{free_port()}"
-        self.http: str = f"127.0.0.1:{free_port()}"
+        self._ports = api, raft, http = ReservedPort(), ReservedPort(), ReservedPort()
+        self.api: str = f"127.0.0.1:{api.number}"
+        self.raft: str = f"127.0.0.1:{raft.number}"
+        self.http: str = f"127.0.0.1:{http.number}"
         self.log: Path = home / f"{name}.log"
         self._data = home / name
         self._environment = environment
