@@ -59,13 +59,14 @@ def test_async_resume_right_after_leaving_the_stream(saver: StatehouseSaver, is_
 
 
 @pytest.mark.usefixtures("slow_commits")
-def test_resume_on_another_saver_while_the_stream_is_open(saver: StatehouseSaver) -> None:
+def test_resume_on_another_saver_after_closing_the_stream(saver: StatehouseSaver) -> None:
     stream = asker(saver).stream({"count": 0}, thread("t1"))
     next(update for update in stream if "__interrupt__" in update)
+    # An open stream may still write, and would then fail as the second writer.
+    stream.close()
     with StatehouseSaver(saver._db, namespace=saver._db.options.namespace) as other:
         resumed = asker(other).invoke(Command(resume="yes"), thread("t1"))
     assert (resumed["count"], resumed["note"]) == (3, "yes")
-    stream.close()
 
 
 @pytest.mark.usefixtures("slow_commits")
