@@ -12,11 +12,13 @@ from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import frameworks
 import pins
 
 ROOT = Path(__file__).resolve().parents[3]
 CLIENT = Path("clients/python")
-PACKAGES = [CLIENT, *sorted(made.parent.relative_to(ROOT) for made in ROOT.glob("integrations/*/pyproject.toml"))]
+ADAPTERS = sorted(made.parent.relative_to(ROOT) for made in ROOT.glob("integrations/*/pyproject.toml"))
+PACKAGES = [CLIENT, *ADAPTERS]
 TESTING = Path("integrations/testing")
 SOAK = Path("cluster-tests/soak")
 BANK = Path("cluster-tests/bank")
@@ -81,6 +83,15 @@ def enter(home: Path, *wanted: list[str], is_pinned: bool = False) -> None:
         os.environ.setdefault("PYTHONPYCACHEPREFIX", str(home / "bytecode"))
     os.environ["PATH"] = f"{home / 'bin'}{os.pathsep}{os.environ['PATH']}"
     os.execv(home / "bin" / "python", ["python", *sys.argv])
+
+
+def enter_newest_frameworks(home: Path, packages: list[Path]) -> None:
+    """Continues in an environment with today's newest frameworks, whatever the pins and the adapters' bounds say."""
+    adapters = [one for one in packages if one != CLIENT]
+    newest = frameworks.unbounded([ROOT / one / "pyproject.toml" for one in adapters])
+    others = [f"--editable={CLIENT}", *(f"--group={one}/pyproject.toml:dev" for one in packages)]
+    enter(home, [*newest, *others], ["--no-deps", *(f"--editable={one}" for one in adapters)])
+    frameworks.upgrade(ROOT, newest, others)
 
 
 class Checks:
@@ -177,7 +188,17 @@ def main() -> None:
     own = sys.argv.index("--") if "--" in sys.argv else len(sys.argv)
     parser = argparse.ArgumentParser(prog="check-python", add_help=False, allow_abbrev=False)
     only = parser.add_mutually_exclusive_group()
-    for name in ("--static", "--tests", "--oldest", "--newest", "--bench", "--soak", "--run", "--pin"):
+    for name in (
+        "--static",
+        "--tests",
+        "--oldest",
+        "--newest",
+        "--newest-frameworks",
+        "--bench",
+        "--soak",
+        "--run",
+        "--pin",
+    ):
         only.add_argument(name, action="store_true")
     parser.add_argument("packages", nargs="*", type=str if "--bench" in sys.argv else package_or_file)
     chosen, for_pytest = parser.parse_args(sys.argv[1:own]), sys.argv[own + 1 :]
@@ -197,8 +218,11 @@ def main() -> None:
         checks.tests([CLIENT], ["--ignore=tests/test_made.py", "--ignore=tests/test_layout.py", *for_pytest])
     else:
         fitting = [one for one in PACKAGES if fits(one)]
-        wanted = [word for one in fitting for word in (f"--editable={one}", f"--group={one}/pyproject.toml:dev")]
-        enter(home, wanted, is_pinned=sys.version_info[:2] in pins.PYTHONS)
+        if chosen.newest_frameworks:
+            enter_newest_frameworks(home.with_name(f"{home.name}-frameworks"), fitting)
+        else:
+            wanted = [word for one in fitting for word in (f"--editable={one}", f"--group={one}/pyproject.toml:dev")]
+            enter(home, wanted, is_pinned=sys.version_info[:2] in pins.PYTHONS)
         if chosen.soak:
             os.execv(sys.executable, ["python", str(ROOT / SOAK / "soak.py"), *for_pytest])
         if chosen.run:
@@ -207,11 +231,12 @@ def main() -> None:
             home = ROOT / "integrations" / "langgraph"
             os.environ["PYTHONPATH"] = f"{home / 'tests'}{os.pathsep}{ROOT / CLIENT / 'tests'}"
             os.execv(sys.executable, ["python", str(home / "bench.py"), *chosen.packages, *for_pytest])
-        named = [one for one in PACKAGES if any(path.is_relative_to(one) for path in chosen.packages)] or PACKAGES
+        default = ADAPTERS if chosen.newest_frameworks else PACKAGES
+        named = [one for one in PACKAGES if any(path.is_relative_to(one) for path in chosen.packages)] or default
         packages = [one for one in named if one in fitting]
         for left_out in set(named) - set(packages):
             print(f"left out, for its framework does not run on this Python: {left_out}")
-        if not chosen.tests:
+        if not (chosen.tests or chosen.newest_frameworks):
             checks.static(packages)
             if not chosen.packages:
                 checks.shards()

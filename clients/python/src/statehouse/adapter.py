@@ -10,6 +10,7 @@ from typing import Any, TypeVar, overload
 from weakref import WeakValueDictionary
 
 from ._ambient import Role, current_reads
+from ._framework import require_private_names
 from ._snapshot import SnapshotRead
 from ._streams import LINGER
 from .aio import _reads as _async_reads
@@ -36,6 +37,7 @@ __all__ = [
     "pack",
     "read_snapshot",
     "report_reads",
+    "require_private_names",
     "step_reads",
     "unpack",
     "until_no_conflict",

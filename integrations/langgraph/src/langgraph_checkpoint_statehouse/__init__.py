@@ -1,5 +1,6 @@
 """LangGraph on Statehouse: a checkpointer that refuses a second writer, and a store."""
 
+from . import _framework as _framework
 from .errors import ThreadDeleted, ThreadTakenOver, ValueTooLarge
 from .saver import StatehouseSaver
 from .store import StatehouseStore

@@ -163,5 +163,4 @@ def report_handled_errors() -> None:
         return original(error, **options)
 
     for name in ("_handle_tool_error", "_handle_validation_error"):
-        if original := getattr(base, name, None):
-            setattr(base, name, partial(handle, original))
+        setattr(base, name, partial(handle, getattr(base, name)))
