@@ -14,9 +14,9 @@ import { checkLabels, type Hold, holdOf, type RunInfo, runInfo } from "./common/
 import { currentRerun } from "./core/active-rerun.js";
 import { AsideCall, asideCall } from "./core/aside-call.js";
 import { type CancelledRun, callInFlight, type PlacedHold, type StopOptions } from "./core/control.js";
-import { Duty } from "./core/duty.js";
 import { type FollowOptions, followRun, type RunUpdate } from "./core/follow.js";
 import { ModelCall } from "./core/model-call.js";
+import { OwnedRuns } from "./core/owned-runs.js";
 import type { RunInput } from "./core/ownership.js";
 import { isInputMasked, type Progress, progressOf } from "./core/progress.js";
 import { recorderCreated } from "./core/rerun-hooks.js";
@@ -154,7 +154,7 @@ export class Recorder {
     const [masked, maskedAsReleased] = [masker(mask), masker(mask, false)];
     this.settings = {
       journals: new Journals(callsOf(this.db), agent, { ...labels }, onError === "throw"),
-      duty: new Duty(callsOf(this.db)),
+      ownedRuns: new OwnedRuns(callsOf(this.db)),
       guards: this.guards,
       reserve: (reserve ?? reserveTokens) === undefined ? undefined : { money: exact(reserve), tokens: reserveTokens },
       price,

@@ -6,7 +6,7 @@ interface Run {
   readonly id: string;
   readonly sessionId: string;
   readonly isBusy: boolean;
-  readonly settings: { readonly duty: Duty };
+  readonly settings: { readonly ownedRuns: OwnedRuns };
   readonly ownership: { readonly isOwned: boolean };
   handBack(): Promise<void>;
 }
@@ -15,7 +15,7 @@ interface Run {
 const executing = new WeakMap<object, Set<Run>>();
 
 /** One recorder's part in recovery. */
-export class Duty {
+export class OwnedRuns {
   /** The number of its serve loops. */
   loops = 0;
   /** Whether its runs are handed back at their next step. */
@@ -28,7 +28,7 @@ export class Duty {
   }
 
   get runs(): Run[] {
-    return [...this.ofClient].filter(({ settings }) => settings.duty === this);
+    return [...this.ofClient].filter(({ settings }) => settings.ownedRuns === this);
   }
 
   /** Notes that a run's ownership or its number of steps has changed. */

@@ -1,12 +1,12 @@
 /** The pauses of a run that its worker has not moved past. */
 
-import { branchName, type Lane } from "../events/events.js";
+import { type Lane, trackName } from "../events/events.js";
 import type { Pause } from "../guards/guard.js";
 
 interface OpenPause {
   readonly pause: Pause;
   /** The call's own branch and those of the calls that enclose it. */
-  readonly branches: readonly string[];
+  readonly tracks: readonly string[];
   readonly enclosing: readonly string[];
 }
 
@@ -19,8 +19,8 @@ export class OpenPauses {
   }
 
   add(step: string, lane: Lane, enclosing: readonly { key: string; lane: Lane }[], pause: Pause): void {
-    const branches = [lane, ...enclosing.map((tool) => tool.lane)].map(branchName);
-    this.open.set(step, { pause, branches, enclosing: enclosing.map(({ key }) => key) });
+    const tracks = [lane, ...enclosing.map((tool) => tool.lane)].map(trackName);
+    this.open.set(step, { pause, tracks, enclosing: enclosing.map(({ key }) => key) });
   }
 
   /** Returns a pause of a call inside a tool call. */
@@ -33,7 +33,7 @@ export class OpenPauses {
   }
 
   onRequest(lane: Lane): void {
-    this.close((_key, { branches }) => branches.includes(branchName(lane)));
+    this.close((_key, { tracks }) => tracks.includes(trackName(lane)));
   }
 
   private close(isOver: (step: string, pause: OpenPause) => boolean): void {

@@ -2,7 +2,7 @@
 
 import { digest } from "../common/digest.js";
 import { endsInUserMessage, type Message } from "../common/messages.js";
-import { branchName, callDigests, callIds, type Lane, laneName, type RunEvent, stepOf } from "../events/events.js";
+import { callDigests, callIds, type Lane, laneName, type RunEvent, stepOf, trackName } from "../events/events.js";
 import type { Log } from "../events/log.js";
 
 /** A model request, as it is compared with recorded ones. */
@@ -29,11 +29,11 @@ export class RunPath {
   private readonly passedOver = new Set<string>();
   /** The responses that the model gave to this attempt. */
   private readonly fresh = new Set<string>();
-  /** By branch and call digest, the response that planned the call. */
+  /** By track and call digest, the response that planned the call. */
   private readonly plans = new Map<string, string>();
-  /** By branch, the plans that it has been given since its last final response. */
+  /** By track, the plans that it has been given since its last final response. */
   private readonly turns = new Map<string, RunEvent[]>();
-  /** The branches whose last step threw or paused. */
+  /** The tracks whose last step threw or paused. */
   private readonly broken = new Set<string>();
   /** Whether a response also matches its messages under another setup: a prompt may include the time. */
   private isLoose = false;
@@ -57,8 +57,8 @@ export class RunPath {
   /** Gives up the turns that have ended. After an orderly pause, the framework has kept their outcome. */
   dropAnswered(log: Log): void {
     const responses = this.eventsOf(log, this.available);
-    const ends = new Map(responses.flatMap((one, at) => (isFinal(one) ? [[branchName(one.payload), at] as const] : [])));
-    this.keep(responses.filter((one, at) => at > (ends.get(branchName(one.payload)) ?? -1)));
+    const ends = new Map(responses.flatMap((one, at) => (isFinal(one) ? [[trackName(one.payload), at] as const] : [])));
+    this.keep(responses.filter((one, at) => at > (ends.get(trackName(one.payload)) ?? -1)));
   }
 
   /** Returns the first unused response to a request, or the plan of a turn that a retry loop begins again. */
@@ -67,7 +67,7 @@ export class RunPath {
       return !payload.masked && !this.reached.has(payload.key);
     });
     const identical = unused.filter(({ payload }) => payload.request === asked.digest);
-    const isHere = (response: RunEvent): boolean => isInBranch(response, asked.lane);
+    const isHere = (response: RunEvent): boolean => isOnTrack(response, asked.lane);
     return (
       identical.find(isHere) ??
       identical[0] ??
@@ -105,16 +105,16 @@ export class RunPath {
     const { key } = response.payload;
     (isRecorded ? this.replayed : this.fresh).add(key);
     this.reached.add(key);
-    this.broken.delete(branchName(lane));
-    this.turns.set(branchName(lane), isFinal(response) ? [] : [...(this.turns.get(branchName(lane)) ?? []), response]);
+    this.broken.delete(trackName(lane));
+    this.turns.set(trackName(lane), isFinal(response) ? [] : [...(this.turns.get(trackName(lane)) ?? []), response]);
     for (const call of callDigests(response)) {
-      this.plans.set(`${branchName(lane)}/${call}`, key);
+      this.plans.set(`${trackName(lane)}/${call}`, key);
     }
   }
 
-  /** Notes that a step threw or paused, so that another branch of its lane may be a retry. */
+  /** Notes that a step threw or paused, so that another track of its lane may be a retry. */
   breakOff(lane: Lane): void {
-    this.broken.add(branchName(lane));
+    this.broken.add(trackName(lane));
   }
 
   /** The responses that the attempt has left for a plan that the framework restored. */
@@ -128,14 +128,14 @@ export class RunPath {
 
   /** Returns the response that planned a call, if this attempt received it. */
   given(lane: Lane, call: string): string | undefined {
-    return this.plans.get(`${branchName(lane)}/${call}`);
+    return this.plans.get(`${trackName(lane)}/${call}`);
   }
 
   /** Returns the response that planned a call that is about to run. A checkpoint may hold a plan of an earlier attempt. */
   reach(log: Log, run: string, lane: Lane, call: string): string | undefined {
     const all = log.plansOf(call);
     const ofRun = all.filter(({ payload }) => payload.run === run);
-    const recorded = ofRun.findLast((one) => isInBranch(one, lane)) ?? ofRun.at(-1) ?? all.at(-1);
+    const recorded = ofRun.findLast((one) => isOnTrack(one, lane)) ?? ofRun.at(-1) ?? all.at(-1);
     const plan = this.given(lane, call) ?? recorded?.payload.key;
     if (plan !== undefined && !this.reached.has(plan)) {
       this.reached.add(plan);
@@ -143,7 +143,7 @@ export class RunPath {
       const responses = this.eventsOf(log, this.available);
       const position = responses.findIndex(({ payload }) => payload.key === plan);
       const isPast = (one: RunEvent): boolean =>
-        isInBranch(one, lane) || (isFinal(one) && laneName(one.payload) === laneName(lane));
+        isOnTrack(one, lane) || (isFinal(one) && laneName(one.payload) === laneName(lane));
       this.keep(responses.filter((one, at) => at >= position || !isPast(one)));
       this.passOverRivals(log, run, lane, plan);
     }
@@ -152,23 +152,23 @@ export class RunPath {
 
   /** Returns the responses of earlier attempts that a new response to this request replaces. */
   replacedBy(log: Log, run: string, asked: Asked): string[] {
-    const ofBranch = (keys: readonly string[]): RunEvent[] =>
-      this.eventsOf(log, keys).filter((one) => !this.fresh.has(one.payload.key) && isInBranch(one, asked.lane));
+    const ofTrack = (keys: readonly string[]): RunEvent[] =>
+      this.eventsOf(log, keys).filter((one) => !this.fresh.has(one.payload.key) && isOnTrack(one, asked.lane));
     const isReached = (one: RunEvent): boolean => this.reached.has(one.payload.key);
-    const inherited = ofBranch(this.inherited);
+    const inherited = ofTrack(this.inherited);
     // A turn without a run is this run's only if the attempt repeats it.
     const isRepeated = inherited.some((one) => isReached(one) || log.answers(one, asked.names));
-    const earlier = [...(isRepeated ? inherited : []), ...ofBranch(log.responsesOf(run))];
+    const earlier = [...(isRepeated ? inherited : []), ...ofTrack(log.responsesOf(run))];
     // A message that is sent again may follow the stored turn. The model then plans the same calls again.
     const startsOver = this.isResent && endsInUserMessage(asked);
     const last = earlier.findLastIndex((one) => isReached(one) || (!startsOver && positionOf(log, one, asked) >= 0));
-    return [...new Set([...ofBranch(this.rivals), ...earlier.slice(last + 1)].map(({ payload }) => payload.key))];
+    return [...new Set([...ofTrack(this.rivals), ...earlier.slice(last + 1)].map(({ payload }) => payload.key))];
   }
 
   /** An overtaken worker can still checkpoint its plan, after its successor has asked again and run the tools. */
   private passOverRivals(log: Log, run: string, lane: Lane, plan: string): void {
     const later = this.eventsOf(log, log.responsesOf(run)).filter(
-      (one) => isInBranch(one, lane) && one.payload.key !== plan && !log.isAskedBefore(one.payload.key, plan),
+      (one) => isOnTrack(one, lane) && one.payload.key !== plan && !log.isAskedBefore(one.payload.key, plan),
     );
     const first = later.findIndex((one) => log.answers(one, log.digests(stepOf(plan))));
     for (const { payload } of first < 0 ? [] : later.slice(first)) {
@@ -178,8 +178,8 @@ export class RunPath {
 
   /** A new plan would repeat the effects of one that has started. */
   private retried(log: Log, { lane, digest: request }: Asked): RunEvent | undefined {
-    const branches = [branchName(lane), ...this.broken];
-    const plans = branches.flatMap((branch) => this.turns.get(branch) ?? []);
+    const tracks = [trackName(lane), ...this.broken];
+    const plans = tracks.flatMap((track) => this.turns.get(track) ?? []);
     return plans.find((one) => one.payload.request === request && !one.payload.masked && log.isStarted(one));
   }
 
@@ -203,8 +203,8 @@ export function repeatsTurnWithoutRun(log: Log, asked: Asked): boolean {
 }
 
 /** Version 0.2 recorded no branches. */
-function isInBranch({ payload }: RunEvent, lane: Lane): boolean {
-  return payload.run === undefined ? laneName(payload) === laneName(lane) : branchName(payload) === branchName(lane);
+function isOnTrack({ payload }: RunEvent, lane: Lane): boolean {
+  return payload.run === undefined ? laneName(payload) === laneName(lane) : trackName(payload) === trackName(lane);
 }
 
 function isFinal(response: RunEvent): boolean {

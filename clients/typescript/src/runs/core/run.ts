@@ -105,7 +105,7 @@ export class Run {
   /** Throws if the run must stop before the next step. A hand-back waits for a guarded tool, whose outcome it would hide. */
   checkBoundary(enclosing: readonly Enclosing[], mayHandBack = true): void {
     const isBoundary = mayHandBack && enclosing.every(({ run, entered }) => run === this && entered === undefined);
-    if (isBoundary && this.settings.duty.isDraining && this.canHandBack) {
+    if (isBoundary && this.settings.ownedRuns.isDraining && this.canHandBack) {
       this.halt.error ??= new RunHandedBack(this.sessionId, this.id);
     }
     const { error } = this.halt;
@@ -227,7 +227,7 @@ export class Run {
   }
 
   private release(status: FinalStatus, { error }: Ending): Promise<void> {
-    return this.ownership.release(status, error).finally(() => this.settings.duty.update(this));
+    return this.ownership.release(status, error).finally(() => this.settings.ownedRuns.update(this));
   }
 
   private modeOf(journal: Journal, { input, asked }: FirstStep): Mode {
@@ -246,7 +246,7 @@ export class Run {
     if (error !== undefined) {
       return error instanceof RunHandedBack ? "ready" : error instanceof RunPaused ? "paused" : "failed";
     }
-    if (this.settings.duty.loops > 0 && this.canHandBack && isOutage(ending.error)) {
+    if (this.settings.ownedRuns.loops > 0 && this.canHandBack && isOutage(ending.error)) {
       return "ready";
     }
     if (this.pauses.all.length > 0 || ending.isInterrupted) {
@@ -256,7 +256,7 @@ export class Run {
   }
 
   private watchIdle(): void {
-    this.settings.duty.update(this);
+    this.settings.ownedRuns.update(this);
     this.cancelIdle?.();
     if (this.invocation.mayBeDropped && !this.isBusy && this.ownership.isOwned && this.ended === undefined) {
       this.cancelIdle = whenIdle(this.settings.leaseMs, () => inBackground(this.suspend(DROPPED)));

@@ -5,11 +5,11 @@ import type { CostSettings } from "../costs/charges.js";
 import type { Lane } from "../events/events.js";
 import type { EffectSettings } from "../guards/effect.js";
 import type { Guard } from "../guards/guard.js";
-import type { Duty } from "./duty.js";
+import type { OwnedRuns } from "./owned-runs.js";
 
 /** The validated options of a recorder. */
 export interface Settings extends CostSettings, EffectSettings {
-  readonly duty: Duty;
+  readonly ownedRuns: OwnedRuns;
   readonly guards: ReadonlyMap<string, Guard>;
   readonly leaseMs: number;
   readonly onMessage: "supersede" | "refuse";

@@ -99,8 +99,8 @@ export function laneName({ agent, parent }: Lane): string {
   return JSON.stringify([agent, parent]);
 }
 
-/** Returns a lane and its branch as a map key. */
-export function branchName({ agent, parent, branch }: Lane): string {
+/** Returns a track, which is a lane and its branch, as a map key. */
+export function trackName({ agent, parent, branch }: Lane): string {
   return JSON.stringify([agent, parent, branch]);
 }
 

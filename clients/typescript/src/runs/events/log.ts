@@ -4,7 +4,7 @@ import { dropOldest } from "../common/context.js";
 import { digest } from "../common/digest.js";
 import type { Message } from "../common/messages.js";
 import { expand } from "./delta.js";
-import { branchName, callDigests, callIds, laneName, type RunEvent, type Setup, stepOf } from "./events.js";
+import { callDigests, callIds, laneName, type RunEvent, type Setup, stepOf, trackName } from "./events.js";
 
 const EXPANDED_MAX = 16;
 const BYTES_PER_VALUE = 64;
@@ -197,7 +197,7 @@ export class Log {
   resultAfter({ payload }: RunEvent): string | undefined {
     const later = [...this.events.values()].slice(this.position(payload.key));
     const next = later.find(
-      (one) => one.type === "llm_request" && !one.payload.aside && branchName(one.payload) === branchName(payload),
+      (one) => one.type === "llm_request" && !one.payload.aside && trackName(one.payload) === trackName(payload),
     );
     const parts = this.digests(next?.payload.key ?? "").flatMap((name) => this.messages.get(name)?.parts ?? []);
     const text = parts.findLast(({ type, id }) => type === "tool_call_response" && id === payload.call_id)?.response;

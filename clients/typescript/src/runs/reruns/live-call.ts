@@ -20,7 +20,7 @@ export interface LiveCallOwner {
 }
 
 /** Reports to the rerun what a `ModelStep` would record. */
-export class ReportedCall implements LiveCall {
+export class LiveModelCall implements LiveCall {
   /** A retry or a fallback sends the same messages. */
   private readonly id: string;
   private model: string;

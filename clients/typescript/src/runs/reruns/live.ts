@@ -12,7 +12,7 @@ import { GuardError, RunPaused } from "../guards/guard.js";
 import { answerOf, callsIn } from "./baseline.js";
 import { hostedServers } from "./hosted.js";
 import { mapMembers } from "./ignore.js";
-import { type LiveCallOwner, ReportedCall } from "./live-call.js";
+import { type LiveCallOwner, LiveModelCall } from "./live-call.js";
 import { Matcher } from "./matching.js";
 import { type Action, addUsd, type RerunResult } from "./report.js";
 import { type Failure, Rerun } from "./rerun.js";
@@ -51,8 +51,8 @@ export class LiveRerun extends Rerun implements LiveCallOwner {
     }
   }
 
-  liveCall(settings: Settings, request: ModelRequest, invocation: object | undefined): ReportedCall {
-    return new ReportedCall(this, settings, request, invocation);
+  liveCall(settings: Settings, request: ModelRequest, invocation: object | undefined): LiveModelCall {
+    return new LiveModelCall(this, settings, request, invocation);
   }
 
   checkHosted(request: ModelRequest): void {

@@ -43,11 +43,11 @@ interface Offer {
 /** Resolves after the shutdown. Rejects if the cluster refuses the worker. */
 export async function serve<P, R, C>(settings: Settings, resume: Resume<P, R, C>, o: ServeOptions<P, R, C>): Promise<void> {
   checkOptions(settings, o);
-  const run = (signal: AbortSignal): Promise<void> => new Loop(settings, resume, o, signal).run();
+  const run = (signal: AbortSignal): Promise<void> => new ServeLoop(settings, resume, o, signal).run();
   return o.signal ? run(o.signal) : untilTerminated(run);
 }
 
-class Loop<P, R, C> {
+class ServeLoop<P, R, C> {
   /** The runs that are dispatched, or from which the loop backs off. */
   private readonly excluded = new Set<Offer>();
   private active = 0;
@@ -63,19 +63,19 @@ class Loop<P, R, C> {
   ) {}
 
   async run(): Promise<void> {
-    const { duty } = this.settings;
+    const { ownedRuns } = this.settings;
     const forget = onAbort(this.signal, () => {
-      duty.isDraining = true;
+      ownedRuns.isDraining = true;
       this.round.abort();
     });
-    duty.loops++;
+    ownedRuns.loops++;
     try {
       await this.dispatchAll();
       await this.drain();
     } finally {
       forget();
-      duty.loops--;
-      duty.isDraining = false;
+      ownedRuns.loops--;
+      ownedRuns.isDraining = false;
     }
   }
 
@@ -124,7 +124,7 @@ class Loop<P, R, C> {
   private async dispatch(offer: Offer): Promise<void> {
     this.excluded.add(offer);
     this.active++;
-    const isTaken = this.signal.aborted || this.settings.duty.owns(offer.session_id, offer.id);
+    const isTaken = this.signal.aborted || this.settings.ownedRuns.owns(offer.session_id, offer.id);
     const delayMs = isTaken ? BACKOFF_MS_MAX : await this.attempt(offer);
     this.active--;
     if (delayMs > 0) {
@@ -155,14 +155,14 @@ class Loop<P, R, C> {
   }
 
   private async drain(): Promise<void> {
-    const { duty, journals } = this.settings;
+    const { ownedRuns, journals } = this.settings;
     const deadline = performance.now() + (this.options.graceMs ?? GRACE_MS);
-    while ((this.active > 0 || duty.runs.length > 0) && performance.now() < deadline) {
-      duty.isDraining = true;
+    while ((this.active > 0 || ownedRuns.runs.length > 0) && performance.now() < deadline) {
+      ownedRuns.isDraining = true;
       await pause(DRAIN_POLL_MS);
     }
     const stored = new AbortController();
-    Promise.all(duty.runs.map((run) => run.handBack()))
+    Promise.all(ownedRuns.runs.map((run) => run.handBack()))
       .then(() => journals.flush())
       .catch((error: unknown) => warn(`runs of ${journals.agent} could not be handed back: ${errorText(error)}`))
       .finally(() => stored.abort());
