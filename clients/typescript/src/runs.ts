@@ -42,6 +42,7 @@ export type { FollowOptions, RunUpdate } from "./runs/core/follow.js";
 export type { ModelCall } from "./runs/core/model-call.js";
 export { type ModelStep, replyOrPlaceholder } from "./runs/core/model-step.js";
 export type { RunInput } from "./runs/core/ownership.js";
+export { requirePrivateNames } from "./runs/core/private-names.js";
 export type { Progress } from "./runs/core/progress.js";
 export { beforeRerun } from "./runs/core/rerun-hooks.js";
 export type { Ending } from "./runs/core/run.js";

@@ -22,6 +22,7 @@ import {
   type ServeOptions,
 } from "statehouse-client/runs";
 import { messagesOf, outputOf, requestOf } from "./runs/conversion.js";
+import { requireFramework } from "./runs/framework.js";
 import { mark, register, soleRecorder } from "./runs/graphs.js";
 import { configurable, currentBranch, followInvocations, inInvocation, resumingWith } from "./runs/invocations.js";
 import { followModels, runMainCall } from "./runs/models.js";
@@ -70,6 +71,7 @@ export class StatehouseMiddleware extends Recorder {
   private hasToolNode = false;
 
   constructor(db: Statehouse, agent: string, { tools, toolErrors, ...options }: StatehouseMiddlewareOptions = {}) {
+    requireFramework();
     super(db, agent, options);
     this.toolErrors = toolErrors;
     locateSessionWith(threadId);

@@ -1,7 +1,8 @@
 /** Charges the requests that the `openai` client retries by itself, as it does by default. */
 
 import { AsyncLocalStorage } from "node:async_hooks";
-import type { ModelStep } from "statehouse-client/runs";
+import { type ModelStep, requirePrivateNames } from "statehouse-client/runs";
+import { TESTED } from "./framework.js";
 
 /** A recorded model call, with the failure of its latest request. */
 export interface Attempts {
@@ -29,6 +30,7 @@ export function followClientRetries(): Promise<void> {
 }
 
 function extend(client: ClientMethods): void {
+  requirePrivateNames(TESTED, { OpenAI: [client, "fetchWithTimeout", "makeRequest"] });
   const { makeRequest, fetchWithTimeout } = client;
   client.fetchWithTimeout = function (...args) {
     const attempts = insideModel.getStore();

@@ -3,6 +3,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { type MCPServer, MCPServerSSE, MCPServerStdio, MCPServerStreamableHttp, RunContext, tool } from "@openai/agents";
 import { GuardError } from "statehouse-client/runs";
+import { TESTED } from "./framework.js";
 
 /** How one invocation of a tool went. */
 export interface Invocation {
@@ -53,7 +54,8 @@ export function requireObservable(): Promise<void> {
     const probe = tool({ name: "probe", description: "", parameters, execute: () => Promise.reject(error) });
     const seen = await observe(() => probe.invoke(new RunContext(), "{}")).catch(() => undefined);
     if (seen?.thrown?.error !== error) {
-      throw new GuardError("guards cannot see the errors of tools with this version of @openai/agents; install version 0.20");
+      const remedy = `install version ${TESTED["@openai/agents"]}`;
+      throw new GuardError(`guards cannot see the errors of tools with this version of @openai/agents; ${remedy}`);
     }
   })();
   return selfTest;

@@ -34,6 +34,7 @@ import { type ActiveRun, activeRun, enclosingSession, innermost } from "./active
 import { type AnyAgent, Copies, checkSetup, guardUnrecordedAgents, isWrapped, originalOf } from "./agents.js";
 import { observeServers } from "./failures.js";
 import { Fence } from "./fence.js";
+import { requireFramework } from "./framework.js";
 import { recordedModel, recordedProvider } from "./models.js";
 import { historyOf, Restorer } from "./serve.js";
 import { type AnyState, type Input, keepUnwritten, type Start, Starter, withoutDanglingCalls } from "./start.js";
@@ -84,6 +85,7 @@ export class StatehouseRunner extends Recorder {
    * @param agent the agent's name, which labels its sessions and selects the budget `agent:NAME`
    */
   constructor(db: Statehouse, agent: string, options: RecorderOptions = {}) {
+    requireFramework();
     super(db, agent, options);
     this.#db = db.with({ role: "recorder" });
     guardUnrecordedAgents();

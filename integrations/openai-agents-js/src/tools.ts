@@ -3,11 +3,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { setImmediate } from "node:timers/promises";
 import { type FunctionTool, invokeFunctionTool, type RunContext } from "@openai/agents";
-import {
-  hasDynamicFunctionToolApprovalPolicy,
-  prepareFunctionToolInput,
-  setFunctionToolPreparedInput,
-} from "@openai/agents-core/utils/internal";
+import * as internal from "@openai/agents-core/utils/internal";
 import { QuotaExceeded, StatehouseError } from "statehouse-client";
 import {
   type CheckedArguments,
@@ -107,13 +103,13 @@ function intercepted(tool: AnyFunctionTool, begin: Begin, isGuarded: boolean): A
   recordedInvokers.add(invoke);
   // The SDK finds a tool's schema through `invoke`, so it now passes the model's arguments to the policy unparsed.
   const needsApproval: AnyFunctionTool["needsApproval"] = (context, input, callId) => {
-    const result = prepareFunctionToolInput(tool, JSON.stringify(input))?.result;
+    const result = internal.prepareFunctionToolInput(tool, JSON.stringify(input))?.result;
     return tool.needsApproval(context, result?.success ? result.value : input, callId);
   };
   const outer = Object.create(Object.getPrototypeOf(tool), Object.getOwnPropertyDescriptors(tool));
   return Object.assign(outer, {
     invoke,
-    ...(hasDynamicFunctionToolApprovalPolicy(tool) && { needsApproval }),
+    ...(internal.hasDynamicFunctionToolApprovalPolicy(tool) && { needsApproval }),
     // The SDK's own timeout would tell the model, which might call the tool again.
     ...(isGuarded && { timeoutMs: undefined }),
   });
@@ -121,7 +117,7 @@ function intercepted(tool: AnyFunctionTool, begin: Begin, isGuarded: boolean): A
 
 function requestOf(tool: AnyFunctionTool, id: string, input: string): ToolRequest {
   const validate = (): unknown => {
-    const result = prepareFunctionToolInput(tool, input)?.result ?? { success: true, value: argumentsOf(input) };
+    const result = internal.prepareFunctionToolInput(tool, input)?.result ?? { success: true, value: argumentsOf(input) };
     if (!result.success) {
       throw result.error;
     }
@@ -183,10 +179,10 @@ class ToolRun {
 
   private async execute(checked: CheckedArguments | undefined): Promise<Invocation> {
     const { tool, call, context, input, details = {} } = this;
-    const prepared = prepareFunctionToolInput(tool, input);
+    const prepared = internal.prepareFunctionToolInput(tool, input);
     if (prepared !== undefined) {
       const result = checked ? { success: true as const, value: checked.validated } : prepared.result;
-      setFunctionToolPreparedInput(details, { ...prepared, result });
+      internal.setFunctionToolPreparedInput(details, { ...prepared, result });
     }
     const limited = { ...tool, timeoutBehavior: "raise_exception" as const };
     const invoke = (): Promise<unknown> =>

@@ -1,8 +1,9 @@
 /** Collects the billed units of a model call, also if it fails. */
 
 import type { Model, ModelRequest, StreamEvent, Usage } from "@openai/agents";
-import { reportModelFailureUsage } from "@openai/agents-core/utils/internal";
-import { type Bill, type ModelReply, withProviderUsage } from "statehouse-client/runs";
+import * as internal from "@openai/agents-core/utils/internal";
+import { type Bill, type ModelReply, requirePrivateNames, withProviderUsage } from "statehouse-client/runs";
+import { TESTED } from "./framework.js";
 
 type Counts = Readonly<Record<string, number>>;
 
@@ -15,10 +16,10 @@ interface Tokens {
 }
 
 interface Tracking {
-  createModelFailureUsageScope?(request: ModelRequest, onUsage: (usage: Usage) => void): { request: ModelRequest };
+  createModelFailureUsageScope(request: ModelRequest, onUsage: (usage: Usage) => void): { request: ModelRequest };
 }
 
-let tracking: Promise<Tracking> | undefined;
+let tracking: Promise<Tracking | undefined> | undefined;
 
 /** The SDK exports only the reporting side of this module. Without it, as in a bundle, failures are charged as estimates. */
 async function loadTracking(): Promise<Tracking> {
@@ -39,12 +40,17 @@ export class Meter {
 
   /** Returns the request to send. The model reports the usage of a truncated or failed response through it. */
   async watched(): Promise<ModelRequest> {
-    tracking ??= loadTracking().catch(() => ({}));
-    const scope = (await tracking).createModelFailureUsageScope?.(this.request, (usage) => {
+    tracking ??= loadTracking().catch(() => undefined);
+    const loaded = await tracking;
+    if (loaded === undefined) {
+      return this.request;
+    }
+    requirePrivateNames(TESTED, { usageTracking: [loaded, "createModelFailureUsageScope"] });
+    const scope = loaded.createModelFailureUsageScope(this.request, (usage) => {
       this.failureUsage?.add(usage);
       this.failureUsage ??= usage;
     });
-    return scope?.request ?? this.request;
+    return scope.request;
   }
 
   note(event: StreamEvent): void {
@@ -88,7 +94,7 @@ export class Meter {
     if (usage === undefined) {
       return this.isStarted ? { state: "partial" } : undefined;
     }
-    reportModelFailureUsage(this.request, error, usage);
+    internal.reportModelFailureUsage(this.request, error, usage);
     return this.bill({ usage });
   }
 }

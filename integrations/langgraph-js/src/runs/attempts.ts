@@ -43,10 +43,7 @@ export class Attempts {
 
 /** Extends the retry loop of LangChain's provider packages. Outside recorded model calls it behaves as before. */
 export function followRetries(): void {
-  const original: Retrying | undefined = Reflect.get(AsyncCaller.prototype, "callWithRetries");
-  if (original === undefined) {
-    return;
-  }
+  const original: Retrying = Reflect.get(AsyncCaller.prototype, "callWithRetries");
   const retrying: Retrying = function (retries, send, args) {
     const { model, attempts } = providerCall.getStore() ?? {};
     const { completions, responses } = Object(model);

@@ -34,6 +34,11 @@ export function recordersOf(graph: Graph): Recorder[] {
   return parts.flatMap((part) => (part && owners.get(part)) ?? []);
 }
 
+/** Returns whether `createAgent` built the graph with the middleware. */
+export function isRecordedAgent({ streamTransformers = [] }: Graph): boolean {
+  return streamTransformers.some((transformer) => owners.has(transformer));
+}
+
 /** Returns a recorder that can acquire any run of this process, if all its recorders use one namespace. */
 export function soleRecorder(): Recorder | undefined {
   const [first, ...others] = [...live].flatMap((reference) => reference.deref() ?? []);

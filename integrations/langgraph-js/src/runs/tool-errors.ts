@@ -8,8 +8,9 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { ToolMessage } from "@langchain/core/messages";
 import { MiddlewareError } from "langchain";
-import { RecordedError } from "statehouse-client/runs";
-import type { Graph } from "./graphs.js";
+import { RecordedError, requirePrivateNames } from "statehouse-client/runs";
+import { TESTED } from "./framework.js";
+import { type Graph, isRecordedAgent } from "./graphs.js";
 
 type Chain = (...args: unknown[]) => Promise<unknown>;
 
@@ -18,8 +19,14 @@ const unhandled = new AsyncLocalStorage<Map<unknown, ToolMessage> | undefined>()
 const wrapped = new WeakSet<object>();
 
 /** Wraps the chain of hooks in an agent's tool node. */
-export function catchToolErrors({ nodes }: Graph): void {
-  const node: { wrapToolCall?: Chain } = Object(Object(nodes).tools?.bound);
+export function catchToolErrors(graph: Graph): void {
+  const node: { wrapToolCall?: Chain } | undefined = Object(graph.nodes).tools?.bound;
+  if (node === undefined) {
+    return;
+  }
+  if (isRecordedAgent(graph)) {
+    requirePrivateNames(TESTED, { ToolNode: [node, "wrapToolCall"] });
+  }
   const chain = node.wrapToolCall;
   if (chain !== undefined && !wrapped.has(node)) {
     wrapped.add(node);
