@@ -3,6 +3,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { withNewestFrameworks } from "./newest-frameworks.js";
 
 const HOME = fileURLToPath(new URL("..", import.meta.url));
 const [LANGGRAPH, ...OTHERS] = ["langgraph-js", "openai-agents-js", "openclaw"].map((name) =>
@@ -75,21 +76,29 @@ function checkPackage(folder, profile) {
 function testAdapters(names, environment) {
   run("build the client", process.execPath, ["tools/build.js"]);
   for (const folder of [...OTHERS, LANGGRAPH, AI_SDK].filter((one) => hasChosenFiles(one))) {
-    install(folder);
-    // Packing also builds the package.
-    checkPackage(folder, "esm-only");
-    if (folder === LANGGRAPH) {
-      run("types of langgraph-js", "tsc", ["--noEmit"], {}, LANGGRAPH);
-      const files = chosenFiles.filter((file) => dirname(file) === join(LANGGRAPH, "test"));
-      if (chosenFiles.length === 0 || files.length > 0) {
-        started.push(...files);
-        testLangGraph([...files, ...(names.length === 0 ? [] : ["-t", names.map(literal).join("|")])], environment);
-      }
-    } else if (compile(folder)) {
-      testFolder(folder, () => true, names, environment);
+    if (!flags.has("--newest-frameworks")) {
+      install(folder);
+      testAdapter(folder, names, environment);
+    } else if (!withNewestFrameworks(folder, () => testAdapter(folder, names, environment))) {
+      failed.push(`install the newest frameworks of ${basename(folder)}`);
     }
-    testFolder(folder, () => true, names, environment, "test/runs");
   }
+}
+
+function testAdapter(folder, names, environment) {
+  // Packing also builds the package.
+  checkPackage(folder, "esm-only");
+  if (folder === LANGGRAPH) {
+    run("types of langgraph-js", "tsc", ["--noEmit"], {}, LANGGRAPH);
+    const files = chosenFiles.filter((file) => dirname(file) === join(LANGGRAPH, "test"));
+    if (chosenFiles.length === 0 || files.length > 0) {
+      started.push(...files);
+      testLangGraph([...files, ...(names.length === 0 ? [] : ["-t", names.map(literal).join("|")])], environment);
+    }
+  } else if (compile(folder)) {
+    testFolder(folder, () => true, names, environment);
+  }
+  testFolder(folder, () => true, names, environment, "test/runs");
 }
 
 /** Returns whether `--files` names a file in the folder, or was not given. */
@@ -172,20 +181,23 @@ const flags = new Set(process.argv.slice(2).filter((one) => one.startsWith("--")
 const words = process.argv.slice(2).filter((one) => !one.startsWith("--"));
 const names = flags.has("--files") ? [] : words;
 const chosenFiles = flags.has("--files") ? words.map((file) => resolve(file)) : [];
-const unknown = [...flags].find((flag) => !["--static", "--tests", "--long", "--all", "--files"].includes(flag));
+const unknown = [...flags].find(
+  (flag) => !["--static", "--tests", "--long", "--all", "--files", "--newest-frameworks"].includes(flag),
+);
 if (unknown !== undefined) {
   console.error(`check-typescript: unknown argument '${unknown}'; see ./scripts/check-typescript --help`);
   process.exit(64);
 }
 install(HOME);
-const isAll = flags.has("--all") || flags.has("--files");
+const isNewest = flags.has("--newest-frameworks");
+const isAll = flags.has("--all") || flags.has("--files") || isNewest;
 const areTestsAlone = flags.has("--tests") || flags.has("--long") || isAll;
 if (!areTestsAlone) {
   checkStatically();
 }
 if (!flags.has("--static")) {
   const isLong = flags.has("--long") || isAll;
-  await test((file) => isAll || file.endsWith(".long.test.js") === isLong, isLong, names);
+  await test((file) => !isNewest && (isAll || file.endsWith(".long.test.js") === isLong), isLong, names);
 }
 if (started.length < chosenFiles.length) {
   failed.push(`only ${started.length} of the ${chosenFiles.length} named test files ran`);
