@@ -45,6 +45,9 @@ function checkStatically() {
   for (const folder of [HOME, LANGGRAPH, AI_SDK, RUN_TESTS, BANK_WORKERS, ...OTHERS]) {
     run("format and lint; fix with npx biome check --write", "biome", ["check", "--error-on-warnings"], {}, folder);
   }
+  // Biome's rules against cycles and upward imports do not see types written as `import("./file.js").Name`.
+  const search = `grep -rnF 'import(".' src '${LANGGRAPH}/src'; [ $? = 1 ]`;
+  run("no inline imports of own files; use import declarations", "sh", ["-c", search]);
   run("types", "tsc", ["--noEmit"]);
   run("types without Node's, for browsers", "tsc", ["-p", "tsconfig.browser.json"]);
   run("released API", process.execPath, ["tools/check-api.js"]);
