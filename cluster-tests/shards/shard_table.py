@@ -43,6 +43,11 @@ SHARDS = (
         in_ci=True,
     ),
     Shard(
+        "bank",
+        commands=("./scripts/bank --serve", "./scripts/bank --clients mixed", "./scripts/bank --mutant all"),
+        tools=("git",),
+    ),
+    Shard(
         "archive",
         (
             "statehouse-*/*{Archive,Eras,Standby}*.java",

@@ -10,76 +10,19 @@ import subprocess
 import sys
 import time
 from collections.abc import Iterable
-from dataclasses import asdict, dataclass
+from dataclasses import asdict
 from datetime import datetime, timezone
 from pathlib import Path
-from typing import NoReturn
 
+from shard_cli import INTERRUPTED, Parser, duration
 from shard_inputs import Inputs
+from shard_results import Counts, Durations, Result, Results, read_durations, slowest
 from shard_steps import MAVEN, Step, steps
 from shard_table import DEFAULT, SHARDS, Shard
 from shard_tree import Tree, assign, select
 
 ROOT = Path(__file__).resolve().parents[2]
-RESULTS_KEPT = 20
-"""Results per shard, so that switching between branches does not discard them."""
-USAGE_ERROR = 64
-INTERRUPTED = 130
-
-
-@dataclass(frozen=True)
-class Counts:
-    """Numbers of tests by outcome."""
-
-    passed: int = 0
-    failed: int = 0
-    skipped: int = 0
-
-    def __add__(self, other: "Counts") -> "Counts":
-        return Counts(self.passed + other.passed, self.failed + other.failed, self.skipped + other.skipped)
-
-    def __str__(self) -> str:
-        return f"{self.passed} passed, {self.failed} failed, {self.skipped} skipped"
-
-    @property
-    def is_pass(self) -> bool:
-        return self.passed > 0 and self.failed == 0 and self.skipped == 0
-
-
-@dataclass(frozen=True)
-class Result:
-    """The outcome of one complete run of a shard."""
-
-    counts: Counts
-    seconds: int
-    finished: str
-    commit: str
-
-
-class Results:
-    """Stores one file per shard and fingerprint, so that several clones can share the directory."""
-
-    def __init__(self, directory: Path) -> None:
-        self._directory = directory
-
-    def get(self, shard: Shard, fingerprint: str) -> Result | None:
-        try:
-            fields = json.loads(self._file(shard, fingerprint).read_text())
-            return Result(**{**fields, "counts": Counts(**fields["counts"])})
-        except (FileNotFoundError, ValueError, KeyError, TypeError):
-            return None
-
-    def put(self, shard: Shard, fingerprint: str, result: Result) -> None:
-        file = self._file(shard, fingerprint)
-        file.parent.mkdir(parents=True, exist_ok=True)
-        partial = file.with_suffix(f".{os.getpid()}")
-        partial.write_text(json.dumps(asdict(result)) + "\n")
-        partial.replace(file)
-        for old in sorted(file.parent.glob("*.json"), key=lambda one: one.stat().st_mtime)[:-RESULTS_KEPT]:
-            old.unlink(missing_ok=True)
-
-    def _file(self, shard: Shard, fingerprint: str) -> Path:
-        return self._directory / shard.name / f"{fingerprint}.json"
+SLOWEST_SHOWN = 20
 
 
 class Sources:
@@ -124,12 +67,29 @@ class Runner:
                 continue
             passed += result.counts.is_pass
             tests = sum(asdict(result.counts).values())
-            figures = f"{_duration(result.seconds):>6} {tests:6}"
+            figures = f"{duration(result.seconds):>6} {tests:6}"
             print(f"{shard.name:16} {_verdict(result.counts):8} {figures}  {result.finished}  {result.commit}")
         print(f"\n{passed} of {len(self._shards)} shards have passed on the sources of {self._commit()}")
         for problem in sources.problems:
             print(problem)
         return passed == len(self._shards) and not sources.problems
+
+    def print_slowest(self, chosen: list[Shard]) -> None:
+        """Prints the slowest tests of each shard's most recent run."""
+        for shard in chosen:
+            if (result := self._results.latest(shard)) is None:
+                print(f"== {shard.name}: not run")
+            else:
+                print(f"== {shard.name}: {duration(result.seconds)} at {result.commit}; the slowest, in seconds:")
+                print(*slowest(result.durations, SLOWEST_SHOWN), sep="\n")
+
+    def run_commands(self) -> bool:
+        """Runs the commands of every shard, which no test runner finds, and returns whether all passed."""
+        commands = [command for shard in self._shards for command in shard.commands]
+        failed = [command for command in commands if not self._call("bash", "-c", command)]
+        for command in failed:
+            print(f"FAILED command: {command}", flush=True)
+        return not failed
 
     def run(self, chosen: list[Shard], skips_passed: bool = False, maven_arguments: tuple[str, ...] = ()) -> bool:
         """Runs shards, continuing after a failure, and returns whether all passed. The last line has the totals."""
@@ -149,7 +109,7 @@ class Runner:
                     lines.append(f"{shard.name:16} already passed on these sources")
                 else:
                     result = self._run_and_record(sources, shard, maven_arguments)
-                    lines.append(f"{shard.name:16} {_verdict(result.counts)} in {_duration(result.seconds)}")
+                    lines.append(f"{shard.name:16} {_verdict(result.counts)} in {duration(result.seconds)}")
                 total += result.counts
         problems = Sources(self._root, self._shards).problems
         total += Counts(failed=len(problems))
@@ -162,9 +122,10 @@ class Runner:
         build_key = self._build_key(sources.tree)
         is_built = shard == DEFAULT or self._build(build_key)
         began = time.monotonic()
-        counts = self._test(shard, sources.steps(shard, maven_arguments)) if is_built else Counts(failed=1)
+        planned = sources.steps(shard, maven_arguments)
+        counts, durations = self._test(shard, planned) if is_built else (Counts(failed=1), {})
         finished = datetime.now(timezone.utc).strftime("%Y-%m-%d %H:%MZ")
-        result = Result(counts, round(time.monotonic() - began), finished, commit)
+        result = Result(counts, round(time.monotonic() - began), finished, commit, durations)
         after = Sources(self._root, self._shards).inputs(shard)
         if maven_arguments:
             print("The result is not recorded, because Maven had extra arguments.")
@@ -192,10 +153,16 @@ class Runner:
             self._build_stamp.write_text(key)
         return self._call("scripts/build", "--assemble", "--warm")
 
-    def _test(self, shard: Shard, planned: list[Step]) -> Counts:
+    def _test(self, shard: Shard, planned: list[Step]) -> tuple[Counts, Durations]:
         for report in self._reports():
             report.unlink()
-        outcomes = [(step, self._call(*step.command)) for step in planned]
+        outcomes = []
+        durations: Durations = {}
+        for step in planned:
+            began = time.monotonic()
+            outcomes.append((step, self._call(*step.command)))
+            if step.is_test:
+                durations[step.command[-1]] = {"": round(time.monotonic() - began, 3)}
         counts = self._summarize(is_printed=shard != DEFAULT)
         reported = {re.sub(r"^TEST-|(\$.*)?\.xml$", "", report.name) for report in self._reports()}
         # A crashed process or a broken selection leaves no failure in the reports.
@@ -209,7 +176,7 @@ class Runner:
             errors.append("no test ran")
         for error in errors:
             print(f"FAILED {error}", flush=True)
-        return counts + Counts(failed=len(errors))
+        return counts + Counts(failed=len(errors)), durations | read_durations(self._reports())
 
     def _reports(self) -> list[Path]:
         modules = ("", "*/", "integrations/*/")
@@ -246,15 +213,6 @@ def _verdict(counts: Counts) -> str:
     return "passed" if counts.is_pass else "failed"
 
 
-def _duration(seconds: int) -> str:
-    return f"{seconds // 60}:{seconds % 60:02}"
-
-
-class _Parser(argparse.ArgumentParser):
-    def error(self, message: str) -> NoReturn:
-        self.exit(USAGE_ERROR, f"test: {message}; see ./scripts/test --help\n")
-
-
 def _named(names: str) -> list[Shard]:
     known = {shard.name: shard for shard in SHARDS}
     for name in names.split(","):
@@ -264,11 +222,12 @@ def _named(names: str) -> list[Shard]:
 
 
 def main(arguments: list[str]) -> bool:
-    parser = _Parser(add_help=False, allow_abbrev=False)
+    parser = Parser(prog="test")
     action = parser.add_mutually_exclusive_group(required=True)
     for name in ("--shard", "--list", "--inputs", "--tools"):
         action.add_argument(name, type=_named)
-    for name in ("--cluster", "--status", "--matrix", "--ci-names"):
+    action.add_argument("--slowest", type=_named, nargs="?", const=list(SHARDS))
+    for name in ("--cluster", "--status", "--commands", "--matrix", "--ci-names"):
         action.add_argument(name, action="store_true")
     chosen, rest = parser.parse_known_args(arguments)
     for argument in rest:
@@ -282,7 +241,11 @@ def main(arguments: list[str]) -> bool:
         return runner.status()
     if chosen.shard or chosen.cluster:
         return runner.run(chosen.shard or list(SHARDS), chosen.cluster, tuple(rest))
-    if chosen.matrix:
+    if chosen.commands:
+        return runner.run_commands()
+    if chosen.slowest:
+        runner.print_slowest(chosen.slowest)
+    elif chosen.matrix:
         print(json.dumps({"include": [{"shard": shard.name, "tools": shard.tools} for shard in SHARDS]}))
     elif chosen.ci_names:
         print(",".join(shard.name for shard in SHARDS if shard.in_ci))

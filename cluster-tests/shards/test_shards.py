@@ -6,10 +6,11 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from shard_results import Counts, Durations, Results
 from shard_steps import Step
 from shard_table import SHARDS, Shard
 from shard_tree import CHAOS_SUITES, CHAOS_TEST, Tree, assign
-from shards import ROOT, Counts, Results, Runner, Sources
+from shards import ROOT, Runner, Sources
 
 CORE = Shard("core", ("core/*",))
 SERVER = Shard("server", ("server/*",))
@@ -56,6 +57,7 @@ class ScriptedRunner(Runner):
         self.during: Callable[[Shard], None] = lambda shard: None
         self.counts: dict[str, Counts] = {}
         self.exits_with_zero = True
+        self.report = ""
         self.reported = [
             "io.core.CoreTest",
             "io.server.ServerTest$Nested",
@@ -65,14 +67,14 @@ class ScriptedRunner(Runner):
     def _build(self, key: str) -> bool:
         return True
 
-    def _test(self, shard: Shard, planned: list[Step]) -> Counts:
+    def _test(self, shard: Shard, planned: list[Step]) -> tuple[Counts, Durations]:
         self.during(shard)
         self.ran.append(shard.name)
         return super()._test(shard, planned)
 
     def _call(self, *command: str) -> bool:
         for name in self.reported:
-            write(self._root, f"target/surefire-reports/TEST-{name}.xml", "")
+            write(self._root, f"target/surefire-reports/TEST-{name}.xml", self.report)
         return self.exits_with_zero
 
     def _summarize(self, is_printed: bool) -> Counts:
@@ -248,3 +250,25 @@ def test_class_without_a_report_fails_the_shard(root: Path, runner: ScriptedRunn
     write(root, "target/surefire-reports/TEST-io.core.CoreTest.xml", "from an earlier run")
     runner.reported = []
     assert not runner.run([CORE])
+
+
+def test_durations_are_stored_and_outlive_a_change(
+    root: Path, runner: ScriptedRunner, capsys: pytest.CaptureFixture[str]
+) -> None:
+    cases = [("Quick", "a", "2"), ("Slow", "b", "0.5"), ("Slow", "c", "1,200.5")]
+    elements = "".join(f'<testcase classname="{suite}" name="{name}" time="{time}"/>' for suite, name, time in cases)
+    runner.report, runner.reported = f"<testsuite>{elements}</testsuite>", ["io.core.CoreTest"]
+    assert runner.run([replace(CORE, commands=("./scripts/bank",))])
+    write(root, CORE_TEST, FILES[CORE_TEST] + "\n")
+    capsys.readouterr()
+    runner.print_slowest([CORE, SERVER])
+    lines = [line.split() for line in capsys.readouterr().out.splitlines()]
+    assert lines[1:4] == [["1201.0", "Slow"], ["1200.5", "c", "(slowest", "of", "2)"], ["2.0", "Quick"]]
+    assert (lines[4][1], lines[5]) == ("./scripts/bank", ["==", "server:", "not", "run"])
+
+
+def test_commands_of_all_shards_run_although_one_fails(root: Path, tmp_path: Path) -> None:
+    table = (replace(CORE, commands=("false",)), replace(SERVER, commands=("touch ran",)))
+    assert not Runner(root, table, Results(tmp_path)).run_commands()
+    assert (root / "ran").exists()
+    assert Runner(root, table[1:], Results(tmp_path)).run_commands()

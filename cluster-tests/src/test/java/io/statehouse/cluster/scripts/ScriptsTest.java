@@ -67,6 +67,7 @@ class ScriptsTest {
                 "cluster",
                 "compose-test",
                 "mutants",
+                "nightly",
                 "package",
                 "quickstart",
                 "set-version",
