@@ -214,6 +214,15 @@ class Contract:
         assert max(one["reserved"]["money"] for one in reserved) == Decimal("0.25")
         assert shop.db.budgets.get("agent:support")[0]["spent"]["money"] == Decimal("0.05")
 
+
+class Crashes:
+    """Kills a worker at each commit of the client's core, so one binding is enough. `agent` is as in `Contract`.
+
+    The shared conversations and the bank test crash every binding.
+    """
+
+    agent = None
+
     @pytest.mark.long
     @pytest.mark.parametrize("point", CRASH_POINTS)
     def test_killed_worker_pays_once_across_a_leader_kill(self, secured_cluster, namespace, tmp_path, point):

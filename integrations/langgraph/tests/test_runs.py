@@ -13,7 +13,7 @@ from langgraph.types import Command, interrupt
 from pydantic import BaseModel, field_validator
 from refund_agent import Agent, AsyncAgent, Graph, Scripted, answer, thread
 from refunds import PAUSED
-from run_contract import ONE_PAYMENT, Contract, by_order
+from run_contract import ONE_PAYMENT, Contract, Crashes, by_order
 
 from langgraph_checkpoint_statehouse import StatehouseStore
 from langgraph_checkpoint_statehouse.middleware import StatehouseMiddleware
@@ -29,11 +29,10 @@ class Receipt:
 @pytest.mark.long
 class TestAsync(Contract):
     agent = AsyncAgent
-    test_killed_worker_pays_once_across_a_leader_kill = None
 
 
 @pytest.mark.long
-class TestPlainGraph(Contract):
+class TestPlainGraph(Contract, Crashes):
     agent = Graph
 
 

@@ -94,7 +94,6 @@ class Streamed(Support):
 @pytest.mark.long
 class TestStreamed(Contract):
     agent = Streamed
-    test_killed_worker_pays_once_across_a_leader_kill = None
 
 
 class TestRunner(Contract):

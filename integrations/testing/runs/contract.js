@@ -152,7 +152,10 @@ export function testBehavior(name, build) {
   });
 }
 
-/** Kills a worker at each point, on three nodes that require tokens, and twice the leader too. */
+/**
+ * Kills a worker at each point, on three nodes that require tokens, and twice the leader too. The points are in the client's
+ * core, so one binding is enough; the shared conversations and the bank test crash every binding.
+ */
 export function testCrashes(name, binding) {
   test(`${name}: a killed worker causes one payment and no duplicate event`, async (t) => {
     const secret = "b".repeat(40);

@@ -9,14 +9,13 @@ import { StatehouseMiddleware } from "langgraph-checkpoint-statehouse/middleware
 import { Recording } from "statehouse-client/runs";
 import { newNamespace } from "statehouse-client/testing";
 import { z } from "zod";
-import { eventsOf, setUp, testBehavior, testCrashes, testProviders } from "../../../testing/runs/contract.js";
+import { eventsOf, setUp, testBehavior, testProviders } from "../../../testing/runs/contract.js";
 import { GPT, PNG } from "../../../testing/runs/provider.js";
 import { payments, shop } from "../../../testing/runs/shop.js";
 import { build, threadsOf } from "./binding.js";
 
 testBehavior("createAgent", build);
 testBehavior("plain graph", (given) => build({ ...given, isPlain: true }));
-testCrashes("LangChain", new URL("binding.js", import.meta.url).href);
 
 testProviders("LangChain", async ({ db, url, model, isStream }) => {
   const common = { model, apiKey: "none", maxRetries: 0 };

@@ -5,13 +5,12 @@ import OpenAI from "openai";
 import { Recording } from "statehouse-client/runs";
 import { StatehouseRunner } from "statehouse-openai-agents";
 import { z } from "zod";
-import { eventsOf, setUp, testBehavior, testCrashes } from "../../../testing/runs/contract.js";
+import { eventsOf, setUp, testBehavior } from "../../../testing/runs/contract.js";
 import { ANSWER, COSTS, GPT, PNG, provider } from "../../../testing/runs/provider.js";
 import { build, outcome } from "./binding.js";
 
 testBehavior("OpenAI Agents", build);
 testBehavior("OpenAI Agents, streamed", (given) => build({ ...given, stream: true }));
-testCrashes("OpenAI Agents", new URL("binding.js", import.meta.url).href);
 
 for (const stream of [false, true]) {
   test(`the tokens and cost of OpenAI's model are recorded ${stream ? "with" : "without"} streaming`, async (t) => {
