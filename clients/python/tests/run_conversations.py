@@ -70,7 +70,7 @@ class Worker:
         given = case["guard"]
         guard = Guard(
             key=(lambda arguments: arguments[given["key"]]) if "key" in given else None,
-            approval=given.get("approval", False),
+            approval=(lambda _: None) if "approval_returns_null" in given else given.get("approval", False),
             reconcile=self._find if given.get("reconcile") else None,
             safe_errors=(Declined,),
             claim=SECONDS,

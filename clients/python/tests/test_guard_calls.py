@@ -1,15 +1,19 @@
 """Guarded calls in the core: the identity of arguments, reconciliation, stored results and nested agents."""
 
+import json
+import sys
 from dataclasses import dataclass
 from datetime import datetime, timezone
 from decimal import Decimal
+from types import SimpleNamespace
 
 import pytest
 from refunds import approvals, isolated
 from test_runs import recorder, tool
 
 from statehouse import Client
-from statehouse.runs import NOT_DONE, Guard, GuardError, Recorder
+from statehouse.runs import NOT_DONE, Guard, GuardError, Recorder, current_call
+from statehouse.runs._common.digest import digest
 from statehouse.runs.binding import RunScope, ToolResult
 
 
@@ -41,7 +45,9 @@ def timeout():
 
 def test_a_decimal_is_its_text_and_a_number(db):
     seen = []
-    house = recorder(db, guards={"refund": Guard(key=lambda a: "A-" + a["amount"], approval=lambda a: seen.append(a))})
+    house = recorder(
+        db, guards={"refund": Guard(key=lambda a: "A-" + a["amount"], approval=lambda a: bool(seen.append(a)))}
+    )
     assert validated(house, {"amount": 60.5}, lambda: {"amount": Decimal("60.50")}) == "sent"
     amount = seen[0]["amount"]
     assert (amount > 50, 100 > amount, amount <= 60.5, amount == "60.50", amount != 60) == (True,) * 5  # noqa: SIM300
@@ -76,7 +82,7 @@ def test_a_renamed_argument_is_not_taken_for_a_default(db):
 
 def test_a_nested_generated_default_reaches_the_tool_as_the_guard_saw_it(db):
     seen, numbers, sent = [], iter(range(100)), {"lines": [{"sku": "x"}]}
-    house = recorder(db, guards={"refund": Guard(approval=lambda a: seen.append(a))})
+    house = recorder(db, guards={"refund": Guard(approval=lambda a: bool(seen.append(a)))})
     received = validated(house, sent, lambda: {"lines": [Line("x", f"r{next(numbers)}")], "note": None}, lambda a: a)
     assert (received, seen[0]["lines"]) == ({"lines": [{"sku": "x", "reference": "r0"}]}, received["lines"])
     assert sent == {"lines": [{"sku": "x"}]}
@@ -131,3 +137,59 @@ def test_a_callers_guard_applies_to_a_subagent_and_its_pause_cannot_be_swallowed
     assert (pause.tool, [run.status for run in house.runs("s")]) == ("refund", ["paused"])
     db.approvals("").approve(db.approvals("").get(pause.id), "ada")
     assert delegate() == "clerk: sent"
+
+
+class AsyncPredicate:
+    async def __call__(self, arguments):
+        return False
+
+
+@pytest.mark.parametrize(
+    "approval",
+    [lambda _: None, lambda _: 0, lambda _: [], lambda a: a["card"], lambda a: AsyncPredicate()(a), AsyncPredicate()],
+)
+def test_an_approval_function_must_return_a_boolean(db, approval):
+    house = recorder(db, guards={"refund": Guard(approval=approval)})
+    with pytest.raises(GuardError, match="it must return a boolean") as refusal:
+        tool(house, pytest.fail, {"card": "card_1"})
+    assert "card_1" not in str(refusal.value)
+    assert (db.tools("").list(), approvals(db)) == ([], [])
+
+
+def test_an_approval_function_may_return_the_boolean_of_numpy(db, monkeypatch):
+    @dataclass
+    class Boolean:
+        value: bool
+
+        def __bool__(self):
+            return self.value
+
+    monkeypatch.setitem(sys.modules, "numpy", SimpleNamespace(bool_=Boolean))
+    house = recorder(db, guards={"refund": Guard(approval=lambda a: Boolean(a["amount"] > 50))})
+    assert tool(house, lambda: "sent", {"amount": 5}) == "sent"
+    assert tool(house, pytest.fail, {"amount": 60}, "d").kind == "approval"
+
+
+@pytest.mark.parametrize("hidden", ["nothing", "acme"])
+def test_the_idempotency_key_of_a_secret_business_key_is_the_released_one_under_any_mask(db, hidden):
+    def mask(value):
+        return json.loads(json.dumps(value).replace(hidden, "[hidden]"))
+
+    house = recorder(db, guards={"refund": Guard(key=lambda a: f"acme/{a['card']}")}, mask=mask)
+    keys = []
+    validated(house, {"card": 1}, lambda: {"card": Secret("c1")}, lambda _: keys.append(current_call().idempotency_key))
+    name = f"refund/acme/**********#{digest('acme/c1')}"
+    assert keys == [digest([house._settings.namespace, name, {"card": "c1"}])]
+
+
+def test_a_retry_keeps_its_idempotency_key_after_the_guard_has_gained_a_key(db):
+    keys = []
+
+    def pay():
+        keys.append(current_call().idempotency_key)
+        return timeout() if len(keys) == 1 else "sent"
+
+    assert tool(recorder(db, guards={"refund": Guard()}), pay).kind == "outcome_unknown"
+    keyed = Guard(key=lambda _: "A", reconcile=lambda _: NOT_DONE, settle_after=0)
+    assert tool(recorder(db, guards={"refund": keyed}), pay) == "sent"
+    assert keys[0] == keys[1]

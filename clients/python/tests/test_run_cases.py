@@ -14,7 +14,7 @@ from refunds import Declined, approval_statuses, commits, freeze, isolated, kill
 
 from statehouse import QuotaExceeded
 from statehouse.erasure import Target
-from statehouse.runs import NOT_DONE, ErrorResult, Guard, Pause, Recorder, Usage, mask_secrets
+from statehouse.runs import NOT_DONE, ErrorResult, Guard, Pause, Recorder, Usage, current_call, mask_secrets
 from statehouse.runs._common.digest import canonical, digest
 from statehouse.runs._events.log import delta, expand, user_input
 from statehouse.runs.binding import ModelReply, ModelRequest, RunScope, ToolResult, resuming
@@ -22,6 +22,7 @@ from statehouse.runs.binding import ModelReply, ModelRequest, RunScope, ToolResu
 CASES = json.loads((Path(__file__).resolve().parents[2] / "run-cases.json").read_text(encoding="utf-8"))
 MESSAGES = CASES["messages"]
 SETTLE_AFTER = 0.3
+LIMITS = {name: millis // 1000 for name, millis in CASES["guard_limits"].items()}
 
 
 @pytest.mark.parametrize("case", CASES["digests"])
@@ -45,6 +46,18 @@ def test_delta(case):
     assert user_input(["user" if name.isupper() else "tool" for name in case["request"]], literals) == case["users"]
 
 
+@pytest.mark.parametrize(("name", "limit"), LIMITS.items())
+def test_guard_limit(name, limit):
+    for seconds in (limit + 0.0015, 10**400, math.inf, math.nan, -1):
+        with pytest.raises(ValueError, match=f"^{name} is {seconds}; .* at most {limit} seconds$"):
+            Guard(**{name: seconds})
+    assert getattr(Guard(**{name: limit + 0.0005}), name) > limit
+
+
+def hiding(text):
+    return lambda value: json.loads(json.dumps(value).replace(json.dumps(text), '"[hidden]"'))
+
+
 class Timeout(Exception):
     pass
 
@@ -52,11 +65,11 @@ class Timeout(Exception):
 class Scenario:
     def __init__(self, db, case):
         self.db, self.session, self.worker, self.pause, self.scope = db, "s", "a", None, None
-        self.thrown, self.pending = math.inf, {}
+        self.thrown, self.pending, self.mask = math.inf, {}, mask_secrets
         guards = {"refund": self.guard(case["guard"])} if "guard" in case else {}
         options = {"guards": guards, "reserve": case.get("reserve"), "price": lambda *_: Decimal("0.01")}
         options["lease"] = 3600 if "commits" in case else 0.3
-        self.workers = defaultdict(lambda: isolated(Recorder(db, "support", **options)))
+        self.workers = defaultdict(lambda: isolated(Recorder(db, "support", mask=self.mask, **options)))
         if "budget" in case:
             db.budgets.set("agent:support", money=case["budget"])
 
@@ -73,7 +86,7 @@ class Scenario:
             approval=given.get("approval", False),
             reconcile=reconcile if answers else None,
             safe_errors=(Declined, ErrorResult) if given.get("safe_results") else (Declined,),
-            settle_after=SETTLE_AFTER,
+            **(LIMITS if "at_limits" in given else {"settle_after": SETTLE_AFTER}),
         )
 
     def run(self, step):
@@ -81,6 +94,7 @@ class Scenario:
         house = self.workers[self.worker]
         if "restart" in step:
             kill(self.workers.pop(self.worker))
+            self.mask = hiding(step["mask"]) if step.get("mask") else mask_secrets
             self.scope = None
         elif "freeze" in step:
             freeze(house)
@@ -143,8 +157,10 @@ class Scenario:
 
     def tool(self, house, step):
         received, defaults, planned = [], step.get("defaults", {}), step["tool"]
+        keys = []
 
         def execute():
+            keys.append(current_call().idempotency_key)
             received.append(defaults | call.arguments)
             if step["does"] in ("timeout", "decline"):
                 self.thrown = time.monotonic()
@@ -166,6 +182,8 @@ class Scenario:
         assert (result.status, len(received)) == (step["expect"], step["ran"]), step
         assert result.content == step.get("content", result.content)
         assert "received" not in step or received == [step["received"]]
+        if "idempotency_key" in step:
+            assert keys == [digest([house._settings.namespace, *step["idempotency_key"]])], step
 
 
 @pytest.mark.parametrize("case", CASES["scenarios"], ids=lambda case: case["name"])

@@ -4,9 +4,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { canonical, digest } from "../src/runs/common/digest.js";
 import { delta, expand, userInput } from "../src/runs/events/delta.js";
-import { maskSecrets } from "../src/runs.js";
+import { maskSecrets, Recorder } from "../src/runs.js";
 import { all, client } from "./common.js";
-import { CASES, Scenario, type Step } from "./scenario.js";
+import { CASES, GUARD_LIMITS, Scenario, type Step } from "./scenario.js";
 
 test("runs: digests, masks and deltas match the shared cases", () => {
   for (const one of CASES.digests) {
@@ -19,6 +19,34 @@ test("runs: digests, masks and deltas match the shared cases", () => {
     const { pieces, literals } = delta(one.base, one.request, one.last_is_new);
     const roles = one.request.map((name: string) => (name === name.toUpperCase() ? "user" : "tool"));
     assert.deepEqual([pieces, expand(one.base, pieces), userInput(roles, literals)], [one.input, one.request, one.users]);
+  }
+});
+
+test("runs: a guard's duration that the server would refuse is refused when it is set", async () => {
+  const db = await client();
+  for (const [name, limit] of Object.entries(GUARD_LIMITS)) {
+    for (const value of [limit + 0.5, Number.POSITIVE_INFINITY, Number.NaN, -1]) {
+      const message = new RegExp(`^${name} .* at most ${limit}, not ${value}$`);
+      assert.throws(() => new Recorder(db, "support", { guards: { refund: { [name]: value } } }), {
+        name: "GuardError",
+        message,
+      });
+    }
+  }
+});
+
+test("runs: an approval function must return a boolean", async () => {
+  for (const answer of [undefined, 0, "card_1", Object.create(null), Promise.resolve(null)]) {
+    const house = new Recorder(await client(), "support", { guards: { refund: { approval: () => answer } } });
+    const call = house.toolCall("s", { id: "c", name: "refund", arguments: {} });
+    const message = /returned (undefined|null|a value of type \w+); it must return a boolean$/;
+    await assert.rejects(
+      call.run(
+        () => assert.fail("the tool ran"),
+        () => assert.fail(),
+      ),
+      { name: "GuardError", message },
+    );
   }
 });
 

@@ -6,8 +6,10 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { callsOf } from "../src/client.js";
 import { QuotaExceeded, type Statehouse } from "../src/index.js";
+import { digest } from "../src/runs/common/digest.js";
 import {
   type CheckedArguments,
+  currentCall,
   ErrorResult,
   type Guard,
   NOT_DONE,
@@ -25,6 +27,13 @@ export const CASES = JSON.parse(readFileSync(join(ROOT, "clients/run-cases.json"
 export type Step = typeof CASES;
 
 const SETTLE_AFTER_MS = 300;
+
+const { approval_ttl, settle_after, claim, keep } = CASES.guard_limits;
+export const GUARD_LIMITS = { approvalTtlMs: approval_ttl, settleAfterMs: settle_after, claimMs: claim, keepMs: keep };
+
+function hiding(text: string): (value: unknown) => Step {
+  return (value) => JSON.parse(JSON.stringify(value).replaceAll(JSON.stringify(text), '"[hidden]"'));
+}
 
 class Timeout extends Error {
   override name = "Timeout";
@@ -79,6 +88,7 @@ export class Scenario {
   private session = "s";
   private worker = "a";
   private paused = "";
+  private hidden: string | undefined;
   private thrownAt = Number.POSITIVE_INFINITY;
   private scope: RunScope | undefined;
 
@@ -103,6 +113,7 @@ export class Scenario {
     if (step.restart) {
       this.workers.get(this.worker)?.kill();
       this.workers.delete(this.worker);
+      this.hidden = step.mask;
       this.scope = undefined;
     } else if (step.open) {
       const open = (): RunScope =>
@@ -177,7 +188,9 @@ export class Scenario {
   private async toolStep(house: Recorder, step: Step): Promise<void> {
     const validate = (): unknown => ({ ...step.defaults, ...step.tool.arguments });
     const received: unknown[] = [];
+    let idempotencyKey = "";
     const execute = (checked?: CheckedArguments): ToolResult => {
+      idempotencyKey = currentCall().idempotencyKey;
       received.push(checked?.validated ?? validate());
       if (step.does === "timeout" || step.does === "decline") {
         this.thrownAt = performance.now();
@@ -197,6 +210,9 @@ export class Scenario {
     const { status, content } = outcome.output ?? outcome.substitute ?? { status: pause?.kind };
     assert.deepEqual([status, received.length, content], [step.expect, Number(step.ran), step.content ?? content]);
     assert.deepEqual(received[0], step.received ?? received[0]);
+    if (step.idempotency_key) {
+      assert.equal(idempotencyKey, digest([callsOf(this.db).options.namespace, ...step.idempotency_key]));
+    }
     this.paused = pause?.id ?? this.paused;
   }
 
@@ -207,13 +223,14 @@ export class Scenario {
       const { db, ...controls } = await newWorker(this.db);
       const leaseMs = scenario.commits ? 3_600_000 : 300;
       const options = { guards: guard && { refund: guard }, reserve: scenario.reserve, price: () => 0.01, leaseMs };
-      worker = { house: new Recorder(db, "support", options), ...controls };
+      const mask = this.hidden ? hiding(this.hidden) : undefined;
+      worker = { house: new Recorder(db, "support", { ...options, mask }), ...controls };
       this.workers.set(this.worker, worker);
     }
     return worker.house;
   }
 
-  private guardOf({ key, approval, reconcile, lands, safe_results }: Step): Guard {
+  private guardOf({ key, approval, reconcile, lands, safe_results, at_limits }: Step): Guard {
     const answers = reconcile?.map((one: string) => (one === "NOT_DONE" ? NOT_DONE : one));
     const hasLanded = (): boolean => lands !== undefined && performance.now() - this.thrownAt >= SETTLE_AFTER_MS;
     return {
@@ -222,6 +239,7 @@ export class Scenario {
       reconcile: answers && (() => (hasLanded() ? lands : answers.length > 1 ? answers.shift() : answers[0])),
       safeErrors: safe_results ? [Declined, ErrorResult] : [Declined],
       settleAfterMs: SETTLE_AFTER_MS,
+      ...(at_limits && GUARD_LIMITS),
     };
   }
 }

@@ -37,7 +37,7 @@ export class World {
     const leaseMs = steps.some(({ does }) => does?.startsWith("die")) ? 1000 : 60_000;
     const refund = {
       key: guard.key && ((args) => args[guard.key]),
-      approval: guard.approval,
+      approval: guard.approval_returns_null ? () => null : guard.approval,
       approvalTtlMs: guard.approval_ttl && guard.approval_ttl * 1000,
       reconcile: guard.reconcile && (({ order }) => (this.bank.includes(order) ? `found ${order}` : NOT_DONE)),
       safeErrors: [Declined],

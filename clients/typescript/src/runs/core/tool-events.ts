@@ -112,7 +112,7 @@ export class ToolEvents {
    */
   async inside<T>(task: () => PromiseLike<T> | T, guardedKey?: string): Promise<T> {
     const { settings, journal, run, lane, key, call, reads, commits, outer } = this;
-    const idempotencyKey = guardedKey ?? digest([settings.journals.calls.options.namespace, journal.id, key]);
+    const idempotencyKey = guardedKey ?? digest([settings.journals.calls.options.namespace, journal.id, this.unmaskedKey()]);
     const info = { sessionId: journal.id, callId: call.id, tool: call.name, idempotencyKey };
     const entered = guardedKey === undefined ? undefined : new Set<object>();
     const tool: Frame = { key, name: call.name, lane, run, settings, entered };
@@ -133,5 +133,11 @@ export class ToolEvents {
     }
     throwHidden();
     return result;
+  }
+
+  /** Returns the key that the call would have if the mask had not changed its arguments. */
+  private unmaskedKey(): string {
+    const { call } = this;
+    return this.key.replace(/(?<=^tool\/)[^/]+/, digest([call.id, call.name, toJson(call.arguments)]));
   }
 }

@@ -134,7 +134,9 @@ export class Effect {
     const { approval = false } = this.guard;
     const answer: unknown = typeof approval === "function" ? await approval(this.args.real) : approval;
     if (typeof answer !== "boolean") {
-      throw new GuardError(`the approval function of ${this.tool} returned ${String(answer)}; it must return a boolean`);
+      // The value may be a secret argument, so only its type is shown.
+      const kind = answer === undefined || answer === null ? answer : `a value of type ${typeof answer}`;
+      throw new GuardError(`the approval function of ${this.tool} returned ${kind}; it must return a boolean`);
     }
     return answer;
   }

@@ -23,7 +23,7 @@ export interface Guard<Arguments = any> {
   readonly key?: ((args: Arguments, ...run: RunInfo[]) => string | number) | undefined;
   /** Whether a person must approve the call first. The approval is valid for exactly these arguments. */
   readonly approval?: boolean | ((args: Arguments) => boolean | Promise<boolean>) | undefined;
-  /** How long an approval can be decided and used. Default: 7 days. */
+  /** How long an approval can be decided and used. Default: 7 days; at most 365. */
   readonly approvalTtlMs?: number | undefined;
   /**
    * Looks up an unknown outcome, and returns the tool's result, `NOT_DONE` or `UNKNOWN`. Returning no value or throwing
@@ -37,12 +37,12 @@ export interface Guard<Arguments = any> {
   readonly safeErrors?: readonly (abstract new (...args: never[]) => unknown)[] | undefined;
   /**
    * How long a request that the tool sent may still take effect after the tool has failed or its worker has died.
-   * `NOT_DONE` from `reconcile` is trusted only after this time. Default: 30,000.
+   * `NOT_DONE` from `reconcile` is trusted only after this time. Default: 30,000; at most 3,650 days.
    */
   readonly settleAfterMs?: number | undefined;
-  /** How long after its last heartbeat a worker counts as dead. Default: 30,000. */
+  /** How long after its last heartbeat a worker counts as dead. Default: 30,000; at most one day. */
   readonly claimMs?: number | undefined;
-  /** How long the result is kept. After that, the same business key runs the tool again. Default: 30 days. */
+  /** How long the result is kept. After that, the same business key runs the tool again. Default: 30 days; at most 3,650. */
   readonly keepMs?: number | undefined;
 }
 
@@ -94,16 +94,27 @@ export class ErrorResult extends Error {
 export class NotStarted extends GuardError {}
 
 const isFunction = (value: unknown): boolean => typeof value === "function";
-const isPositive = (value: unknown): boolean => Number.isFinite(value) && Number(value) > 0;
-const FIELDS = new Map<string, readonly [expected: string, isValid: (value: unknown) => boolean]>([
+const DAY_MS = 86_400_000;
+
+type Rule = readonly [expected: string, isValid: (value: unknown) => boolean];
+
+/** Returns the rule for a duration that the server limits to `maxMs`. */
+function duration(maxMs: number, mayBeZero = false): Rule {
+  return [
+    `${mayBeZero ? "0 or " : ""}a positive number of at most ${maxMs}`,
+    (value) => typeof value === "number" && (value > 0 || (mayBeZero && value === 0)) && value <= maxMs,
+  ];
+}
+
+const FIELDS = new Map<string, Rule>([
   ["key", ["a function", isFunction]],
   ["approval", ["a boolean or a function", (value) => typeof value === "boolean" || isFunction(value)]],
-  ["approvalTtlMs", ["a positive number", isPositive]],
+  ["approvalTtlMs", duration(365 * DAY_MS)],
   ["reconcile", ["a function", isFunction]],
   ["safeErrors", ["a list of error classes", (value) => Array.isArray(value) && value.every(isFunction)]],
-  ["settleAfterMs", ["0 or a positive number", (value) => value === 0 || isPositive(value)]],
-  ["claimMs", ["a positive number", isPositive]],
-  ["keepMs", ["a positive number", isPositive]],
+  ["settleAfterMs", duration(3650 * DAY_MS, true)],
+  ["claimMs", duration(DAY_MS)],
+  ["keepMs", duration(3650 * DAY_MS)],
 ]);
 
 /** Throws `GuardError` for an invalid or misspelled field, which would otherwise leave the tool unprotected. */
@@ -117,7 +128,8 @@ export function checkGuard(tool: string, guard: Guard): void {
       throw new GuardError(`the guard for ${tool} has the field '${name}'; the fields are ${[...FIELDS.keys()].join(", ")}`);
     }
     if (value !== undefined && !field[1](value)) {
-      throw new GuardError(`${name} in the guard for ${tool} must be ${field[0]}`);
+      const given = typeof value === "number" ? `, not ${value}` : "";
+      throw new GuardError(`${name} in the guard for ${tool} must be ${field[0]}${given}`);
     }
   }
 }

@@ -380,12 +380,18 @@ class ToolCall:
         return self._event("error", suffix, {"error": self._text(error)})
 
     def _enter(self) -> RunningTool:
-        effect = [self._effect.key, self._effect.arguments.identity] if self._effect else [self._journal.id, self._key]
-        info = CallInfo(self._journal.id, self._call.id, self._call.name, digest([self._settings.namespace, *effect]))
+        info = CallInfo(self._journal.id, self._call.id, self._call.name, self._idempotency_key())
         run = None if self._rerun else self._run
         self._step = RunningTool(self._key, info, self._recorder, run, self._track, self._outer, bool(self.guard))
         self._began = time.monotonic()
         return self._step
+
+    def _idempotency_key(self) -> str:
+        """Providers remember these keys, so a release must not change them."""
+        if self._effect:
+            return digest([self._settings.namespace, self._effect.unmasked_key, self._effect.arguments.identity])
+        unmasked = digest([self._call.id, self._call.name, to_json(self._call.arguments)])
+        return digest([self._settings.namespace, self._journal.id, self._key.replace(self._digest, unmasked)])
 
     def _summary(self) -> Json:
         return {"call_id": self._call.id, "name": self._call.name, "arguments": self._shown}

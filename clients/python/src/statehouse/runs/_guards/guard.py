@@ -22,6 +22,10 @@ NOT_DONE: Final = Finding.NOT_DONE
 UNKNOWN: Final = Finding.UNKNOWN
 """The outcome cannot be determined, so the run pauses."""
 
+_DAY = 86400
+_SECONDS_MAX = {"approval_ttl": 365 * _DAY, "settle_after": 3650 * _DAY, "claim": _DAY, "keep": 3650 * _DAY}
+"""The server's limits."""
+
 
 @dataclass(frozen=True, kw_only=True)
 class Guard:
@@ -36,9 +40,10 @@ class Guard:
     arguments gets the stored result, and one with different arguments is rejected. Another agent, or a run with another
     `user` label, learns only that the action was requested. A function that requires two parameters also gets the run."""
     approval: bool | Callable[[dict[str, Any]], bool] = False
-    """Whether a person must approve the call first. The approval is valid for exactly these arguments."""
+    """Whether a person must approve the call first. The approval is valid for exactly these arguments. If a function
+    returns anything but a boolean, the call raises `GuardError`."""
     approval_ttl: float = 7 * 86400.0
-    """Seconds after which a request for approval expires."""
+    """Seconds after which a request for approval expires; at most 365 days."""
     reconcile: Callable[[dict[str, Any]], Any] | None = None
     """Looks up an unknown outcome, and returns the tool's result, `NOT_DONE` or `UNKNOWN`. None and an exception count as
     `UNKNOWN`. It may be a coroutine function if the agent runs asynchronously."""
@@ -47,11 +52,12 @@ class Guard:
     A result with an error status counts as `ErrorResult`."""
     settle_after: float = 30.0
     """Seconds for which the request of a call that failed or crashed may still take effect. `NOT_DONE` counts only
-    after this time."""
+    after this time. At most 3,650 days."""
     claim: float = 30.0
-    """Seconds after its last heartbeat at which a worker counts as dead."""
+    """Seconds after its last heartbeat at which a worker counts as dead; at most one day."""
     keep: float = 30 * 86400.0
-    """Seconds for which the result is kept. After that, the same business key runs the tool again."""
+    """Seconds for which the result is kept. After that, the same business key runs the tool again. At most 3,650
+    days."""
 
     def __post_init__(self) -> None:
         for name in ("key", "approval", "reconcile"):
@@ -64,8 +70,12 @@ class Guard:
             isinstance(kind, type) and issubclass(kind, BaseException) for kind in self.safe_errors
         ):
             raise TypeError(f"safe_errors is {self.safe_errors!r}; it must be a tuple of exception classes")
-        if not (self.claim > 0 and self.keep > 0 and self.approval_ttl > 0 and self.settle_after >= 0):
-            raise ValueError("claim, keep and approval_ttl must be positive, and settle_after must not be negative")
+        for name, limit in _SECONDS_MAX.items():
+            seconds, may_be_zero = getattr(self, name), name == "settle_after"
+            # The server gets whole milliseconds, rounded down.
+            if not ((seconds > 0 or (may_be_zero and seconds == 0)) and seconds * 1000 < limit * 1000 + 1):
+                least = "0 or positive" if may_be_zero else "positive"
+                raise ValueError(f"{name} is {seconds}; it must be {least} and at most {limit} seconds")
 
 
 @dataclass(frozen=True)
@@ -76,7 +86,8 @@ class CallInfo:
     call_id: str
     tool: str
     idempotency_key: str
-    """A key shared by all attempts at this effect with these arguments. Pass it to providers that deduplicate requests."""
+    """A key shared by all attempts at this effect with these arguments, even if the mask changes between them. Pass it to
+    providers that deduplicate requests."""
 
 
 @dataclass(frozen=True)

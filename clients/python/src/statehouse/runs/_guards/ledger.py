@@ -2,12 +2,13 @@
 
 import os
 import socket
+import sys
 from collections.abc import Callable
 from contextlib import AbstractContextManager, suppress
 from copy import deepcopy
 from functools import partial
 from hashlib import sha256
-from inspect import signature
+from inspect import iscoroutine, signature
 from typing import Any
 
 from ... import _json
@@ -37,6 +38,8 @@ class Effect:
         """The key in the ledger, as of the last verdict."""
         self._id, self._db, self._agent, self._mask = self.key, journals.db, journals.agent, mask
         self._tools = self._db.tools(journals.agent)
+        self._business: tuple[str, str] | None = None
+        """The suffix that marks a masked name of the business key, and the key's name without a mask."""
 
     def describe(self, run: RunInfo) -> Json:
         """Applies the guard's functions, and returns the members of `guard.begin` that depend on guard and arguments."""
@@ -49,7 +52,7 @@ class Effect:
             **({"key": self._business_key(guard.key, run)} if guard.key else {}),
             "input": masked if masked == visible else masked | {"@digest": digest(visible)},
             **self.arguments.describe(),
-            "approval": bool(guard.approval(self.values) if callable(guard.approval) else guard.approval),
+            "approval": self._needs_approval(),
             "approval_ttl_ms": _milliseconds(guard.approval_ttl),
             "claim_ms": _milliseconds(guard.claim),
             "keep_ms": _milliseconds(guard.keep),
@@ -61,6 +64,11 @@ class Effect:
     def values(self) -> Json:
         """A copy of the arguments for a function of the application, which might change it."""
         return deepcopy(self.arguments.real)
+
+    @property
+    def unmasked_key(self) -> str:
+        """The key that the call would have in the ledger if the mask had not changed its business key."""
+        return self._business[1] if self._business and self.key.endswith(self._business[0]) else self.key
 
     def heartbeat(self, claim: int) -> AbstractContextManager[None]:
         """Renews the claim from a thread, so that a blocked event loop does not lose it."""
@@ -93,11 +101,28 @@ class Effect:
             shown = MASK
             with suppress(Exception):
                 shown = str(function(self.arguments.disguised, *extra))
-        shown = require_recorded(self.tool, self._mask.shallow(shown))
+        suffix = f"#{digest(real)}"
+
+        def name(text: str) -> str:
+            return f"{self.tool}/{text}" + ("" if text == real else suffix)
+
+        self._business = suffix, name(shown)
         return {
-            "name": f"{self.tool}/{shown}" + ("" if shown == real else f"#{digest(real)}"),
+            "name": name(require_recorded(self.tool, self._mask.shallow(shown))),
             "sha256": sha256(f"{self.tool}/{real}".encode(errors="backslashreplace")).hexdigest(),
         }
+
+    def _needs_approval(self) -> bool:
+        approval = self.guard.approval
+        answer: object = approval(self.values) if callable(approval) else approval
+        # Comparing NumPy's numbers gives its own boolean, which is not a subclass of `bool`.
+        if isinstance(answer, (bool, getattr(sys.modules.get("numpy"), "bool_", bool))):
+            return bool(answer)
+        if iscoroutine(answer):
+            answer.close()
+        # The value may be a secret argument, so only its type is shown.
+        kind = "None" if answer is None else f"a value of type {type(answer).__name__}"
+        raise GuardError(f"the approval function of {self.tool} returned {kind}; it must return a boolean")
 
 
 def require_recorded(tool: str, masked: Any) -> Any:

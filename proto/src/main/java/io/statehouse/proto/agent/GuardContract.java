@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The server's decision on a guarded tool call of a run: its identity, its approval, its claim and its reconciliation. */
 public final class GuardContract {
+    public static final long APPROVAL_TTL_MAX_MS = 365 * LeaseContract.DURATION_MAX_MS;
+
     public static final AgentMethod<BeginGuard, GuardDecision> BEGIN =
             AgentMethod.of("guard.begin", Access.WRITER, BeginGuard.class, GuardDecision.class);
     public static final AgentMethod<FinishGuard, GuardFinished> FINISH =
@@ -93,7 +95,7 @@ public final class GuardContract {
     /** The settings of a guard. */
     public record GuardPolicy(
             boolean approval,
-            @Max(365 * LeaseContract.DURATION_MAX_MS) long approvalTtlMs,
+            @Max(APPROVAL_TTL_MAX_MS) long approvalTtlMs,
             @Max(LeaseContract.DURATION_MAX_MS) long claimMs,
             @Max(ToolContract.KEEP_MAX_MS) long keepMs,
             @Max(ToolContract.KEEP_MAX_MS) long settleAfterMs,

@@ -14,14 +14,29 @@ final class Arguments {
     private final JsonElement sent;
     private final JsonElement validated;
 
-    Arguments(UnaryOperator<JsonElement> mask, Json sent, Json validated) {
+    /** The masked defaults that another validation generates differently. */
+    private final List<JsonObject> unstable;
+
+    Arguments(UnaryOperator<JsonElement> mask, Json sent, UnaryOperator<Json> validator) {
         this.mask = mask;
         this.sent = Trees.of(sent);
-        this.validated = Trees.of(validated);
+        this.validated = Trees.of(validator.apply(sent));
+        this.unstable = takeDefaults(validated.deepCopy());
+        unstable.removeIf(one -> !isMasked(one));
+        if (!unstable.isEmpty()) {
+            unstable.removeAll(takeDefaults(Trees.of(validator.apply(sent))));
+        }
     }
 
     Json json() {
         return Trees.json(validated);
+    }
+
+    /** Returns the arguments that all attempts share. A masked default is not stored, so each generates its own. */
+    JsonElement stable() {
+        JsonElement stable = validated.deepCopy();
+        takeDefaults(stable).stream().filter(one -> !unstable.contains(one)).forEach(one -> put(stable, one));
+        return stable;
     }
 
     /** Returns the members {@code input}, {@code digest}, {@code given} and {@code defaults} of {@code guard.begin}. */
@@ -36,10 +51,9 @@ final class Arguments {
             input.addProperty("@digest", Digests.of(validated));
         }
         JsonElement given = validated.deepCopy();
-        List<JsonObject> defaults = new ArrayList<>();
-        takeDefaults(given, sent, new JsonArray(), defaults);
+        List<JsonObject> defaults = takeDefaults(given);
         // A default that the mask alters cannot be stored, so it is no part of the call's identity.
-        defaults.removeIf(one -> !mask.apply(one.get("value")).equals(one.get("value")));
+        defaults.removeIf(this::isMasked);
         JsonElement whole = given.deepCopy();
         defaults.forEach(one -> put(whole, one));
         return Trees.object(
@@ -49,6 +63,17 @@ final class Arguments {
     /** Replaces the generated defaults by those that were stored with the call. */
     void revise(List<JsonObject> defaults) {
         defaults.forEach(one -> put(validated, one));
+    }
+
+    private boolean isMasked(JsonObject member) {
+        return !mask.apply(member.get("value")).equals(member.get("value"));
+    }
+
+    /** Removes the members that the model did not send, and returns them. */
+    private List<JsonObject> takeDefaults(JsonElement value) {
+        List<JsonObject> defaults = new ArrayList<>();
+        takeDefaults(value, sent, new JsonArray(), defaults);
+        return defaults;
     }
 
     private static void takeDefaults(JsonElement value, JsonElement sent, JsonArray path, List<JsonObject> defaults) {

@@ -7,25 +7,76 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The identity of one guarded call in the tool ledger and among the approvals.
- *
- * @param step the call's key in the session's log
- */
-record Effect(Run run, Guard guard, String tool, Arguments arguments, String step) {
+/** The identity of one guarded call in the tool ledger and among the approvals. */
+final class Effect {
+    private final Run run;
+    private final Guard guard;
+    private final String tool;
+    private final Arguments arguments;
+
+    /** The call's key in the session's log. */
+    private final String step;
+
+    /** The unmasked business key of the latest {@link #fields}. */
+    private @Nullable String realKey;
+
+    Effect(Run run, Guard guard, String tool, Arguments arguments, String step) {
+        this.run = run;
+        this.guard = guard;
+        this.tool = tool;
+        this.arguments = arguments;
+        this.step = step;
+    }
+
+    Guard guard() {
+        return guard;
+    }
+
+    Arguments arguments() {
+        return arguments;
+    }
+
     /** Applies the guard's functions, and returns the members of {@code guard.begin} that state identity and policy. */
     JsonObject fields() {
         RunInfo info = run.ownership().info();
         var values = new ToolArguments(arguments.json());
         JsonObject fields = Trees.with(arguments.fields(), "id", tool + "@" + Digests.ofList(info.sessionId(), step));
         if (guard.key != null) {
-            fields.add("key", businessKey(guard.key.apply(values, info)));
+            realKey = guard.key.apply(values, info);
+            fields.add("key", businessKey(realKey));
         }
-        Trees.with(fields, "approval", guard.approval.test(values));
+        Trees.with(fields, "approval", needsApproval(values));
         Trees.with(fields, "approval_ttl_ms", guard.approvalTimeToLive.toMillis());
         Trees.with(fields, "claim_ms", guard.claim.toMillis(), "keep_ms", guard.keep.toMillis());
         return Trees.with(
                 fields, "settle_after_ms", guard.settleAfter.toMillis(), "can_reconcile", guard.reconcile != null);
+    }
+
+    /**
+     * Returns the key that the tool passes to providers. They remember it, so a release must not change it.
+     *
+     * @param ledgerKey the key under which the server has found the call, which may have been masked by another worker
+     */
+    String idempotencyKey(String ledgerKey) {
+        String unmasked =
+                realKey != null && ledgerKey.endsWith(maskedSuffix(realKey)) ? tool + "/" + realKey : ledgerKey;
+        return Digests.ofList(run.settings.calls().client().options().namespace(), unmasked, arguments.stable());
+    }
+
+    private boolean needsApproval(ToolArguments values) {
+        try {
+            return guard.approval.test(values);
+        } catch (NullPointerException unboxed) {
+            // A lambda that returns a null Boolean fails in this way.
+            var error = new GuardException(
+                    "the approval function of " + tool + " returned or used null; it must return a boolean");
+            error.initCause(unboxed);
+            throw error;
+        }
+    }
+
+    private static String maskedSuffix(String key) {
+        return "#" + Digests.of(Trees.of(key));
     }
 
     /** Returns the key's masked name, and the hash by which it is found under any mask. */
@@ -38,7 +89,7 @@ record Effect(Run run, Guard guard, String tool, Arguments arguments, String ste
             throw new GuardException("the mask failed on the key of " + tool + ", so the tool was not run: " + masked);
         }
         String shown = masked.getAsString();
-        String name = tool + "/" + shown + (shown.equals(key) ? "" : "#" + Digests.of(Trees.of(key)));
+        String name = tool + "/" + shown + (shown.equals(key) ? "" : maskedSuffix(key));
         byte[] hash = Checksums.sha256().digest((tool + "/" + key).getBytes(StandardCharsets.UTF_8));
         return Trees.object("name", name, "sha256", HexFormat.of().formatHex(hash));
     }

@@ -1,5 +1,8 @@
 package io.statehouse.client.runs;
 
+import io.statehouse.proto.agent.GuardContract;
+import io.statehouse.proto.agent.LeaseContract;
+import io.statehouse.proto.agent.ToolContract;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -61,16 +64,18 @@ public final class Guard {
      * @param isNeeded selects the calls that need an approval
      */
     public Guard approval(Predicate<ToolArguments> isNeeded) {
-        return copy(guard -> guard.approval = isNeeded);
+        return copy(guard -> guard.approval = Objects.requireNonNull(isNeeded));
     }
 
     /**
      * {@return a guard whose approvals expire after the given time}
      *
      * @param time how long a request for approval is valid; 7 days by default
+     * @throws IllegalArgumentException if the time is less than a millisecond or more than 365 days
      */
     public Guard approvalTimeToLive(Duration time) {
-        return copy(guard -> guard.approvalTimeToLive = positive("approvalTimeToLive", time));
+        return copy(guard ->
+                guard.approvalTimeToLive = within("approvalTimeToLive", time, GuardContract.APPROVAL_TTL_MAX_MS));
     }
 
     /**
@@ -98,18 +103,20 @@ public final class Guard {
      * reconcile function was called at least this long after the outcome became unknown, by an exception or a crash.
      *
      * @param time how long a request that failed may still take effect; 30 seconds by default
+     * @throws IllegalArgumentException if the time is less than a millisecond or more than 3,650 days
      */
     public Guard settleAfter(Duration time) {
-        return copy(guard -> guard.settleAfter = positive("settleAfter", time));
+        return copy(guard -> guard.settleAfter = within("settleAfter", time, ToolContract.KEEP_MAX_MS));
     }
 
     /**
      * {@return a guard with another claim timeout}
      *
      * @param time how long after its last heartbeat a worker counts as dead; 30 seconds by default
+     * @throws IllegalArgumentException if the time is less than a millisecond or more than one day
      */
     public Guard claim(Duration time) {
-        return copy(guard -> guard.claim = positive("claim", time));
+        return copy(guard -> guard.claim = within("claim", time, LeaseContract.DURATION_MAX_MS));
     }
 
     /**
@@ -117,16 +124,26 @@ public final class Guard {
      * the tool again.
      *
      * @param time how long a result is kept; 30 days by default
+     * @throws IllegalArgumentException if the time is less than a millisecond or more than 3,650 days
      */
     public Guard keep(Duration time) {
-        return copy(guard -> guard.keep = positive("keep", time));
+        return copy(guard -> guard.keep = within("keep", time, ToolContract.KEEP_MAX_MS));
     }
 
     static Duration positive(String name, Duration time) {
-        if (time.toMillis() <= 0) {
+        if (time.compareTo(Duration.ofMillis(1)) < 0) {
             throw new IllegalArgumentException(name + " is " + time + "; it must be at least one millisecond");
         }
         return time;
+    }
+
+    private static Duration within(String name, Duration time, long maxMillis) {
+        // The server gets whole milliseconds, rounded down.
+        if (time.compareTo(Duration.ofMillis(maxMillis + 1)) >= 0) {
+            throw new IllegalArgumentException(
+                    name + " is " + time + "; it must be at most " + Duration.ofMillis(maxMillis));
+        }
+        return positive(name, time);
     }
 
     private Guard copy(Consumer<Guard> change) {

@@ -73,7 +73,8 @@ final class GuardedCall {
             }
             verdict = call.commit("guard.begin", request);
         }
-        call.identify(Trees.text(verdict, "key"), effect.arguments().json());
+        String key = Trees.text(verdict, "key");
+        call.identify(key, effect.idempotencyKey(key));
         return verdict;
     }
 

@@ -8,6 +8,7 @@ import io.statehouse.client.RunHooks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -40,7 +41,7 @@ final class ToolCall {
     private String key = "";
     private @Nullable String plan;
     private @Nullable String ledgerKey;
-    private Json identity = Json.NULL;
+    private @Nullable String guardedIdempotencyKey;
     private long beganNanos = System.nanoTime();
 
     ToolCall(Run run, String callId, String tool, Json arguments) {
@@ -105,9 +106,7 @@ final class ToolCall {
             throw new IllegalArgumentException("they must be a JSON object");
         }
         return new Arguments(
-                value -> isShallow ? settings.mask().shallow(value) : settings.masked(value),
-                arguments,
-                validator.apply(arguments));
+                value -> isShallow ? settings.mask().shallow(value) : settings.masked(value), arguments, validator);
     }
 
     private ToolResult replay(ActiveRerun rerun, Callable<Json> execute) throws Exception {
@@ -208,17 +207,21 @@ final class ToolCall {
     /** Runs the tool or its reconcile function with this call as the thread's scope. */
     <T> T inside(Callable<T> body) throws Exception {
         String namespace = settings.calls().client().options().namespace();
-        String unique = ledgerKey == null
-                ? Digests.ofList(namespace, journal.sessionId, key)
-                : Digests.ofList(namespace, ledgerKey, identity);
+        String unique = Objects.requireNonNullElseGet(
+                guardedIdempotencyKey, () -> Digests.ofList(namespace, journal.sessionId, unmaskedKey()));
         var info = new CallInfo(journal.sessionId, callId, tool, unique);
         return RunHooks.within(new RunningTool(run, key, info, ledgerKey, reads), body);
     }
 
-    /** Notes the ledger record that the server has found for this call, and the arguments that go with it. */
-    void identify(String foundKey, Json validated) {
+    /** Returns the key that the call would have if the mask had not changed its arguments. */
+    private String unmaskedKey() {
+        return key.replace(digest, Digests.ofList(callId, tool, arguments));
+    }
+
+    /** Notes the ledger record that the server has found for this call, and the idempotency key that goes with it. */
+    void identify(String foundKey, String idempotencyKey) {
         ledgerKey = foundKey;
-        identity = validated;
+        guardedIdempotencyKey = idempotencyKey;
     }
 
     /** Returns the members that name this call in {@code guard.begin} and {@code guard.finish}. */

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /** The cases that the Python, TypeScript and Java clients share for recorded runs. */
 class RunCasesTest {
-    private static final JsonObject CASES = load();
+    static final JsonObject CASES = load();
 
     private static EmbeddedStatehouse node;
 

@@ -2,6 +2,7 @@ package io.statehouse.client.runs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -43,6 +44,7 @@ final class Scenario implements AutoCloseable {
     private String pauseId = "";
     private @Nullable Run opened;
     private @Nullable Instant thrown;
+    private @Nullable String hidden;
     private int lookups;
 
     private static final class Timeout extends RuntimeException {
@@ -71,6 +73,11 @@ final class Scenario implements AutoCloseable {
         if (given.has("reserve")) {
             options.reserve(Trees.text(given, "reserve"));
         }
+        if (hidden != null) {
+            String quoted = Trees.of(hidden).toString();
+            options.mask(value ->
+                    Trees.json(JsonParser.parseString(Trees.of(value).toString().replace(quoted, "\"[hidden]\""))));
+        }
         return options.prices((model, usage) -> new BigDecimal("0.01"));
     }
 
@@ -84,9 +91,8 @@ final class Scenario implements AutoCloseable {
         if (Trees.isTrue(rules, "safe_results")) {
             guard = guard.safeError(ErrorResultException.class);
         }
-        return guard.approval(arguments -> Trees.isTrue(rules, "approval"))
-                .safeError(Declined.class)
-                .settleAfter(SETTLE_AFTER);
+        guard = guard.approval(arguments -> Trees.isTrue(rules, "approval")).safeError(Declined.class);
+        return rules.has("at_limits") ? GuardTest.atLimits(guard) : guard.settleAfter(SETTLE_AFTER);
     }
 
     private Finding lookUp(JsonObject rules) {
@@ -126,6 +132,7 @@ final class Scenario implements AutoCloseable {
     private void act(JsonObject step, Recorder recorder) throws Exception {
         if (step.has("restart")) {
             workers.kill(worker);
+            hidden = Trees.has(step, "mask") ? Trees.text(step, "mask") : null;
             opened = null;
         } else if (step.has("freeze")) {
             workers.expireLease(worker);
@@ -204,6 +211,7 @@ final class Scenario implements AutoCloseable {
     private void tool(Run run, JsonObject step) throws Exception {
         JsonObject call = step.getAsJsonObject("tool");
         List<JsonElement> received = new ArrayList<>();
+        List<String> keys = new ArrayList<>();
         var tool = new ValidatingTool() {
             @Override
             public Json validate(Json arguments) {
@@ -215,6 +223,7 @@ final class Scenario implements AutoCloseable {
             @Override
             public Json execute(Json arguments) {
                 received.add(Trees.of(arguments));
+                keys.add(CallInfo.current().orElseThrow().idempotencyKey());
                 thrown = Instant.now();
                 return switch (Trees.text(step, "does")) {
                     case "timeout" -> throw new Timeout();
@@ -242,6 +251,12 @@ final class Scenario implements AutoCloseable {
         assertThat(received).as(step.toString()).hasSize(Trees.isTrue(step, "ran") ? 1 : 0);
         if (step.has("received")) {
             assertThat(received).containsExactly(step.get("received"));
+        }
+        if (step.get("idempotency_key") instanceof JsonArray parts) {
+            var all = new JsonArray();
+            all.add(db.options().namespace());
+            all.addAll(parts);
+            assertThat(keys).as(step.toString()).containsExactly(Digests.of(all));
         }
     }
 

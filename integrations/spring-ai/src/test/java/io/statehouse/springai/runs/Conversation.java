@@ -256,7 +256,8 @@ final class Conversation implements AutoCloseable {
             guard = guard.approvalTimeToLive(
                     Duration.ofSeconds(rules.get("approval_ttl").getAsLong()));
         }
-        return guard.approval(args -> rules.has("approval"))
+        Boolean answer = rules.has("approval_returns_null") ? null : Boolean.valueOf(rules.has("approval"));
+        return guard.approval(args -> answer)
                 .safeError(Declined.class)
                 .claim(timeout())
                 .settleAfter(SECOND);
