@@ -2,6 +2,7 @@
 
 from typing import Any
 
+import run_methods
 from transcript import Transcript
 
 HOUR_MS = 3_600_000
@@ -18,7 +19,7 @@ def call_all(node: Transcript) -> dict[str, Any]:
     _sessions(node)
     _approvals(node)
     _documents(node)
-    return _tools(node) | _leases(node) | _budgets(node) | _users(node)
+    return _tools(node) | _leases(node) | _budgets(node) | _users(node) | run_methods.call_all(node)
 
 
 def read_permanent(node: Transcript, work: dict[str, Any]) -> None:
@@ -37,6 +38,7 @@ def read_permanent(node: Transcript, work: dict[str, Any]) -> None:
     node.agent("list_channels", user_id=work["user"])
     node.agent("list_memories", user_id=work["user"])
     node.agent("find_by_idempotency_key", key="search-1")
+    run_methods.read_permanent(node, work)
 
 
 def resume(node: Transcript, work: dict[str, Any]) -> None:
@@ -62,6 +64,7 @@ def resume(node: Transcript, work: dict[str, Any]) -> None:
     node.agent("budget.usage", by=["day", "model"])
     node.agent("guild.restore", guild_id="travel", name="before")
     node.agent("state.fetch", **GUILD)
+    run_methods.resume(node, work)
 
 
 def _append_question(node: Transcript) -> None:

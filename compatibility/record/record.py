@@ -24,7 +24,9 @@ from pathlib import Path
 
 import agent_methods
 import erasures
+import horizon
 import key_values
+import run_methods
 from transcript import Transcript
 
 HERE = Path(__file__).resolve().parent
@@ -37,10 +39,18 @@ NPM_PACKAGES = (
     "integrations/openai-agents-js",
     "integrations/openclaw",
 )
-PYTHON_BINDINGS = ("langgraph", "openai-agents", "pydantic-ai")
+PYTHON_AGENTS = (
+    ROOT / "integrations/langgraph/tests/released_agent.py",
+    ROOT / "integrations/langgraph/tests/released_desk.py",
+    ROOT / "integrations/openai-agents/tests/released_agent.py",
+    ROOT / "integrations/pydantic-ai/tests/released_agent.py",
+)
 SPRING_AGENT = ROOT / "integrations/spring-ai/src/test/java/io/statehouse/springai/ReleasedAgent.java"
 RUNS_TIME = "2026-01-01 00:00:00"
 """The node's time, in UTC, while runs are recorded. Approvals expire, so the tests set their clock to an hour later."""
+HORIZON_TIMES = ("2026-01-01 00:00:00", "2026-01-04 00:00:00", "2026-01-07 00:00:00")
+"""The node's times when it writes the commits to hollow, when retention removes their values, and when it hollows them."""
+TOKENS = {"admin": "admin:*", "revoked": "admin:*", "approver": f"approver(refund):{run_methods.NAMESPACE}"}
 READY_SECONDS = 120
 
 
@@ -70,9 +80,10 @@ def main() -> None:
         record_agent_methods(release, Path(scratch, "empty"), recorded)
         record_data(release, Path(scratch), recorded)
         record_unfinished_erasure(release, Path(scratch, "erasing"), recorded)
+        record_hollow_commits(release, Path(scratch, "hollowed"), recorded)
         record_local_mode(release, Path(scratch, "local"), recorded)
         record_runs(release, Path(scratch), recorded)
-        record_api(release)
+        record_api(release, Path(scratch, "sources"))
         shutil.copytree(recorded, output)
     (HERE.parent / "last-release").write_text(f"{release.name}\n")
 
@@ -105,7 +116,7 @@ def record_agent_methods(release: Path, data: Path, output: Path) -> None:
     with running(release, data, output) as node:
         transcript = Transcript(node.http, "agents")
         agent_methods.call_all(transcript)
-    transcript.mask(stored=json.dumps(agent_methods.IMPORTED))
+    transcript.mask(stored=json.dumps([agent_methods.IMPORTED, run_methods.REPORT]))
     transcript.save(output / "agent-methods.jsonl")
 
 
@@ -123,7 +134,7 @@ def record_data(release: Path, scratch: Path, output: Path) -> None:
         erase(release, node, "archived")
         timelines = key_values.write(writes)
         write_through_adapters(release, node)
-        tokens = {name: run(*ctl, "token", "create", name, "--grant", "admin:*") for name in ("admin", "revoked")}
+        tokens = {name: run(*ctl, "token", "create", name, "--grant", grant) for name, grant in TOKENS.items()}
         run(*ctl, "token", "revoke", "revoked")
         work = agent_methods.call_all(writes)
         marker = {"operations": [{"agentId": "ada", "key": "last", "json": True}]}
@@ -172,6 +183,20 @@ def record_unfinished_erasure(release: Path, data: Path, output: Path) -> None:
     pack(data, output / "erasing.tar.gz")
 
 
+def record_hollow_commits(release: Path, data: Path, output: Path) -> None:
+    written, retained, hollowed = map(clock_at, HORIZON_TIMES)
+    with running(release, data, output, written) as node:
+        id = horizon.write(Transcript(node.http, horizon.NAMESPACE))
+    with running(release, data, output, retained) as node:
+        horizon.advance(Transcript(node.http, horizon.NAMESPACE), "later")
+    with running(release, data, output, hollowed) as node:
+        horizon.advance(Transcript(node.http, horizon.NAMESPACE), "last")
+        horizon.await_hollowing(Transcript(node.http, horizon.NAMESPACE))
+    pack(data, output / "hollowed.tar.gz")
+    with (output / "recorded.properties").open("a") as facts:
+        facts.write(f"hollow.txn={id}\n")
+
+
 def record_local_mode(release: Path, data: Path, output: Path) -> None:
     run("env", f"STATEHOUSE_DIST={release / 'dist'}", python_of(release), "-B", HERE / "local_mode.py", data)
     pack(data, output / "local.tar.gz")
@@ -184,8 +209,7 @@ def record_runs(release: Path, scratch: Path, output: Path) -> None:
     class_path = adapters_class_path(release)
     run(java().with_name("javac"), "-parameters", "-proc:none", "-cp", class_path, "-d", classes, SPRING_AGENT)
     with running(release, data, output, clock_at(RUNS_TIME)) as node:
-        for binding in PYTHON_BINDINGS:
-            agent = ROOT / "integrations" / binding / "tests/released_agent.py"
+        for agent in PYTHON_AGENTS:
             run("env", f"PYTHONPATH={ROOT / 'clients/python/tests'}", python_of(release), "-B", agent, node.api, runs)
         run("node", HERE / "typescript-runs.mjs", release, node.http, runs)
         run(java(), "-cp", f"{classes}:{class_path}", "io.statehouse.springai.ReleasedAgent", node.api, runs)
@@ -212,9 +236,12 @@ def adapters_class_path(release: Path) -> str:
     return f"{library(release, 'class_path', 'statehousectl')}:{adapters}"
 
 
-def record_api(release: Path) -> None:
+def record_api(release: Path, sources: Path) -> None:
     run(python_of(release), "-B", ROOT / "clients/python/tools/check_api.py", "--record", release)
-    run("node", ROOT / "clients/typescript/tools/check-api.js", "--record", release)
+    # Installed frameworks add members, which a check without them would report as removed.
+    for package in NPM_PACKAGES:
+        shutil.copytree(release / package, sources / package, ignore=shutil.ignore_patterns("node_modules"))
+    run("node", ROOT / "clients/typescript/tools/check-api.js", "--record", sources)
     jars = [library(release, "class_path", program) for program in ("statehoused", "statehousectl")]
     class_path = ":".join([*jars, f"{ROOT}/cluster-tests/target/test-classes", f"{ROOT}/cluster-tests/target/classes"])
     run(java(), "-cp", class_path, "io.statehouse.cluster.release.ApiSurface", release, HERE.parent / "api")

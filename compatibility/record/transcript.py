@@ -1,5 +1,6 @@
 """Records calls to a node's HTTP API and their responses, one JSON object per line. Transcript.java replays them."""
 
+import copy
 import itertools
 import json
 import re
@@ -23,6 +24,9 @@ WILDCARDS = {
 }
 TIME_OF_READ = r'(?<="fetch_timestamp":)\d+'
 ELAPSED = r'(?<="ambiguous_ms":)\d+'
+# Members of the results of runs and holds that depend on timing, or on the node's own commits.
+MEASURED = r'("(?:duration_ms|p50_ms|p95_ms|commit_ts)":)\d+'
+CURSOR = r'(?<="cursor":)"[^"]+"'
 
 _transactions = itertools.count(1)
 
@@ -34,6 +38,12 @@ class Transcript:
         self._http = http
         self._namespace = namespace
         self.steps: list[str] = []
+
+    def within(self, namespace: str) -> "Transcript":
+        """Returns a view that calls agent methods in another namespace, and adds its steps to this transcript."""
+        view = copy.copy(self)
+        view._namespace = namespace
+        return view
 
     def call(self, rpc: str, *, fails: bool = False, **request: Any) -> Any:
         """Calls an RPC such as StatehouseService/Commit. Of an error, only its code is recorded."""
@@ -75,12 +85,19 @@ class Transcript:
             text = _replace(pattern, names, text)
         for kind, pattern in WILDCARDS.items():
             text = _replace(pattern, dict.fromkeys(_new_values(pattern, text, stored), f'"${kind}"'), text)
-        self.steps = text.split("\n")
+        self.steps[:] = map(_mask_measurements, text.split("\n"))
 
     def save(self, file: Path) -> None:
         text = "".join(f"{step}\n" for step in self.steps)
         text = re.sub(ELAPSED, '"$elapsed"', re.sub(TIME_OF_READ, '"$millis"', text))
         file.write_text(text, encoding="utf-8")
+
+
+def _mask_measurements(step: str) -> str:
+    request, separator, response = step.partition(',"response":')
+    if re.search(r'"method":"(runs|holds)\.', request):
+        response = re.sub(CURSOR, '"$cursor"', re.sub(MEASURED, r'\1"$number"', response))
+    return request + separator + response
 
 
 def _new_values(pattern: str, text: str, stored: str) -> list[str]:

@@ -24,6 +24,8 @@ final class RecordedJson {
             "$time", "\"\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z\"",
             "$day", "\"\\d{4}-\\d\\d(-\\d\\d)?\"",
             "$elapsed", "\\d+",
+            "$number", "\\d+",
+            "$cursor", "\".+\"",
             "$millis", "\\d{13}",
             "$quotedMillis", "\"\\d{13}\"");
 
