@@ -23,6 +23,18 @@ record Fixtures(Path directory) {
         }
     }
 
+    /** Returns the releases that have a file. */
+    static List<Fixtures> with(String name) throws IOException {
+        return all().stream()
+                .filter(release -> Files.exists(release.file(name)))
+                .toList();
+    }
+
+    /** Returns whether the release had neither the approver role nor runs. */
+    boolean predatesApprovers() {
+        return predatesErasure() || directory.endsWith("format-3");
+    }
+
     /** Returns whether the release wrote its commits before feature level 11, which added erasure. */
     boolean predatesErasure() {
         return directory.endsWith("format-2");

@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -158,6 +159,9 @@ class ReleasedFixturesTest {
                                 StatehouseException.Refused.class,
                                 refused -> assertThat(refused.code()).isEqualTo(RefusalCode.UNAUTHENTICATED));
             }
+            if (!release.predatesApprovers()) {
+                assertApproverDecidesOnlyRefunds(options.namespace("runs").access(token("approver")));
+            }
         }
     }
 
@@ -176,6 +180,30 @@ class ReleasedFixturesTest {
                             .intact())
                     .isTrue();
         }
+    }
+
+    private static void assertApproverDecidesOnlyRefunds(ClientOptions options) {
+        try (var approver = StatehouseClient.connect(options)) {
+            assertDenied(() -> approve(approver, "wire@wire"));
+            assertDenied(() -> approve(approver.inNamespace("agents"), "pending"));
+            assertDenied(() -> approver.agentLayer().execute("holds.lift", Map.of("scope", "tool:credit")));
+            assertDenied(() -> approver.put("ada", "new", Json.of(1)));
+
+            assertThat(approve(approver, "refund@pending")).contains("\"status\":\"approved\"", "\"by\":\"approver\"");
+        }
+    }
+
+    private static String approve(StatehouseClient client, String id) {
+        return client.agentLayer()
+                .execute("approval.decide", Map.of("id", id, "decision", "approved"))
+                .toString();
+    }
+
+    private static void assertDenied(ThrowingCallable call) {
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        StatehouseException.Refused.class,
+                        refused -> assertThat(refused.code()).isEqualTo(RefusalCode.PERMISSION_DENIED));
     }
 
     /** Stops the clock at the last recorded commit, so that leases, approvals and stored responses have not expired. */

@@ -16,7 +16,6 @@ import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.storage.RocksStore;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,9 +43,7 @@ class ReleasedRecoveryTest {
     }
 
     static List<Fixtures> releases() throws IOException {
-        return Fixtures.all().stream()
-                .filter(release -> Files.exists(release.file("archive.tar.gz")))
-                .toList();
+        return Fixtures.with("archive.tar.gz");
     }
 
     @Test
