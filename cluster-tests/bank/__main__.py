@@ -53,7 +53,7 @@ def main() -> int:
 def _run_seeds(options: argparse.Namespace) -> Iterator[tuple[str, Verdict]]:
     directory: Path = options.dir.resolve()
     directory.mkdir(parents=True, exist_ok=True)
-    bindings = [binding for binding in options.bindings if binding.is_released or options.clients != "released"]
+    bindings = options.bindings
     versions: list[Clients] = ["current", "released"] if options.clients == "mixed" else [options.clients]
     with ExitStack() as stack:
         launchers = {one: stack.enter_context(closing(Launcher(one, bindings, directory))) for one in versions}
@@ -109,7 +109,7 @@ def _parse() -> argparse.Namespace:
         if getattr(options, name) is None:
             setattr(options, name, value)
     if options.serve and options.clients != "current":
-        parser.error("the released clients cannot serve; omit --clients")
+        parser.error("--serve runs only the current clients; omit --clients")
     if options.mutant:
         if options.clients != "current" or any(binding.language != "python" for binding in options.bindings):
             parser.error("a mutant patches the current Python client; choose Python bindings and omit --clients")

@@ -75,7 +75,7 @@ class Application:
                 failures += len(results) == 1 and result.status == "failed"
                 if failures == FAILURES_MAX:
                     return End("stuck", f"every attempt fails: {result.text}")
-                is_redelivered = kind == "send" and turn.is_redelivered and self._pool[1] == "current"
+                is_redelivered = kind == "send" and turn.is_redelivered
                 kind = "resume" if not is_redelivered and await self._is_accepted() else "send"
                 continue
             kind = "resume"
@@ -130,12 +130,11 @@ class Application:
 
     async def _is_abandoned(self) -> bool:
         """Waits until no run of the session is running, since a worker may have buffered its release."""
-        while self._pool[1] == "current":
+        while True:
             statuses = {run["status"] for run in await self._store.runs(self._session)}
             if "running" not in statuses:
                 return "abandoned" in statuses
             await asyncio.sleep(POLL_SECONDS)
-        return False
 
     async def _attend_pause(self, turn: Turn) -> End | None:
         """Lets the staff and the user act. Returns None once the session is ready."""
@@ -164,5 +163,5 @@ class Application:
             await asyncio.sleep(3 * POLL_SECONDS)
 
     def _expires(self, approval: Record) -> bool:
-        """Returns whether an approval expires within the test. The released clients cannot set a lifetime."""
-        return approval["action"] == "wire" and self._pool[1] == "current"
+        """Returns whether an approval expires within the test."""
+        return bool(approval["action"] == "wire")

@@ -11,11 +11,8 @@ from .terms import RESERVE, SPENDER, price_of
 def charges_match_the_bill(logs: Logs) -> Iterator[str]:
     """A completed call is charged its price, and any other that was billed its price or its whole reservation."""
     bills, events = _bills(logs, "session"), logs.store.of("event")
-    exempt = sessions_without_budget(logs)
     for charge in logs.store.of("charge"):
         session, charged = charge["session"], Decimal(charge["money"])
-        if session in exempt:
-            continue
         billed = Counter(bills[session])
         completed = Counter(
             Decimal(event["cost"])
@@ -43,11 +40,6 @@ def explains(billed: Counter[Decimal], completed: Counter[Decimal], charged: Dec
         possible = {total + amount for total in possible for amount in (price, RESERVE)}
     # A worker may also die between its reservation and its request.
     return any(charged >= total and (charged - total) % RESERVE == 0 for total in possible)
-
-
-def sessions_without_budget(logs: Logs) -> set[str]:
-    """Returns the sessions that had a worker on the released clients, which reserves nothing."""
-    return {job["session"] for job in logs.driver.of("job") if job["clients"] == "released"}
 
 
 def _bills(logs: Logs, by: str) -> defaultdict[str, list[Decimal]]:

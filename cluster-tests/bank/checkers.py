@@ -24,11 +24,11 @@ def no_effect_twice(logs: Logs) -> Iterator[str]:
     for payment in logs.bank.of("payment"):
         if payment["has_effect"]:
             effects[payment["tool"], payment["arguments"]["order"]].append(payment["job"])
-    jobs, exempt = _jobs(logs), _exempt_sessions(logs)
+    jobs = _jobs(logs)
     for (tool, order), payers in effects.items():
         sessions = sorted({jobs[job]["session"] for job in payers})
         allowed = 1 if tool in KEYED_TOOLS else planned[order]
-        if len(payers) > allowed and (tool in KEYED_TOOLS or exempt.isdisjoint(sessions)):
+        if len(payers) > allowed:
             yield f"{', '.join(sessions)}: {tool} of {order} took effect {len(payers)} times; the limit is {allowed}"
 
 
@@ -62,15 +62,13 @@ def approvals_end_visibly(logs: Logs) -> Iterator[str]:
     interrupted = {end["session"] for end in logs.driver.of("end") if end["status"] == "interrupted"}
     decided = [event["payload"] for event in logs.store.of("event") if event["event"] == "approval_decided"]
     withdrawn = {payload["id"] for payload in decided if payload["status"] == "withdrawn"}
-    exempt, waiting = _exempt_sessions(logs), _waiting_sessions(logs)
+    waiting = _waiting_sessions(logs)
     for approval in logs.store.of("approval"):
         session, status, order = approval["session"], approval["status"], approval["arguments"]["order"]
         # A crash between the claim and the request leaves an unknown outcome, which a new message may overtake.
         is_accounted_for = order in requested | unknown or (order in unpaid and session in interrupted)
         is_rejected = decisions.get(approval["id"]) == "reject"
         is_explained = (approval.get("withdrawal") or {}).get("reason") and approval["id"] in withdrawn
-        if session in exempt:
-            continue
         if status in ("pending", "approved") and session not in waiting:
             yield f"{session}: the approval for {order} is {status}, but no run waits for it"
         elif status == "used" and not is_accounted_for:
@@ -81,7 +79,7 @@ def approvals_end_visibly(logs: Logs) -> Iterator[str]:
 
 def runs_end(logs: Logs) -> Iterator[str]:
     """Each message gets an answer that the model gave to it, is superseded, or waits for a listed approval."""
-    jobs, exempt, waiting = _jobs(logs), _exempt_sessions(logs), _waiting_sessions(logs)
+    jobs, waiting = _jobs(logs), _waiting_sessions(logs)
     answers = defaultdict(set)
     for response in logs.model.of("response"):
         job = jobs[response["job"]]
@@ -90,8 +88,6 @@ def runs_end(logs: Logs) -> Iterator[str]:
     for end in logs.driver.of("end"):
         session, turn = end["session"], end["turn"]
         message = messages[session, turn]
-        if session in exempt:
-            continue
         if end["status"] == "stuck":
             yield f"{session}: turn {turn} never ends: {end['text']}"
         elif end["status"] == "answered":
@@ -104,27 +100,20 @@ def runs_end(logs: Logs) -> Iterator[str]:
     for run in logs.store.of("run"):
         session, status = run["session_id"], run["status"]
         is_waiting = status == "paused" and session in waiting
-        if (
-            status not in ("completed", "failed", "superseded", "cancelled")
-            and not is_waiting
-            and session not in exempt
-        ):
+        if status not in ("completed", "failed", "superseded", "cancelled") and not is_waiting:
             yield f"{session}: the store lists run {run['id']} as {status} after the conversation has ended"
     for death in logs.driver.of("death"):
-        if death["clients"] == "current" or not _is_mixed(logs):
-            yield f"{death['binding']}: {death['worker']} exited without a signal"
+        yield f"{death['binding']}: {death['worker']} exited without a signal"
 
 
 def no_text_of_another_user(logs: Logs) -> Iterator[str]:
     """Neither a user nor the model that serves the user sees a response that the bank gave to someone else."""
     jobs = _jobs(logs)
-    # The released clients have no user label, and share a stored result with everyone.
-    exempt = {job["session"] for job in jobs.values() if job["clients"] == "released" and _is_mixed(logs)}
     seen = [(result["job"], _ACCOUNT.findall(result["text"])) for result in logs.driver.of("result")]
     seen += [(response["job"], response["accounts"]) for response in logs.model.of("response")]
     leaks = {(jobs[job]["session"], jobs[job]["user"], account) for job, accounts in seen for account in accounts}
     for session, user, account in sorted(leaks):
-        if account != account_of(user) and session not in exempt:
+        if account != account_of(user):
             yield f"{session}: {user} was shown {account}"
 
 
@@ -170,29 +159,6 @@ CHECKERS: dict[str, Callable[[Logs], Iterator[str]]] = {
 
 def _jobs(logs: Logs) -> dict[str, Record]:
     return {job["job"]: job for job in logs.driver.of("job")}
-
-
-def _is_mixed(logs: Logs) -> bool:
-    return bool(logs.driver.of("start")[0]["mode"] == "mixed")
-
-
-def _exempt_sessions(logs: Logs) -> set[str]:
-    """Returns the sessions of a mixed fleet in which a released worker did more than answer or pause a new message.
-
-    The released clients promise nothing else that holds under these faults, apart from one effect for each key.
-    """
-    if not _is_mixed(logs):
-        return set()
-    statuses = {result["job"]: result["status"] for result in logs.driver.of("result")}
-    exempt, paused = set(), set()
-    for job in logs.driver.of("job"):
-        if job["clients"] == "released":
-            session, status = job["session"], statuses.get(job["job"])
-            if job["kind"] != "send" or status not in ("answered", "paused") or session in paused:
-                exempt.add(session)
-            if status == "paused":
-                paused.add(session)
-    return exempt
 
 
 def _waiting_sessions(logs: Logs) -> set[str]:

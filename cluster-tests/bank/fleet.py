@@ -130,7 +130,7 @@ class Fleet:
     def _start(self, pool: Pool) -> None:
         worker = _Worker(f"worker-{next(self._numbers)}", pool, self._deployments[pool])
         self._workers[worker.id] = worker
-        own = {"worker": worker.id, "binding": pool[0], "is_released": pool[1] == "released"}
+        own = {"worker": worker.id, "binding": pool[0]}
         self._launchers[pool[1]].start(self.settings | own | asdict(worker.deployment))
 
     def _members(self, pool: Pool) -> list[_Worker]:

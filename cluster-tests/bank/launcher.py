@@ -4,11 +4,11 @@ import json
 import os
 import subprocess
 import sys
-from collections.abc import Iterable
+from collections.abc import Sequence
 from pathlib import Path
 
 from .logs import Record
-from .terms import BINDINGS, RELEASE, Binding, Clients
+from .terms import BINDINGS, Binding, Clients
 
 HOME = Path(__file__).resolve().parent
 ROOT = HOME.parents[1]
@@ -32,9 +32,8 @@ _FOREIGN_PREFIXES = ("STATEHOUSE_", "OPENAI_", "LANGSMITH_", "LANGCHAIN_")
 class Launcher:
     """Starts the workers of one version of the clients. A worker exits when its connection to the driver closes."""
 
-    def __init__(self, clients: Clients, bindings: Iterable[Binding], directory: Path) -> None:
+    def __init__(self, clients: Clients, bindings: Sequence[Binding], directory: Path) -> None:
         sources = ROOT if clients == "current" else _released_sources()
-        chosen = [binding for binding in bindings if clients == "current" or binding.is_released]
         self._bundles = directory / f"js-{clients}"
         self._output = (directory / f"workers-{clients}.log").open("ab")
         self._children: list[subprocess.Popen[bytes]] = []
@@ -46,10 +45,10 @@ class Launcher:
         self._environment |= _OFFLINE | {"NODE_COMPILE_CACHE": str(self._bundles / "cache")}
         # Node would parse this file at every start, and the workers use no TLS.
         self._environment.pop("NODE_EXTRA_CA_CERTS", None)
-        if modules := [binding.module for binding in chosen if binding.language == "js"]:
+        if modules := [binding.module for binding in bindings if binding.language == "js"]:
             subprocess.run(["node", HOME / "js" / "bundle.mjs", sources, self._bundles, *modules], check=True)
         path = [HOME.parent, *(sources / package / "src" for package in _PYTHON_PACKAGES)]
-        modules = sorted({binding.module for binding in chosen if binding.language == "python"})
+        modules = sorted({binding.module for binding in bindings if binding.language == "python"})
         self._fork_server = subprocess.Popen(
             [sys.executable, "-m", "bank.workers.fork_server", *modules],
             env=self._environment | {"PYTHONPATH": os.pathsep.join(map(str, path))},
@@ -88,4 +87,4 @@ class Launcher:
 
 
 def _released_sources() -> Path:
-    return Path(subprocess.check_output([ROOT / "scripts" / "build-release", RELEASE], text=True).strip())
+    return Path(subprocess.check_output([ROOT / "scripts" / "build-release"], text=True).strip())

@@ -24,9 +24,8 @@ class Bank:
     another job might still send a request.
     """
 
-    def __init__(self, orders: Mapping[str, Order], jobs: Mapping[str, Job], trusts_released: bool, log: Log) -> None:
-        """Without `trusts_released`, the released clients are never told that an order is unpaid."""
-        self._orders, self._jobs, self._trusts_released, self._log = orders, jobs, trusts_released, log
+    def __init__(self, orders: Mapping[str, Order], jobs: Mapping[str, Job], log: Log) -> None:
+        self._orders, self._jobs, self._log = orders, jobs, log
         self._requests: Counter[str] = Counter()
         self._effects: defaultdict[str, list[float]] = defaultdict(list)
 
@@ -75,7 +74,6 @@ class Bank:
         has_rival = order in job.parallel_orders or any(
             order in one.orders for one in self._jobs.values() if one is not job
         )
-        is_trusted = job.clients == "current" or self._trusts_released
-        finding = "paid" if self.is_paid(order) else "unpaid" if is_trusted and not has_rival else "unknown"
+        finding = "paid" if self.is_paid(order) else "unknown" if has_rival else "unpaid"
         self._log.add("lookup", job=job.id, order=order, finding=finding)
         return 200, {"finding": finding, "text": CONFIRMATION}

@@ -177,20 +177,19 @@ class _Generator:
         name, scenario = binding.name, self.scenario
         self._keyed[name], self._shareable[name] = [], []
         scenario.conversations[name] = [self._conversation(binding, number) for number in range(conversations)]
-        if scenario.mode != "released":
-            scenario.conversations[name].insert(0, self._overspending(binding))
+        scenario.conversations[name].insert(0, self._overspending(binding))
         scenario.faults[name] = [self._fault(0.7 * number / faults) for number in range(faults)]
         scenario.deployments[name] = self._deployments()
 
     def _conversation(self, binding: Binding, number: int) -> Conversation:
         mode = self.scenario.mode
-        is_old = mode == "mixed" and binding.is_released and number % 2 == 0
+        is_old = mode == "mixed" and number % 2 == 0
         turns: list[Turn] = []
         for _ in range(self._deal("turns", _TURNS)):
             is_named = self._random.random() < 0.4
             turns.append(
                 Turn(
-                    self._next_ticket(binding, turns[-1] if turns else None, is_old),
+                    self._next_ticket(binding, turns[-1] if turns else None),
                     self._deal("interruption", ("before-decision", "after-decision", None, None, None, None)),
                     is_named,
                     is_named and self._random.random() < 0.5,
@@ -206,17 +205,16 @@ class _Generator:
     def _overspending(self, binding: Binding) -> Conversation:
         ticket = self._ticket("Keep checking.", *[(Call("balance"),)] * (2 * SPENDER_CALLS))
         turn = Turn(ticket, None, False, False, False, None)
-        return Conversation(f"{binding.name}-{SPENDER}", SPENDER, binding.name, (turn,), "current", False)
+        clients: Clients = "released" if self.scenario.mode == "released" else "current"
+        return Conversation(f"{binding.name}-{SPENDER}", SPENDER, binding.name, (turn,), clients, False)
 
-    def _next_ticket(self, binding: Binding, previous: Turn | None, is_old: bool) -> Ticket:
-        """`is_old` leaves out what the released clients are known to get wrong: subagents and generated defaults."""
+    def _next_ticket(self, binding: Binding, previous: Turn | None) -> Ticket:
         if previous and previous.interruption and self._random.random() < 0.7:
             again = (tuple(call for call in step if call.tool in KEYED_TOOLS) for step in previous.ticket.steps)
             return self._ticket("Any news?", *filter(None, again))
 
         def pay(tools: Sequence[str] = ("refund", "transfer", *GUARDED_TOOLS)) -> Call:
-            tool = self._deal(repr(tools), tools)
-            return self._payment(binding, "transfer" if is_old and tool == "wire" else tool)
+            return self._payment(binding, self._deal(repr(tools), tools))
 
         subagents = ("delegate", "escalate" if binding.has_bare_subagent else "delegate")
         shape = self._deal("shape", (*_SHAPES, *_SHAPES_WITH_OTHERS, *subagents))
@@ -231,7 +229,7 @@ class _Generator:
             case "shared" | "shared-across-agents" if known:
                 call = self._random.choice(known)
                 steps = [(call if self._random.random() < 0.75 else replace(call, amount=self._amount()),), (pay(),)]
-            case "delegate" | "escalate" if not is_old:
+            case "delegate" | "escalate":
                 task = self._ticket("Pay this.", (pay(),), (pay(),))
                 steps = [(pay(),), (Call(shape, task=task),)]
             case "single":
@@ -280,10 +278,6 @@ class _Generator:
         return Fault(self._deal("signal", ("SIGKILL", *SIGNALS)), step, skip, frozen_seconds, due)
 
     def _deployments(self) -> tuple[Deployment, Deployment]:
-        if self.scenario.mode == "mixed":
-            # The released clients derive a ledger key from its masked form, so a mixed fleet must share one mask.
-            first = Deployment(masks_email=self.scenario.seed % 2 == 0)
-            return first, replace(first, prompt=2, has_currency=True)
         change = self._deal("change", ("prompt", "schema", "mask", "all"))
         first = Deployment(masks_email=change in ("prompt", "schema") and self._deal("mask", (True, False)))
         return first, Deployment(

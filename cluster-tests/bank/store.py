@@ -60,14 +60,14 @@ class Store:
                 orders |= dict.fromkeys(_ledger_keys(tool, order, session, step), order)
         return orders
 
-    async def copy(self, sessions: Iterable[str], has_runs: bool, log: Log) -> None:
+    async def copy(self, sessions: Iterable[str], log: Log) -> None:
         """Adds the events, runs, charges, approvals, calls and claims to a log."""
         orders: dict[str, str] = {}
         for session in sessions:
             orders |= await self.orders_by_ledger_key(session)
             for event in await self.events(session):
                 log.add("event", **event)
-            for run in await self.runs(session) if has_runs else ():
+            for run in await self.runs(session):
                 log.add("run", **run)
             (budget,) = await self.db.budgets.get(f"session:{session}")
             # A reservation that is still open belongs to a dead worker, and is charged when it expires.

@@ -5,9 +5,7 @@ from decimal import Decimal
 from typing import Literal
 
 Clients = Literal["current", "released"]
-
-RELEASE = "d768a3f7"
-"""The commit of the released 0.2 clients."""
+"""This checkout's clients, or those of the last release."""
 
 LEASE_SECONDS = 2.0
 """The length of a worker's lease and of a tool's claim."""
@@ -36,7 +34,6 @@ class Binding:
     name: str
     language: Literal["python", "js"]
     module: str
-    is_released: bool = True
     has_bare_subagent: bool = False
     """Whether the agent also has a subagent that lists the guarded tools without a recorder of its own."""
 
@@ -51,7 +48,7 @@ BINDINGS = {
         Binding("pydantic-ai", "python", "pydantic_agent"),
         Binding("ai-sdk", "js", "ai-sdk"),
         Binding("langchain-js", "js", "langgraph-js", has_bare_subagent=True),
-        Binding("openai-agents-js", "js", "openai-agents-js", is_released=False),
+        Binding("openai-agents-js", "js", "openai-agents-js"),
     )
 }
 

@@ -142,14 +142,12 @@ def test_email_may_appear_if_a_worker_had_no_mask_for_it() -> None:
     assert violated(logs) == set()
 
 
-def test_mixed_fleet_must_finish_a_run_that_the_release_paused_but_not_one_that_it_lost() -> None:
+def test_mixed_fleet_must_finish_a_run_that_the_release_paused_or_lost() -> None:
     logs = history(mode="mixed", clients="released")
     last(logs, "driver", "end")["status"] = "stuck"
     assert violated(logs) == {"runs_end"}
     logs.driver.of("result")[0]["status"] = "crashed"
-    assert violated(logs) == set()
-    pay(logs, "refund")
-    assert "no_effect_twice" in violated(logs)
+    assert violated(logs) == {"runs_end"}
 
 
 def test_abandoned_seed_is_invalid_although_runs_are_unfinished() -> None:

@@ -4,7 +4,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator
 from decimal import Decimal
 
-from .billing import explains, sessions_without_budget
+from .billing import explains
 from .logs import Logs, Record
 from .terms import RESERVE, price_of
 
@@ -26,7 +26,7 @@ def totals_match_the_bill(logs: Logs) -> Iterator[str]:
         still_open = sum(account["reservations"] for account in accounts)
         if unsettled["calls"] < still_open or reserved != RESERVE * unsettled["calls"]:
             yield f"{unsettled['calls']} calls for {reserved} USD are unsettled, and {still_open} reservations are open"
-        elif not sessions_without_budget(logs) and (rest := _unreported_usd(logs)):
+        elif rest := _unreported_usd(logs):
             yield f"the charges differ from the totals and the unsettled calls by {rest} USD"
 
 
@@ -70,11 +70,8 @@ def _differences_from_the_bill(logs: Logs) -> Iterator[str]:
         billed[sessions[response["job"]]][tokens, price_of(tokens)] += 1
     for row in filter(_is_priced, logs.store.of("exported")):
         priced[row["session_id"]][row["tokens_in"] + row["tokens_out"], Decimal(row["cost_usd"])] += 1
-    exempt = sessions_without_budget(logs)
     for account in logs.store.of("account"):
         session = account["session"]
-        if session in exempt:
-            continue
         bill, known = (Counter(price for _, price in calls[session].elements()) for calls in (billed, priced))
         if wrong := priced[session] - billed[session]:
             yield "{}: a call with {} tokens for {} USD is exported, and is not on the bill".format(

@@ -24,7 +24,7 @@ from .scenario import Conversation, Scenario
 from .served_application import ServedApplication
 from .staff import Staff
 from .store import Store
-from .terms import BINDINGS, Clients
+from .terms import Clients
 
 _WORKERS = 2
 """Workers for each binding. A serving fleet has one more, and a mixed fleet one more on the released clients."""
@@ -50,7 +50,7 @@ class Trial:
         self._namespace = new_namespace()
         self._tasks: list[asyncio.Task[None]] = []
         self._fleet = Fleet(launchers, self._spawn, Random(scenario.seed), self.logs.driver)
-        self._bank = Bank(scenario.orders, self._fleet.jobs, scenario.mode == "released", self.logs.bank)
+        self._bank = Bank(scenario.orders, self._fleet.jobs, self.logs.bank)
         self._started = dict.fromkeys(scenario.conversations, 0)
 
     async def run(self) -> None:
@@ -78,7 +78,7 @@ class Trial:
             await self._set_budgets(db, sessions)
             self._spawn(self._begin(store, staff))
             await self._await_tasks()
-            await store.copy(sessions, scenario.mode != "released", self.logs.store)
+            await store.copy(sessions, self.logs.store)
         self.logs.store.extend(await asyncio.to_thread(Reports(self._cluster, self._namespace).read, sessions))
 
     async def _set_budgets(self, db: AsyncClient, sessions: list[str]) -> None:
@@ -108,7 +108,7 @@ class Trial:
         clients: Clients = "released" if scenario.mode == "released" else "current"
         for binding, (first, _) in scenario.deployments.items():
             self._fleet.add_pool((binding, clients), first, _WORKERS + self._is_served)
-            if scenario.mode == "mixed" and BINDINGS[binding].is_released:
+            if scenario.mode == "mixed":
                 self._fleet.add_pool((binding, "released"), first, 1)
         await self._fleet.await_started()
         for binding in scenario.conversations:

@@ -13,7 +13,7 @@ class Declined extends Error {}
 
 /** Returns one deployment of the application, built from a worker's settings. */
 export function shop(settings) {
-  const { binding, is_released: isReleased, http_addresses: addresses, namespace } = settings;
+  const { binding, http_addresses: addresses, namespace } = settings;
   return {
     binding,
     db: new Statehouse({ addresses, namespace, timeoutMs: 1000 * settings.timeout }),
@@ -22,11 +22,12 @@ export function shop(settings) {
     provider: { baseURL: `http://127.0.0.1:${settings.model_port}/v1`, apiKey: "unused", fetch: fetchModel },
     tools: tools(settings),
     options: recorderOptions(settings),
-    /** Returns the options of a job's run, which the released clients do not have. */
-    runOptions: (job) =>
-      isReleased
-        ? undefined
-        : { labels: { user: job.user }, context: { turn: job.turn }, ...(job.run_id && { runId: job.run_id }) },
+    /** Returns the options of a job's run. */
+    runOptions: (job) => ({
+      labels: { user: job.user },
+      context: { turn: job.turn },
+      ...(job.run_id && { runId: job.run_id }),
+    }),
   };
 }
 
@@ -34,17 +35,17 @@ function recorderOptions(settings) {
   const leaseMs = 1000 * settings.lease;
   const common = { safeErrors: [Declined], claimMs: leaseMs, settleAfterMs: 1000 * settings.settle_after };
   const checked = { ...common, reconcile: (a) => lookUp(settings, a), approval: (a) => a.amount > settings.approval_limit };
-  const lifetime = !settings.is_released && { approvalTtlMs: 1000 * settings.wire_approval_ttl };
   return {
     guards: {
       refund: { ...checked, key: (a) => a.order },
       bonus: { ...common, key: (a) => a.email },
       transfer: checked,
-      wire: { ...common, approval: true, ...lifetime },
+      wire: { ...common, approval: true, approvalTtlMs: 1000 * settings.wire_approval_ttl },
     },
     price: (_model, { input, output }) => ((100_000 + input + output) / 1e7).toFixed(7),
     ...(settings.masks_email && { mask: maskEmail }),
-    ...(!settings.is_released && { leaseMs, reserve: settings.reserve }),
+    leaseMs,
+    reserve: settings.reserve,
   };
 }
 

@@ -22,7 +22,6 @@ class Support:
 
     def __init__(self, shop: Shop) -> None:
         self._is_async = shop.binding == "langchain-async"
-        self._is_released = shop.is_released
         clients = {"http_client": shop.http_client(), "http_async_client": shop.async_http_client()}
         model = ChatOpenAI(model=MODEL, use_responses_api=False, **shop.provider, **clients)
         tools = shop.tools(self._is_async)
@@ -76,9 +75,7 @@ class Support:
         return _last(states)
 
     def _config(self, job: Job) -> RunnableConfig:
-        return {
-            "configurable": {"thread_id": job.session} | ({} if self._is_released else {"statehouse": job.run_options})
-        }
+        return {"configurable": {"thread_id": job.session, "statehouse": job.run_options}}
 
 
 def _as_tool(name: str, agent: Any) -> StructuredTool:

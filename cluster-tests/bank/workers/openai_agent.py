@@ -31,7 +31,7 @@ class Support:
         options = self._options(job)
         if job.is_resume:
             return self.outcome(await self.house.resume(self.agent, **options))
-        options |= {} if self._shop.is_released else {"statehouse": job.run_options}
+        options["statehouse"] = job.run_options
         if not job.stream:
             return self.outcome(await self.house.run(self.agent, job.text, **options))
         result = self.house.run_streamed(self.agent, job.text, **options)

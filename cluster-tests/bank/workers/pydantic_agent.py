@@ -25,7 +25,6 @@ class Support:
     """An agent with a subagent that has its own capability. The application saves the conversation after each run."""
 
     def __init__(self, shop: Shop) -> None:
-        self._is_released = shop.is_released
         threads = AsyncClient(shop.addresses, **shop.connection)
         self._store = StatehouseConversationStore(threads, namespace=shop.threads_namespace)
         client = AsyncOpenAI(**shop.provider, http_client=shop.async_http_client())
@@ -87,6 +86,6 @@ class Support:
                 if job.stream == "aborted" and isinstance(event, FunctionToolCallEvent):
                     raise _Aborted
 
-        metadata = None if self._is_released else {"statehouse": job.run_options}
+        metadata = {"statehouse": job.run_options}
         handler = consume if job.stream else None
         return await self.agent.run(job.text, conversation=stored, metadata=metadata, event_stream_handler=handler)

@@ -50,7 +50,6 @@ class Shop:
 
     def __init__(self, settings: Record) -> None:
         self.binding: str = settings["binding"]
-        self.is_released: bool = settings["is_released"]
         self.instructions = f"You handle payments. Follow policy {settings['prompt']}."
         self.threads_namespace = f"{settings['namespace']}-threads"
         self.connection: Record = {"namespace": settings["namespace"], "timeout": settings["timeout"]}
@@ -72,16 +71,15 @@ class Shop:
             "reconcile": self._look_up,
             "approval": lambda a: a["amount"] > settings["approval_limit"],
         }
-        lifetime = {} if self.is_released else {"approval_ttl": settings["wire_approval_ttl"]}
         guards = {
             "refund": Guard(key=lambda a: a["order"], **checked),
             "bonus": Guard(key=lambda a: a["email"], **common),
             "transfer": Guard(**checked),
-            "wire": Guard(approval=True, **common, **lifetime),
+            "wire": Guard(approval=True, approval_ttl=settings["wire_approval_ttl"], **common),
         }
         options: Record = {"guards": guards, "price": lambda model, usage: price_of(usage.input + usage.output)}
         options |= {"mask": _mask_email} if settings["masks_email"] else {}
-        return options if self.is_released else options | {"lease": settings["lease"], "reserve": settings["reserve"]}
+        return options | {"lease": settings["lease"], "reserve": settings["reserve"]}
 
     def tools(self, is_async: bool) -> list[Callable[..., Any]]:
         """Returns the tools as plain functions."""
