@@ -82,7 +82,7 @@ SHARDS = (
     Shard("browser", ("cluster-tests/*/browser/*",), tools=("chromium", "nginx")),
     Shard(
         "recovery",
-        ("cluster-tests/*/cases/{Archive,Backup,Disaster,Export,S3Store,Time}*",),
+        ("cluster-tests/*/cases/{Archive,Backup,Disaster,Export,Return,S3Store,Time}*",),
         tools=("s3",),
     ),
     Shard(

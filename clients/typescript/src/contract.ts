@@ -1161,13 +1161,31 @@ export type UnusedApproval = {
   readonly since: string;
 };
 
-/** Stalled work, oldest first, with up to `limit` approvals and runs of each status. With `is_partial`, there was too much to examine, and the counts are lower bounds. */
+/** A run that was unfinished at a restore and waits for its release. The pause of a client without runs has no `id`. */
+export type RestoredRun = {
+  readonly session_id: string;
+  readonly id: string | null;
+  readonly agent: string;
+  readonly status: RunStatus;
+  readonly since: string;
+};
+
+/** What a restore to the time `point` has left for a person. `runs` has up to `limit` of the `waiting` runs. */
+export type RestoreBacklog = {
+  readonly point: string;
+  readonly waiting: number;
+  readonly runs: Array<RestoredRun>;
+  readonly is_deletion_suspended: boolean;
+};
+
+/** Stalled work, oldest first, with up to `limit` approvals and runs of each status. With `is_partial`, there was too much to examine, and the counts are lower bounds. `restore` is absent unless a restore has left something to do. */
 export type AttentionSummary = {
   readonly counts: AttentionCounts;
   readonly runs: Array<StalledRun>;
   readonly approvals: Array<UnusedApproval>;
   readonly holds: Array<HoldInfo>;
   readonly is_partial: boolean;
+  readonly restore?: RestoreBacklog;
 };
 
 /** Ends an unfinished or failed run, and withdraws its approvals. `by` defaults to the name of the caller's token. */
@@ -1383,6 +1401,16 @@ export type ReleaseRun = {
 export type RunRelease = {
   readonly released: boolean;
   readonly recorded?: Recorded;
+};
+
+/** Lets the restored runs of a session continue. Each of their guarded calls is then reconciled before it executes. */
+export type ReleaseRestored = {
+  readonly session_id: string;
+};
+
+/** The response to `runs.release_restored`. `released` is false if nothing in the session was waiting. */
+export type ReleasedRestored = {
+  readonly released: boolean;
 };
 
 /** Makes a parked, abandoned or failed run ready, and resets its count of crashes. */
@@ -1743,6 +1771,7 @@ export interface Writes {
   "runs.cancel": [CancelRun, CancelledRun];
   "runs.heartbeat": [RenewWorker, null];
   "runs.release": [ReleaseRun, RunRelease];
+  "runs.release_restored": [ReleaseRestored, ReleasedRestored];
   "runs.retry": [RetryRun, RunInfo];
   "runs.score": [ScoreRun, ScoredRun];
   "state.load": [LoadDocument, DocumentInfo];

@@ -486,6 +486,7 @@ export interface GetRetentionResponse {
   policy?: RetentionPolicy;
   floorTs: Long;
   readTs: Long;
+  suspended: boolean;
 }
 
 export interface GetStateAtVersionRequest {

@@ -1058,13 +1058,29 @@ class UnusedApproval(TypedDict):
     session: str | None
     since: str
 
+class RestoredRun(TypedDict):
+    """A run that was unfinished at a restore and waits for its release. The pause of a client without runs has no `id`."""
+    session_id: str
+    id: str | None
+    agent: str
+    status: RunStatus
+    since: str
+
+class RestoreBacklog(TypedDict):
+    """What a restore to the time `point` has left for a person. `runs` has up to `limit` of the `waiting` runs."""
+    point: str
+    waiting: int
+    runs: list[RestoredRun]
+    is_deletion_suspended: bool
+
 class AttentionSummary(TypedDict):
-    """Stalled work, oldest first, with up to `limit` approvals and runs of each status. With `is_partial`, there was too much to examine, and the counts are lower bounds."""
+    """Stalled work, oldest first, with up to `limit` approvals and runs of each status. With `is_partial`, there was too much to examine, and the counts are lower bounds. `restore` is absent unless a restore has left something to do."""
     counts: AttentionCounts
     runs: list[StalledRun]
     approvals: list[UnusedApproval]
     holds: list[HoldInfo]
     is_partial: bool
+    restore: NotRequired[RestoreBacklog]
 
 class CancelRun(TypedDict):
     """Ends an unfinished or failed run, and withdraws its approvals. `by` defaults to the name of the caller's token."""
@@ -1258,6 +1274,14 @@ class RunRelease(TypedDict):
     """The response to `runs.release`. `released` is false if the attempt no longer owned the run."""
     released: bool
     recorded: NotRequired[Recorded]
+
+class ReleaseRestored(TypedDict):
+    """Lets the restored runs of a session continue. Each of their guarded calls is then reconciled before it executes."""
+    session_id: str
+
+class ReleasedRestored(TypedDict):
+    """The response to `runs.release_restored`. `released` is false if nothing in the session was waiting."""
+    released: bool
 
 class RetryRun(TypedDict):
     """Makes a parked, abandoned or failed run ready, and resets its count of crashes."""
@@ -1581,6 +1605,7 @@ RUNS_HEARTBEAT: Method[RenewWorker, None] = Method("runs.heartbeat")
 RUNS_LIST: Method[ListRuns, RunPage] = Method("runs.list")
 RUNS_POLL: Method[PollRuns, OfferedRuns] = Method("runs.poll")
 RUNS_RELEASE: Method[ReleaseRun, RunRelease] = Method("runs.release")
+RUNS_RELEASE_RESTORED: Method[ReleaseRestored, ReleasedRestored] = Method("runs.release_restored")
 RUNS_RETRY: Method[RetryRun, RunInfo] = Method("runs.retry")
 RUNS_SCORE: Method[ScoreRun, ScoredRun] = Method("runs.score")
 RUNS_TOTALS: Method[GetRunTotals, RunTotals] = Method("runs.totals")

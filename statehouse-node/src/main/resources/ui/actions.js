@@ -82,6 +82,9 @@ export const cancelRun = (ns, { session_id, id }, reason) => execute(ns, "runs.c
 /** @type {(ns: string, run: any) => Promise<any>} */
 export const retryRun = (ns, { session_id, id }) => execute(ns, "runs.retry", { session_id, id });
 
+/** @type {(ns: string, run: any) => Promise<any>} */
+export const releaseRestored = (ns, { session_id }) => execute(ns, "runs.release_restored", { session_id });
+
 /** @type {(ns: string, score: object) => Promise<any>} */
 export const scoreRun = (ns, score) => execute(ns, "runs.score", { ...score, author: by() });
 

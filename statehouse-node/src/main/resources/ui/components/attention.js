@@ -52,7 +52,7 @@ function Budget({ ns, budget }) {
 /** @param {{ namespaces: string[] }} props */
 export function Attention({ namespaces }) {
     const response = useRequest(`attention ${JSON.stringify(namespaces)}`, signal => loadAttention(namespaces, signal), LIVE_MS);
-    const isStalled = response.data?.stalled.some((/** @type {any} */ one) => one.is_partial || one.runs.length + one.approvals.length + one.holds.length > 0);
+    const isStalled = response.data?.stalled.some((/** @type {any} */ one) => one.is_partial || one.restore || one.runs.length + one.approvals.length + one.holds.length > 0);
     const hasStalled = useRef(false);
     hasStalled.current ||= isStalled;
     const cards = useRequest(hasStalled.current ? "module" : "", () => import("./stalled.js"));

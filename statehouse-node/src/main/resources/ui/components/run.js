@@ -1,5 +1,5 @@
-/** The cards of a run and of a hold, with the buttons that cancel, retry and lift. */
-import { cancelRun, liftHold, mayAct, retryRun } from "../actions.js";
+/** The cards of a run and of a hold, with the buttons that cancel, retry, release and lift. */
+import { cancelRun, liftHold, mayAct, releaseRestored, retryRun } from "../actions.js";
 import { query } from "../api.js";
 import { useRequest } from "../hooks.js";
 import { printable } from "../json.js";
@@ -9,6 +9,9 @@ import { ActionError, Actor, NameField, useAction } from "./action.js";
 import { Ago } from "./controls.js";
 
 const LIVE_MS = 3_000;
+
+/** The scope of the hold under which a restored run waits. */
+export const RESTORE = "restore";
 const ENDED = /completed|cancelled|superseded/;
 
 /** @type {Record<string, string>} */
@@ -20,6 +23,9 @@ const byAndReason = (/** @type {any} */ { by, reason }) => [by && [" by ", html`
 
 /** Explains a run's status. Only a stalled run has `since`. */
 function explain(/** @type {any} */ { status, agent, crashes, since, hold, cancellation, error }) {
+    if (hold?.scope === RESTORE) {
+        return `Unfinished when the store was restored to ${hold.set_at}, and may have continued after that. Once released, its guarded calls are reconciled before they execute.`;
+    }
     if (hold || cancellation) {
         return hold ? `Waits for the hold on ${printable(hold.scope)}.` : ["Cancelled", byAndReason(cancellation)];
     }
@@ -44,7 +50,7 @@ export function Run({ ns, known, isListed }) {
     const [cancelled, setCancelled] = useState(/** @type {any} */ (null));
     const [isFinal, setFinal] = useState(false);
     const { session_id, id } = known;
-    const isFetched = !isListed || action.finished > 0;
+    const isFetched = Boolean(id) && (!isListed || action.finished > 0);
     const load = async (/** @type {AbortSignal} */ signal) => {
         const found = await query(ns, "runs.get", { session_id, id }, signal);
         setFinal(ENDED.test(found.status));
@@ -54,12 +60,13 @@ export function Run({ ns, known, isListed }) {
     const run = cancelled?.run ?? ((isFetched && fetched.data) || known);
     const note = explain(run);
     const cancel = () => action.run(async () => setCancelled(await cancelRun(ns, run, reason?.trim() ?? "")));
-    return html`<article class="card request" aria-label=${`Run ${printable(id)}`}>
+    return html`<article class="card request" aria-label=${`Run ${printable(id ?? session_id)}`}>
         <header><b class="mono">${printable(run.agent)}</b><span class=${`chip ${STATUS_CHIPS[run.status] ?? ""}`}>${run.status}</span></header>
-        <p class="soft"><span class="mono">${printable(id)}</span> in <a class="link" href=${href("conversation", { ns, id: session_id })}>${printable(session_id)}</a>, <${Ago} ms=${Date.parse(run.since ?? run.updated_at)} /></p>
+        <p class="soft"><span class="mono">${printable(id ?? "A paused call")}</span> in <a class="link" href=${href("conversation", { ns, id: session_id })}>${printable(session_id)}</a>, <${Ago} ms=${Date.parse(run.since ?? run.updated_at)} /></p>
         ${note && html`<p>${note}</p>`}${cancelled?.commit_ts && html`<${InFlight} ns=${ns} calls=${cancelled.in_flight} />`}
         <${ActionError} error=${action.error} />
-        ${!ENDED.test(run.status) && mayAct("WRITER", ns) && (reason === null
+        ${run.hold?.scope === RESTORE && (id || isListed) && mayAct("OPERATOR", ns) && html`<div class="form"><button class="button" disabled=${action.isBusy} onClick=${() => action.run(() => releaseRestored(ns, run))}>Release</button></div>`}
+        ${id && !ENDED.test(run.status) && mayAct("WRITER", ns) && (reason === null
             ? html`<div class="form">${/parked|failed/.test(run.status) && html`<button class="button" disabled=${action.isBusy} onClick=${() => action.run(() => retryRun(ns, run))}>Retry</button>`}<button class="button" onClick=${() => setReason("")}>Cancel…</button></div>`
             : html`<div class="form"><${ReasonFields} value=${reason} onChange=${setReason} /><span class="buttons"><button class="button danger" disabled=${action.isBusy} onClick=${cancel}>Cancel run</button><button class="button" onClick=${() => setReason(null)}>Keep</button></span></div>`)}
     </article>`;

@@ -1,9 +1,9 @@
-/** The stalled runs, unused approvals and holds on the home page. This module loads once there are some. */
+/** The stalled and restored runs, unused approvals and holds on the home page. This module loads once there are some. */
 import { printable } from "../json.js";
 import { href } from "../router.js";
 import { html } from "../vendor/preact.js";
 import { Ago } from "./controls.js";
-import { Hold, Run, runKey } from "./run.js";
+import { Hold, RESTORE, Run, runKey } from "./run.js";
 
 /** @typedef {import("./attention.js").Entry} Entry */
 
@@ -11,6 +11,9 @@ import { Hold, Run, runKey } from "./run.js";
 const UnusedApproval = ({ ns, approval, isListed }) => html`<a class="card request" href=${href("approvals", { ns, id: approval.id })}>
     <header><b class="mono">${printable(approval.action)}</b><span class=${`chip ${isListed ? "past" : ""}`}>${isListed ? "granted but not executed" : "resolved"}</span></header>
     <p class="soft">Approved <${Ago} ms=${Date.parse(approval.since)} /> in ${printable(approval.session ?? ns)}</p></a>`;
+
+const Suspension = () => html`<section class="card request" aria-label="Deletion is suspended"><h2>Deletion is suspended</h2>
+    <p class="soft">Idle expiry, retention and the horizon have been stopped since a restore. Correct any policy that deleted too much, then run <span class="mono">statehousectl retention resume</span>.</p></section>`;
 
 /** @param {{ summaries: any[], Group: Function }} props summaries = the result of `runs.attention` for each `ns` */
 export function Stalled({ summaries, Group }) {
@@ -20,10 +23,15 @@ export function Stalled({ summaries, Group }) {
         more: summaries.filter(summary => count && (summary.is_partial || summary.counts[count] > itemsOf(summary).length)).map(summary => summary.ns),
     });
     const ofStatus = (/** @type {string} */ status, count = status) => group(summary => summary.runs.filter((/** @type {any} */ run) => run.status === status), count);
-    const runs = { parked: ofStatus("parked"), abandoned: ofStatus("abandoned"), unserved: ofStatus("ready", "unserved") };
+    const restored = {
+        ...group(({ restore }) => restore?.runs.map((/** @type {any} */ run) => ({ ...run, hold: { scope: RESTORE, set_at: restore.point } })) ?? []),
+        more: summaries.filter(({ restore }) => restore?.waiting > restore?.runs.length).map(summary => summary.ns),
+    };
+    const isSuspended = summaries.some(summary => summary.restore?.is_deletion_suspended);
+    const runs = { restored, parked: ofStatus("parked"), abandoned: ofStatus("abandoned"), unserved: ofStatus("ready", "unserved") };
     const unused = group(summary => summary.approvals, "unused_approvals");
     const holds = group(summary => summary.holds);
-    return html`${Object.entries(runs).map(([kind, found]) => html`<${Group} noun=${`${kind} run`} page="runs" found=${found} keyOf=${(/** @type {Entry} */ { ns, item }) => runKey(ns, item)}
+    return html`${isSuspended && html`<${Suspension} />`}${Object.entries(runs).map(([kind, found]) => html`<${Group} noun=${`${kind} run`} page="runs" found=${found} keyOf=${(/** @type {Entry} */ { ns, item }) => runKey(ns, item)}
             render=${(/** @type {Entry} */ { ns, item }, /** @type {boolean} */ isListed, /** @type {string} */ key) => html`<${Run} key=${key} ns=${ns} known=${item} isListed=${isListed} />`} />`)}
         <${Group} noun="unused approval" page="approvals" found=${unused} keyOf=${(/** @type {Entry} */ { ns, item }) => `${ns}/${item.id}`}
             render=${(/** @type {Entry} */ { ns, item }, /** @type {boolean} */ isListed, /** @type {string} */ key) => html`<${UnusedApproval} key=${key} ns=${ns} approval=${item} isListed=${isListed} />`} />

@@ -15,6 +15,7 @@ import io.statehouse.proto.v1.HistoryServiceGrpc;
 import io.statehouse.proto.v1.RemoveMember;
 import io.statehouse.proto.v1.ReplaceMember;
 import io.statehouse.proto.v1.ResetLogTimeRequest;
+import io.statehouse.proto.v1.ResumeDeletionRequest;
 import io.statehouse.proto.v1.SetHorizonRequest;
 import io.statehouse.proto.v1.SyncArchiveRequest;
 import io.statehouse.proto.v1.TakeArchiveBaseRequest;
@@ -128,7 +129,8 @@ public final class AdminClient {
                 Duration.ofMillis(found.getAgeMs()),
                 found.getHollowCommits(),
                 found.getDroppedNames(),
-                found.getCaughtUp());
+                found.getCaughtUp(),
+                found.getSuspended());
     }
 
     /**
@@ -146,6 +148,17 @@ public final class AdminClient {
                 .setTxnId(id)
                 .build();
         caller.await(caller.write(ClusterServiceGrpc.getSetHorizonMethod(), request, id), id);
+    }
+
+    /**
+     * Resumes idle expiry, retention and the horizon, which a restore suspends. What they then delete cannot be restored.
+     *
+     * @throws StatehouseException.OutcomeUnknown if the request was sent and no node reported its outcome
+     */
+    public void resumeDeletion() {
+        String id = ids.next();
+        var request = ResumeDeletionRequest.newBuilder().setTxnId(id).build();
+        caller.await(caller.write(ClusterServiceGrpc.getResumeDeletionMethod(), request, id), id);
     }
 
     /**

@@ -9,8 +9,10 @@ import io.statehouse.proto.v1.GetCommitRequest;
 import io.statehouse.proto.v1.GetRetentionRequest;
 import io.statehouse.proto.v1.HistoryServiceGrpc;
 import io.statehouse.proto.v1.ListVersionsRequest;
+import io.statehouse.proto.v1.PreviewIdleExpiryRequest;
 import io.statehouse.proto.v1.SetRetentionRequest;
 import io.statehouse.proto.v1.VersionRef;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -245,6 +247,22 @@ public final class HistoryClient {
                 .build();
         return ResponseMapper.retention(
                 namespace, caller.await(caller.read(HistoryServiceGrpc.getGetRetentionMethod(), request, how)));
+    }
+
+    /**
+     * {@return how many conversations an idle time would delete now} It deletes nothing.
+     *
+     * @param namespace the namespace
+     * @param idle the idle time, which need not be the policy's
+     */
+    public IdleExpiryPreview previewIdleExpiry(String namespace, Duration idle) {
+        var request = PreviewIdleExpiryRequest.newBuilder()
+                .setNamespace(namespace)
+                .setIdleMs(idle.toMillis())
+                .build();
+        var found = caller.await(
+                caller.read(HistoryServiceGrpc.getPreviewIdleExpiryMethod(), request, Read.linearizable()));
+        return new IdleExpiryPreview(found.getConversations(), found.getPartial());
     }
 
     /**

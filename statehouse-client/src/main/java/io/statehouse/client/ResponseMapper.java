@@ -284,7 +284,8 @@ final class ResponseMapper {
                         policy.getKeepVersions(),
                         Duration.ofMillis(policy.getIdleMs())),
                 answer.getFloorTs(),
-                answer.getReadTs());
+                answer.getReadTs(),
+                answer.getSuspended());
     }
 
     static Explanation.DownstreamRead downstream(io.statehouse.proto.v1.DownstreamRead read) {

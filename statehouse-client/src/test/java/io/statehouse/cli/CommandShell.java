@@ -34,7 +34,16 @@ public final class CommandShell {
         return runWith(stdin.getBytes(StandardCharsets.UTF_8), args);
     }
 
+    /** Runs a command in a terminal, where a person types the answer. */
+    public Run runAnswering(String answer, String... args) {
+        return run((answer + "\n").getBytes(StandardCharsets.UTF_8), true, args);
+    }
+
     public Run runWith(byte[] stdin, String... args) {
+        return run(stdin, false, args);
+    }
+
+    private Run run(byte[] stdin, boolean isTerminal, String... args) {
         var out = new ByteArrayOutputStream();
         var err = new ByteArrayOutputStream();
         var screen = new ByteArrayOutputStream();
@@ -42,7 +51,8 @@ public final class CommandShell {
                 environment,
                 new ByteArrayInputStream(stdin),
                 new DataStream(new Both(out, screen)),
-                new PrintStream(new Both(err, screen), true, StandardCharsets.UTF_8));
+                new PrintStream(new Both(err, screen), true, StandardCharsets.UTF_8),
+                () -> isTerminal);
         CommandExit code = Statehousectl.run(surroundings, args);
         return new Run(text(out), text(err), text(screen), code);
     }

@@ -3,6 +3,7 @@ package io.statehouse.node;
 import io.statehouse.node.archive.ArchiveStores;
 import io.statehouse.node.config.ArchiveCommand;
 import io.statehouse.node.config.OfflineCommand;
+import io.statehouse.node.restore.AgentRestore;
 import io.statehouse.proto.text.Printable;
 import io.statehouse.raft.ArchiveStatus;
 import io.statehouse.raft.ExitCode;
@@ -74,8 +75,13 @@ final class ArchiveWork {
     }
 
     private void restore(ArchiveSource source, ArchiveCommand.Restore command) {
+        var agents = new AgentRestore();
         var request = new ArchiveRestore.Request(
-                command.dataDirectory(), command.nodeId(), command.point(), OfflineWork.erasures(command.erasures()));
+                command.dataDirectory(),
+                command.nodeId(),
+                command.point(),
+                OfflineWork.erasures(command.erasures()),
+                agents);
         ArchiveRestore.Restored restored = command.isPromotion()
                 ? Promotion.run(source, request, this::report)
                 : ArchiveRestore.run(source, request, this::report);
@@ -84,6 +90,7 @@ final class ArchiveWork {
             say("Later erasures that found data: " + restored.erasures() + "; the commits after "
                     + restored.point().at() + " record them");
         }
+        agents.report().forEach(this::say);
         say("Restore the other founding members with --point " + restored.point()
                 + (command.erasures() == null ? "" : " and the same --erasures") + ", then start them all.");
     }

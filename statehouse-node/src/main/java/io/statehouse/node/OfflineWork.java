@@ -3,6 +3,7 @@ package io.statehouse.node;
 import io.statehouse.node.audit.AuditVerifier;
 import io.statehouse.node.config.OfflineCommand;
 import io.statehouse.node.erasure.ErasureList;
+import io.statehouse.node.restore.AgentRestore;
 import io.statehouse.proto.file.FileProblem;
 import io.statehouse.proto.text.Printable;
 import io.statehouse.raft.ExitCode;
@@ -43,8 +44,9 @@ final class OfflineWork {
     }
 
     private ExitCode restore(OfflineCommand.Restore wish) {
+        var agents = new AgentRestore();
         Restore.Restored restored = Restore.run(
-                wish.backup(), wish.dataDirectory(), wish.nodeId(), wish.point(), erasures(wish.erasures()));
+                wish.backup(), wish.dataDirectory(), wish.nodeId(), wish.point(), erasures(wish.erasures()), agents);
         Applied holds = restored.holds();
         print("Restored " + wish.nodeId() + " in " + wish.dataDirectory() + " up to commit_ts " + restored.at()
                 + " of " + Instant.ofEpochMilli(holds.wallMillis()) + ", chain "
@@ -52,6 +54,7 @@ final class OfflineWork {
         if (wish.erasures() != null) {
             print("Later erasures that found data in the backup: " + restored.erasures());
         }
+        agents.report().forEach(this::print);
         print("Restore every founding member like this, then start them all.");
         return ExitCode.OK;
     }

@@ -216,7 +216,9 @@ public final class StatehouseNode implements AutoCloseable {
         metrics.watchLog(log);
         RunAttention.Reader reader = query -> log.query(machine -> query.apply(machine.view()));
         metrics.watchRuns(
-                log, namespace -> RunAttention.count(namespace, log.logTime().millis(), reader));
+                log,
+                namespace -> RunAttention.summarize(namespace, log.logTime().millis(), reader, 0)
+                        .counts());
         NodeArchive archive = config.archive();
         metrics.watchArchive(log, archive == null ? null : archive.baseInterval());
         metrics.watchDisk(

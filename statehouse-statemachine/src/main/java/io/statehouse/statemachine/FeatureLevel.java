@@ -104,8 +104,11 @@ public final class FeatureLevel {
     /** The policy that expires idle conversations. */
     public static final int IDLE_EXPIRY = 14;
 
+    /** The mark that a restore leaves in a store, which suspends deletion and makes runs wait for a release. */
+    public static final int RESTORE_MARKS = 15;
+
     /** The highest level that this release supports. */
-    public static final int LATEST = 14;
+    public static final int LATEST = 15;
 
     private FeatureLevel() {}
 }

@@ -26,6 +26,12 @@ public final class RunControlContract {
     public static final AgentMethod<GetAttention, AttentionSummary> ATTENTION =
             AgentMethod.of("runs.attention", Access.READER, GetAttention.class, AttentionSummary.class);
 
+    public static final AgentMethod<ReleaseRestored, ReleasedRestored> RELEASE_RESTORED =
+            AgentMethod.of("runs.release_restored", Access.OPERATOR, ReleaseRestored.class, ReleasedRestored.class);
+
+    /** The scope of the hold under which a restored run waits. */
+    public static final String RESTORE_SCOPE = "restore";
+
     private RunControlContract() {}
 
     /** The identity of a run. */
@@ -90,17 +96,30 @@ public final class RunControlContract {
     public record UnusedApproval(
             String id, String action, @Nullable String session, String since) {}
 
+    /** Lets the restored runs of a session continue. Each of their guarded calls is then reconciled before it executes. */
+    public record ReleaseRestored(@NotEmpty String sessionId) {}
+
+    /** The response to {@code runs.release_restored}. {@code released} is false if nothing in the session was waiting. */
+    public record ReleasedRestored(boolean released) {}
+
+    /** A run that was unfinished at a restore and waits for its release. The pause of a client without runs has no {@code id}. */
+    public record RestoredRun(String sessionId, @Nullable String id, String agent, RunStatus status, String since) {}
+
+    /** What a restore to the time {@code point} has left for a person. {@code runs} has up to {@code limit} of the {@code waiting} runs. */
+    public record RestoreBacklog(String point, long waiting, List<RestoredRun> runs, boolean isDeletionSuspended) {}
+
     /** The numbers of stalled runs and approvals. {@code unserved} counts the overdue ready runs. */
     public record AttentionCounts(long parked, long abandoned, long unserved, long held, long unusedApprovals) {}
 
     /**
      * Stalled work, oldest first, with up to {@code limit} approvals and runs of each status. With {@code is_partial}, there
-     * was too much to examine, and the counts are lower bounds.
+     * was too much to examine, and the counts are lower bounds. {@code restore} is absent unless a restore has left something to do.
      */
     public record AttentionSummary(
             AttentionCounts counts,
             List<StalledRun> runs,
             List<UnusedApproval> approvals,
             List<HoldInfo> holds,
-            boolean isPartial) {}
+            boolean isPartial,
+            @Omitted @Nullable RestoreBacklog restore) {}
 }

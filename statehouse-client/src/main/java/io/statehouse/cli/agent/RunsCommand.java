@@ -32,6 +32,8 @@ import picocli.CommandLine.Parameters;
             RunControlCommands.Follow.class,
             RunControlCommands.Cancel.class,
             RunControlCommands.Retry.class,
+            RestoredRunCommands.ListAll.class,
+            RestoredRunCommands.Release.class,
             RunTotalsCommand.class,
             RunFindCommand.class,
             RunScoreCommand.class,

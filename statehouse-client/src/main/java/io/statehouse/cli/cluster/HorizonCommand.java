@@ -31,14 +31,18 @@ final class HorizonCommand extends CliCommand {
         Horizon horizon = admin.horizon();
         String shown = horizon.age().isZero() ? "off" : OptionValues.age(horizon.age());
         if (session.isJson()) {
-            session.output()
-                    .line(new JsonLine()
-                            .number("age_ms", horizon.age().toMillis())
-                            .number("hollow_commits", horizon.hollowCommits())
-                            .number("dropped_names", horizon.droppedNames())
-                            .truth("caught_up", horizon.caughtUp()));
+            JsonLine line = new JsonLine()
+                    .number("age_ms", horizon.age().toMillis())
+                    .number("hollow_commits", horizon.hollowCommits())
+                    .number("dropped_names", horizon.droppedNames())
+                    .truth("caught_up", horizon.caughtUp());
+            session.output().line(horizon.suspended() ? line.truth("suspended", true) : line);
         } else if (age == null) {
-            session.output().line("Horizon: " + shown + (horizon.caughtUp() ? "" : " (catching up)"));
+            session.output()
+                    .line("Horizon: " + shown + (horizon.caughtUp() || horizon.suspended() ? "" : " (catching up)"));
+            if (horizon.suspended()) {
+                session.output().line(RetentionCommand.SUSPENDED);
+            }
             session.output().line("Hollow commits: " + horizon.hollowCommits());
             session.output().line("Dropped names: " + horizon.droppedNames());
         } else {

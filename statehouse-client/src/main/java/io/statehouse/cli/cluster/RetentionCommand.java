@@ -1,19 +1,23 @@
 package io.statehouse.cli.cluster;
 
 import io.statehouse.cli.command.CliCommand;
+import io.statehouse.cli.command.CommandExit;
 import io.statehouse.cli.input.OptionValues;
 import io.statehouse.cli.input.UsageError;
 import io.statehouse.cli.output.JsonLine;
 import io.statehouse.client.Retention;
 import io.statehouse.client.RetentionPolicy;
 import io.statehouse.client.StatehouseClient;
+import io.statehouse.client.StatehouseException;
 import io.statehouse.client.Timeline;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -21,8 +25,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "retention",
         description = "Shows or sets how much history a namespace keeps.",
-        subcommands = {RetentionCommand.Get.class, RetentionCommand.Set.class})
+        subcommands = {RetentionCommand.Get.class, RetentionCommand.Set.class, ResumeDeletionCommand.class})
 public final class RetentionCommand {
+    static final String SUSPENDED = "Suspended since a restore; see statehousectl retention resume";
+
     @Command(
             name = "get",
             description = "Shows how much history a namespace keeps, the oldest commit that can be read, and the"
@@ -41,6 +47,9 @@ public final class RetentionCommand {
             } else {
                 session.output().line("Namespace: " + retention.namespace());
                 session.output().line("Keeps: " + words(retention.policy()));
+                if (retention.suspended()) {
+                    session.output().line(SUSPENDED);
+                }
                 session.output()
                         .line("Readable since: "
                                 + (retention.floorTs() == 0 ? "the beginning" : "commit_ts " + retention.floorTs()));
@@ -56,7 +65,8 @@ public final class RetentionCommand {
             description = {
                 "Sets how much history a namespace keeps from now on. Each rule applies independently and"
                         + " deletes history permanently. The newest version of every key stays, and so does the"
-                        + " state of the last ten seconds."
+                        + " state of the last ten seconds.",
+                "A new or shorter --idle shows how many conversations it would delete, and asks in a terminal."
             },
             footer = {
                 "",
@@ -96,8 +106,11 @@ public final class RetentionCommand {
         @Option(names = "--none", description = "Keep all history from now on.")
         boolean isNone;
 
+        @Mixin
+        DeletionOptions deletion = new DeletionOptions();
+
         @Override
-        public void run() {
+        public void run() throws IOException {
             boolean hasRule = !maxAge.isEmpty() || maxCommits != null || keepVersions != null || !idle.isEmpty();
             if (hasRule == isNone) {
                 throw new UsageError(
@@ -108,23 +121,51 @@ public final class RetentionCommand {
                     OptionValues.positive(maxCommits, "--max-commits"),
                     OptionValues.positive(keepVersions, "--keep-versions"),
                     idle.isEmpty() ? Duration.ZERO : OptionValues.age(idle, "--idle"));
+            if (deletion.isDryRun) {
+                RetentionPreview preview = RetentionPreview.of(session.client(), namespace, policy);
+                session.output().line(session.isJson() ? preview.json() : preview.text());
+                return;
+            }
+            if (expiresSooner(policy) && !confirm(policy)) {
+                exit = CommandExit.ERROR;
+                return;
+            }
             session.client().history().setRetention(namespace, policy);
+            Retention stored = session.client().history().retention(namespace);
             // An earlier release ignores the field.
-            if (!policy.idle().isZero()
-                    && session.client()
-                            .history()
-                            .retention(namespace)
-                            .policy()
-                            .idle()
-                            .isZero()) {
+            if (!policy.idle().isZero() && stored.policy().idle().isZero()) {
                 throw new UsageError(
                         "the cluster does not support --idle, and set only the other rules; upgrade all members");
             }
             if (session.isJson()) {
-                session.output().line(json(session.client().history().retention(namespace), List.of()));
+                session.output().line(json(stored, List.of()));
             } else {
                 session.output().success("Namespace " + namespace + " keeps " + words(policy));
             }
+            if (stored.suspended()) {
+                session.output().remark(SUSPENDED);
+            }
+        }
+
+        private boolean expiresSooner(RetentionPolicy policy) {
+            if (policy.idle().isZero()) {
+                return false;
+            }
+            Duration before =
+                    session.client().history().retention(namespace).policy().idle();
+            return before.isZero() || policy.idle().compareTo(before) < 0;
+        }
+
+        private boolean confirm(RetentionPolicy policy) throws IOException {
+            try {
+                session.output()
+                        .remark(RetentionPreview.of(session.client(), namespace, policy)
+                                .text());
+            } catch (StatehouseException.Refused e) {
+                // An earlier release has no preview. Any other refusal also applies to setting the policy.
+                session.output().remark("The conversations that would be deleted were not counted: " + e.getMessage());
+            }
+            return deletion.confirm(session, "Set the idle time to " + OptionValues.age(policy.idle()) + "?");
         }
     }
 
@@ -139,7 +180,7 @@ public final class RetentionCommand {
                 .toList();
     }
 
-    private static String words(RetentionPolicy policy) {
+    static String words(RetentionPolicy policy) {
         List<String> rules = new ArrayList<>();
         if (!policy.maxAge().isZero()) {
             rules.add("the last " + OptionValues.age(policy.maxAge()));
@@ -168,6 +209,9 @@ public final class RetentionCommand {
                 .number("read_ts", retention.readTs());
         if (!policy.idle().isZero()) {
             line = line.number("idle_ms", policy.idle().toMillis());
+        }
+        if (retention.suspended()) {
+            line = line.truth("suspended", true);
         }
         List<JsonLine> held = holders.stream()
                 .map(holder -> new JsonLine().text("timeline", holder.name()).number("fork_ts", holder.forkTs()))

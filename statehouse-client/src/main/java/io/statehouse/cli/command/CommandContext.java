@@ -10,10 +10,14 @@ import io.statehouse.client.Read;
 import io.statehouse.client.StatehouseClient;
 import io.statehouse.client.Timeline;
 import io.statehouse.proto.file.FileProblem;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Help.Ansi;
@@ -189,6 +193,16 @@ public final class CommandContext implements AutoCloseable {
     @SuppressWarnings("SystemConsoleNull")
     boolean isWatched() {
         return System.console() != null;
+    }
+
+    /** Asks a question in a terminal, and returns whether the answer was yes. Without a terminal, returns true. */
+    public boolean confirms(String question) throws IOException {
+        if (!process.isTerminal().getAsBoolean()) {
+            return true;
+        }
+        output().prompt(question + " [y/N]");
+        String answer = new BufferedReader(new InputStreamReader(in(), StandardCharsets.UTF_8)).readLine();
+        return answer != null && List.of("y", "yes").contains(answer.strip().toLowerCase(Locale.ROOT));
     }
 
     public boolean wantsStackTraces() {

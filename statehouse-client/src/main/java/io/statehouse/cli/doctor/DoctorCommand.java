@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
         description = {
             "Diagnoses a cluster, or one node, and suggests fixes. Checks reachability, leadership,"
                     + " quorum, lag, disk space and the days until it runs out, clocks, versions, settings that differ, old timelines that"
-                    + " hold back history retention, stalled runs, and tool calls whose outcome is unknown.",
+                    + " hold back history retention, stalled or restored runs, suspended deletion, and tool calls whose outcome is unknown.",
             "Exit code: 0 healthy, 2 warnings, 3 critical problems."
         },
         footer = {

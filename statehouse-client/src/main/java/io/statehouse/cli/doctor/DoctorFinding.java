@@ -41,6 +41,8 @@ record DoctorFinding(Severity severity, String about, Check check, String what, 
         TOOLS,
         /** Stalled runs, unused approvals and holds. */
         RUNS,
+        /** Runs and deletion that wait for an operator after a restore. */
+        RESTORE,
         /** Erased data that is still on a disk. */
         ERASURE,
         /** The continuous backup. */

@@ -11,16 +11,23 @@ import io.statehouse.proto.agent.RunControlContract;
 import io.statehouse.proto.agent.RunControlContract.AttentionCounts;
 import io.statehouse.proto.agent.RunControlContract.AttentionSummary;
 import io.statehouse.proto.agent.RunControlContract.GetAttention;
+import io.statehouse.proto.agent.RunControlContract.RestoreBacklog;
 import io.statehouse.proto.agent.RunControlContract.StalledRun;
 import io.statehouse.proto.agent.RunControlContract.UnusedApproval;
 import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
-/** Looks for runs that no worker continues, approvals that were granted but not executed, and holds. */
+/** Looks for runs that no worker continues, approvals that were granted but not executed, holds, and what a restore has left. */
 final class RunChecks {
     /** Bounds the time of the check. */
     private static final int NAMESPACES_MAX = 500;
+
+    /** The most restored runs that a finding names. */
+    private static final long NAMED_MAX = 5;
 
     private final String namespace;
     private final List<DoctorFinding> findings;
@@ -33,6 +40,7 @@ final class RunChecks {
     static List<DoctorFinding> of(StatehouseClient client) {
         List<DoctorFinding> findings = new ArrayList<>();
         int checked = 0;
+        boolean isSuspended = false;
         for (String namespace : client.namespaces()) {
             var checks = new RunChecks(namespace, findings);
             if (checked++ == NAMESPACES_MAX) {
@@ -45,16 +53,52 @@ final class RunChecks {
             }
             Json summary = client.inNamespace(namespace)
                     .agentLayer()
-                    .query(RunControlContract.ATTENTION.name(), AgentJson.params(new GetAttention(null, 1L)));
-            checks.report(AgentJson.result(RunControlContract.ATTENTION, summary.text()));
+                    .query(RunControlContract.ATTENTION.name(), AgentJson.params(new GetAttention(null, NAMED_MAX)));
+            AttentionSummary attention = AgentJson.result(RunControlContract.ATTENTION, summary.text());
+            checks.report(attention);
+            RestoreBacklog restore = attention.restore();
+            if (restore != null) {
+                checks.report(restore);
+                isSuspended |= restore.isDeletionSuspended();
+            }
+        }
+        if (isSuspended) {
+            findings.add(new DoctorFinding(
+                    Severity.WARNING,
+                    "cluster",
+                    Check.RESTORE,
+                    "idle expiry, retention and the horizon are suspended since a restore, so the store only grows",
+                    "correct any policy that deleted too much, then use statehousectl retention resume"));
         }
         return findings;
     }
 
-    /** The summary lists only the oldest item of each kind. */
+    private void report(RestoreBacklog restore) {
+        if (restore.waiting() == 0) {
+            return;
+        }
+        String named = restore.runs().stream()
+                .map(run -> ShellWord.of(run.sessionId()))
+                .distinct()
+                .collect(Collectors.joining(", "));
+        findings.add(new DoctorFinding(
+                Severity.WARNING,
+                "namespace " + namespace,
+                Check.RESTORE,
+                Plural.of(restore.waiting(), "restored run") + " waiting (sessions: " + named
+                        + (restore.waiting() > NAMED_MAX ? ", ..." : "")
+                        + "), which may have executed guarded calls, or been cancelled, after " + restore.point(),
+                "use runs cancel on those that must not continue, then runs release; see statehousectl runs restored"));
+    }
+
+    /** Names only the oldest item of each kind. */
     private void report(AttentionSummary summary) {
         AttentionCounts counts = summary.counts();
+        Set<RunStatus> reported = EnumSet.noneOf(RunStatus.class);
         for (StalledRun run : summary.runs()) {
+            if (!reported.add(run.status())) {
+                continue;
+            }
             if (run.status() == RunStatus.PARKED) {
                 addRuns(counts.parked(), run, "fix what crashes the workers, then use runs retry or runs cancel");
             } else {
@@ -64,7 +108,8 @@ final class RunChecks {
                         "start a worker that serves the agent, or use runs cancel");
             }
         }
-        for (UnusedApproval approval : summary.approvals()) {
+        if (!summary.approvals().isEmpty()) {
+            UnusedApproval approval = summary.approvals().get(0);
             add(
                     Severity.NOTICE,
                     Plural.of(counts.unusedApprovals(), "approval") + " granted but not executed, the oldest since "

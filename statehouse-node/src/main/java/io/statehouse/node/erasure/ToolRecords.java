@@ -17,7 +17,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Removes the data from the record and the heartbeat of a tool call, and keeps what prevents the tool from running again. */
-final class ToolRecords {
+public final class ToolRecords {
     private static final JsonString HOLDER_ERASED = new JsonString("(erased)");
 
     /** An allowlist, so that a member added later is erased by default. Only the tool's name is text from the caller. */
@@ -42,7 +42,7 @@ final class ToolRecords {
     }
 
     /** Returns the value that replaces a record or a heartbeat. Blanking it again gives the same bytes. */
-    static JsonBytes blank(Key key, JsonBytes value) {
+    public static JsonBytes blank(Key key, JsonBytes value) {
         if (key.agent().id().equals(ReservedKeys.TOOL_CLAIMS)) {
             return JsonWriter.write(new JsonObject(Map.of("holder", HOLDER_ERASED)));
         }

@@ -4,7 +4,6 @@ import io.statehouse.raft.ClusterView;
 import io.statehouse.raft.LogException;
 import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.statemachine.TxnId;
-import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.command.Reply;
 import java.time.Duration;
 import java.util.HashMap;
@@ -87,7 +86,8 @@ public final class IdleExpiry implements AutoCloseable {
 
     /** Returns whether any namespace had work. */
     private boolean takeTurns() throws InterruptedException, ExecutionException, TimeoutException {
-        Map<String, Long> idleTimes = log.query(StateMachine::idleTimes);
+        Map<String, Long> idleTimes =
+                log.query(machine -> machine.restoreMark().isDeletionSuspended() ? Map.of() : machine.idleTimes());
         sweeps.keySet().retainAll(idleTimes.keySet());
         boolean hasWorked = false;
         for (Map.Entry<String, Long> policy : idleTimes.entrySet()) {

@@ -26,6 +26,10 @@ import org.slf4j.LoggerFactory;
 final class NamespaceSweep {
     private static final Logger LOG = LoggerFactory.getLogger(NamespaceSweep.class);
     private static final int PAGE_NAMES = 256;
+
+    /** A preview plans each page once, so all of a page's conversations must fit one commit. */
+    private static final int PREVIEW_PAGE_NAMES = 32;
+
     private static final long PAGE_BYTES = 1 << 20;
     private static final int CONFLICTS_MAX = 3;
 
@@ -37,6 +41,7 @@ final class NamespaceSweep {
 
     private final String namespace;
     private final int keysMax;
+    private final int pageNames;
     private final Supplier<TxnId> ids;
     private final Deque<Task> tasks = new ArrayDeque<>();
 
@@ -57,9 +62,18 @@ final class NamespaceSweep {
 
     /** @param keysMax the most keys of a thread that one commit deletes */
     NamespaceSweep(String namespace, int keysMax, Supplier<TxnId> ids) {
+        this(namespace, keysMax, PAGE_NAMES, ids);
+    }
+
+    private NamespaceSweep(String namespace, int keysMax, int pageNames, Supplier<TxnId> ids) {
+        this.pageNames = pageNames;
         this.ids = ids;
         this.namespace = namespace;
         this.keysMax = keysMax;
+    }
+
+    static NamespaceSweep forPreview(String namespace) {
+        return new NamespaceSweep(namespace, 1, PREVIEW_PAGE_NAMES, () -> new TxnId("preview"));
     }
 
     /** Starts a pass if the last one is long enough ago, the policy has changed, or log time was set back. */
@@ -90,10 +104,21 @@ final class NamespaceSweep {
     /** Takes one step of a running pass, and returns the commit to propose, if any. */
     @Nullable
     Removal next(StateMachine machine) {
-        if (machine.retention(TimelineId.MAIN, namespace).policy().idleMillis() != idleMillis) {
+        if (machine.retention(TimelineId.MAIN, namespace).policy().idleMillis() != idleMillis
+                || machine.restoreMark().isDeletionSuspended()) {
             tasks.clear();
             return null;
         }
+        return step(machine, true);
+    }
+
+    /** Like {@link #next} for a commit that will not be proposed, whatever the namespace's policy. */
+    @Nullable
+    Removal planOnce(StateMachine machine) {
+        return step(machine, false);
+    }
+
+    private @Nullable Removal step(StateMachine machine, boolean isRepeated) {
         if (cutoff == null) {
             cutoff = machine.journal().latestAt(startedMillis - idleMillis);
         }
@@ -101,7 +126,9 @@ final class NamespaceSweep {
         try {
             Removal removal = task.plan(new IdleState(machine, machine.view(), namespace, cutoff, recording, ids));
             if (removal != null) {
-                tasks.push(task);
+                if (isRepeated) {
+                    tasks.push(task);
+                }
                 return removal;
             }
         } catch (RuntimeException e) {
@@ -199,7 +226,7 @@ final class NamespaceSweep {
         };
     }
 
-    private static PageRequest page(String prefix, @Nullable String after) {
-        return new PageRequest(prefix, after, PAGE_NAMES, PAGE_BYTES);
+    private PageRequest page(String prefix, @Nullable String after) {
+        return new PageRequest(prefix, after, pageNames, PAGE_BYTES);
     }
 }

@@ -125,8 +125,8 @@ class JsonRpcMatrixTest {
             "update_memory",
             "update_session",
             "update_tool_execution");
-    private static final List<String> FOR_OPERATORS =
-            List.of("holds.set", "holds.lift", "approval.decide", "budget.remove", "budget.set");
+    private static final List<String> FOR_OPERATORS = List.of(
+            "holds.set", "holds.lift", "runs.release_restored", "approval.decide", "budget.remove", "budget.set");
 
     private static final List<String> ALSO_FOR_APPROVERS = List.of("approval.decide", "tools.reconcile", "runs.score");
 

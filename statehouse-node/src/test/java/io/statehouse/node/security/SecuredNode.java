@@ -64,6 +64,10 @@ public final class SecuredNode implements AutoCloseable {
         channel = NettyChannelBuilder.forTarget(node.address()).usePlaintext().build();
     }
 
+    public boolean isReady() {
+        return node.node().isReady();
+    }
+
     public int httpPort() {
         return node.httpPort();
     }

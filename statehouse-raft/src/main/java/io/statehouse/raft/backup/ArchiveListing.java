@@ -139,7 +139,14 @@ final class ArchiveListing {
                 log.stream().flatMap(object -> Stream.ofNullable(object.name().end())));
     }
 
-    private long lastIndex() {
+    /** Returns the objects that continue the state at an index without a gap. */
+    List<ClusterArchive.ListedLog> logAfter(long index) throws IOException {
+        listAfter(index);
+        return connected(log, index);
+    }
+
+    /** Returns the last log index in the archive, once a route has been planned. */
+    long lastIndex() {
         return Math.max(
                 coverage.lastIndex(), bases.isEmpty() ? -1 : bases.getLast().index());
     }

@@ -6,22 +6,19 @@ import io.statehouse.raft.archive.BadObjectException;
 import io.statehouse.raft.archive.BaseName;
 import io.statehouse.raft.archive.ClusterArchive;
 import io.statehouse.raft.archive.ErasureObjects;
-import io.statehouse.raft.archive.StateHashes;
 import io.statehouse.raft.disk.DiskGuard;
 import io.statehouse.statemachine.CommitTs;
-import io.statehouse.statemachine.Sha256;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.state.Applied;
 import io.statehouse.statemachine.state.ErasureReceipt;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Restores an archive into a data directory, which becomes a founding member of a new cluster: downloads a base, applies the log up
@@ -39,16 +36,17 @@ public final class ArchiveRestore {
      *
      * @param erasures further erasures to apply, such as those of a cluster that was restored from this archive
      */
-    public record Request(Path dataDirectory, String nodeId, RestorePoint point, List<ErasureReceipt> erasures) {
+    public record Request(
+            Path dataDirectory, String nodeId, RestorePoint point, List<ErasureReceipt> erasures, RestoreHooks hooks) {
         public Request(Path dataDirectory, String nodeId, RestorePoint point) {
-            this(dataDirectory, nodeId, point, List.of());
+            this(dataDirectory, nodeId, point, List.of(), RestoreHooks.NONE);
         }
     }
 
     /**
      * The result of a restore.
      *
-     * @param holds the restored state; applying erasures adds commits after the point
+     * @param holds the restored state; erasures and carried facts add commits after the point
      * @param point makes the other founders reach the same state
      * @param erasures how many later erasures found data
      */
@@ -110,12 +108,14 @@ public final class ArchiveRestore {
     Restored from(Path staging, ClusterArchive archive, ArchiveListing listing, ArchiveListing.Route route)
             throws IOException {
         long known;
+        Applied reached;
         progress.report("Applying the log");
         try (StateMachine state = RestoreTarget.open(staging)) {
             if (!new LogReplay(archive, state, progress).run(route.objects(), route.limit()) && !route.isCertain()) {
                 throw listing.refusal(request.point());
             }
             known = finishedErasures(state);
+            reached = state.progress();
         }
         long recorded = listing.erasures();
         long count = request.point() instanceof RestorePoint.Exact exact ? exact.erasures() : Math.max(known, recorded);
@@ -123,15 +123,25 @@ public final class ArchiveRestore {
             progress.report("Warning: " + (recorded - count) + " erasures finished after this point was printed and"
                     + " are not applied; repeat them in the new cluster, or restore all founders with a new point");
         }
-        return finish(staging, archive.clusterId(), new ErasureObjects(archive).read(known, count), count);
+        Path laterState = request.hooks().needsLaterState()
+                ? new LaterState(archive, listing, target, progress)
+                        .stage(staging, reached, lastCommit(reached), request.point())
+                : null;
+        return finish(staging, laterState, archive.clusterId(), new ErasureObjects(archive).read(known, count), count);
     }
 
     static long finishedErasures(StateMachine state) {
         return state.erasures().lastNumber() - state.erasures().running().size();
     }
 
-    /** Applies erasures to a staged state that has reached the point, installs it, and gives the directory its identity. */
-    Restored finish(Path staging, String clusterId, List<ErasureReceipt> later, long erasureCount) throws IOException {
+    /**
+     * Applies erasures to a staged state that has reached the point, installs it, and gives the directory its identity.
+     *
+     * @param laterState a staged state after the point, or null if there is none
+     */
+    Restored finish(
+            Path staging, @Nullable Path laterState, String clusterId, List<ErasureReceipt> later, long erasureCount)
+            throws IOException {
         List<ErasureReceipt> erasures = Stream.concat(
                         later.stream().sorted(Comparator.comparingLong(ErasureReceipt::number)),
                         request.erasures().stream())
@@ -143,7 +153,7 @@ public final class ArchiveRestore {
         }
         try (StateMachine state = RestoreTarget.open(staging)) {
             reached = state.progress();
-            applied = RestoreTarget.erase(state, erasures);
+            applied = RestoreTarget.erase(state, erasures, request.hooks());
         }
         CommitTs at = lastCommit(reached);
         progress.report("Verifying the state");
@@ -151,10 +161,23 @@ public final class ArchiveRestore {
             // The commit shares its log entry with later ones.
             RestoreTarget.rollBack(staging, at);
         }
-        Applied holds = target.install(staging);
-        DiskGuard.seed(target.data(), request.nodeId(), seedOf(clusterId, holds), holds.position());
+        long laterIndex = reached.position().index();
+        if (laterState != null) {
+            try (StateMachine state = RestoreTarget.open(laterState)) {
+                laterIndex = state.applied().index();
+                // Otherwise erased data would be carried.
+                int unused = RestoreTarget.erase(state, LaterState.applicable(erasures, state, at), request.hooks());
+            }
+            RestoreTarget.carry(laterState, staging, request.hooks());
+        }
+        Applied holds = target.install(staging, request.hooks());
+        DiskGuard.seed(
+                target.data(),
+                request.nodeId(),
+                RestoreTarget.seedOf(clusterId + "@" + holds.position().index(), holds),
+                holds.position());
         var point = RestorePoint.Exact.of(clusterId, reached.position().index(), at, erasureCount);
-        return new Restored(holds, point, applied);
+        return new Restored(holds, point.withLaterIndex(laterIndex), applied);
     }
 
     private CommitTs lastCommit(Applied reached) {
@@ -171,12 +194,5 @@ public final class ArchiveRestore {
                             + "; copy it as the first restore printed it; nothing was written");
         }
         return at;
-    }
-
-    /** The chain hash covers the commits of applied erasures. */
-    private static String seedOf(String clusterId, Applied holds) {
-        String text = clusterId + "@" + holds.position().index() + "/" + holds.commitTs() + "/"
-                + StateHashes.of(holds).chain();
-        return HexFormat.of().formatHex(Sha256.of(text.getBytes(StandardCharsets.UTF_8)));
     }
 }

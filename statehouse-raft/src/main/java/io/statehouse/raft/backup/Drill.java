@@ -148,7 +148,8 @@ public final class Drill {
             boolean unused = new LogReplay(archive, state, progress).run(route.objects(), route.limit());
             holds = state.progress();
             // All of them are read, because a restore to an earlier point needs those that this state has.
-            int applied = RestoreTarget.erase(state, new ErasureObjects(archive).read(0, listing.erasures()));
+            int applied = RestoreTarget.erase(
+                    state, new ErasureObjects(archive).read(0, listing.erasures()), RestoreHooks.NONE);
             progress.report(
                     "Verifying " + RestoreProgress.describe(holds) + (applied > 0 ? " and later erasures" : ""));
         }

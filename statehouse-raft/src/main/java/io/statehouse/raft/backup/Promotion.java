@@ -1,7 +1,6 @@
 package io.statehouse.raft.backup;
 
 import io.statehouse.proto.file.FileProblem;
-import io.statehouse.proto.file.OwnerOnly;
 import io.statehouse.raft.ExitCode;
 import io.statehouse.raft.StartRefusedException;
 import io.statehouse.raft.archive.BadObjectException;
@@ -10,7 +9,6 @@ import io.statehouse.raft.archive.Mark;
 import io.statehouse.raft.disk.DiskGuard;
 import io.statehouse.statemachine.apply.StateMachine;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -58,7 +56,7 @@ public final class Promotion {
         var own = RestorePoint.Exact.of(clusterId, position.index(), position.commit(), position.erasures());
         try {
             return own.equals(point)
-                    ? restore.finish(copy(), clusterId, List.of(), position.erasures())
+                    ? restore.finish(copy(), null, clusterId, List.of(), position.erasures())
                     : fromArchive(source, clusterId, position, own);
         } finally {
             // Removes the staging directory of a refused promotion.
@@ -91,13 +89,6 @@ public final class Promotion {
     }
 
     private Path copy() throws IOException {
-        Path staging = target.state().newStaging();
-        // RocksDB creates the directory of a checkpoint itself.
-        Files.delete(staging);
-        try (StateMachine state = RestoreTarget.open(target.state().requireCurrent())) {
-            state.checkpoint(staging);
-        }
-        OwnerOnly.close(staging);
-        return staging;
+        return target.copy(target.state().requireCurrent());
     }
 }

@@ -4,16 +4,13 @@ import io.statehouse.raft.ExitCode;
 import io.statehouse.raft.StartRefusedException;
 import io.statehouse.raft.disk.DiskGuard;
 import io.statehouse.statemachine.CommitTs;
-import io.statehouse.statemachine.Sha256;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.journal.Journal;
 import io.statehouse.statemachine.state.Applied;
 import io.statehouse.statemachine.state.ErasureReceipt;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -26,9 +23,10 @@ public final class Restore {
     private final RestoreTarget target;
     private final RestorePoint point;
     private final List<ErasureReceipt> erasures;
-    private int appliedErasures;
+    private final RestoreHooks hooks;
 
-    private Restore(RestoreTarget target, RestorePoint point, List<ErasureReceipt> erasures) {
+    private Restore(RestoreTarget target, RestorePoint point, List<ErasureReceipt> erasures, RestoreHooks hooks) {
+        this.hooks = hooks;
         this.erasures = erasures;
         this.target = target;
         this.point = point;
@@ -68,12 +66,23 @@ public final class Restore {
      */
     public static Restored run(
             Path backup, Path dataDirectory, String nodeId, RestorePoint point, List<ErasureReceipt> erasures) {
+        return run(backup, dataDirectory, nodeId, point, erasures, RestoreHooks.NONE);
+    }
+
+    /** Restores like {@link #run(Path, Path, String, RestorePoint, List)}. The hooks get the end of the backup as the later state. */
+    public static Restored run(
+            Path backup,
+            Path dataDirectory,
+            String nodeId,
+            RestorePoint point,
+            List<ErasureReceipt> erasures,
+            RestoreHooks hooks) {
         var target = new RestoreTarget(dataDirectory);
         return RestoreTarget.refusing("restore into " + dataDirectory, () -> {
             DiskGuard.requireNodeId(nodeId);
             target.requireUnused();
             BackupDirectory verified = BackupDirectory.verify(backup, target.room());
-            return target.fill(() -> new Restore(target, point, erasures).run(verified, nodeId));
+            return target.fill(() -> new Restore(target, point, erasures, hooks).run(verified, nodeId));
         });
     }
 
@@ -82,14 +91,19 @@ public final class Restore {
         Path staging = target.state().newStaging();
         backup.copyDatabase(staging);
         CommitTs at = findPoint(backup, staging);
+        int appliedErasures;
         try (StateMachine whole = RestoreTarget.open(staging)) {
-            appliedErasures = RestoreTarget.erase(whole, erasures);
+            appliedErasures = RestoreTarget.erase(whole, erasures, hooks);
         }
         if (!(point instanceof RestorePoint.End)) {
+            Path later = hooks.needsLaterState() ? target.copy(staging) : null;
             RestoreTarget.rollBack(staging, at);
+            if (later != null) {
+                RestoreTarget.carry(later, staging, hooks);
+            }
         }
-        Applied holds = target.install(staging);
-        DiskGuard.seed(target.data(), nodeId, seedOf(backup, holds), holds.position());
+        Applied holds = target.install(staging, hooks);
+        DiskGuard.seed(target.data(), nodeId, RestoreTarget.seedOf(backup.id(), holds), holds.position());
         return new Restored(holds, backup.clusterId(), backup.sums().size(), appliedErasures);
     }
 
@@ -124,15 +138,5 @@ public final class Restore {
         return new StartRefusedException(
                 ExitCode.BAD_CONFIGURATION,
                 "there is no such point in the backup; it contains " + held + "; nothing was written");
-    }
-
-    /** Returns the seed id, which differs by restore point and erasures so that mismatched founders are rejected. */
-    private String seedOf(BackupDirectory backup, Applied holds) {
-        if (point instanceof RestorePoint.End && appliedErasures == 0) {
-            return backup.id();
-        }
-        String erased = appliedErasures == 0 ? "" : "/" + HexFormat.of().formatHex(holds.chainHash());
-        byte[] text = (backup.id() + "@" + holds.commitTs() + erased).getBytes(StandardCharsets.UTF_8);
-        return HexFormat.of().formatHex(Sha256.of(text));
     }
 }

@@ -1,6 +1,7 @@
 package io.statehouse.raft.backup;
 
 import io.statehouse.statemachine.CommitTs;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -27,13 +28,19 @@ public sealed interface RestorePoint {
      * @param index the last log entry
      * @param at the last commit, which is in that entry or before it
      * @param erasures how many of the archive's erasures are applied
+     * @param laterIndex the last log entry of the later state from which facts are carried; {@code index} if there is none
      */
-    record Exact(String cluster, long index, CommitTs at, long erasures) implements RestorePoint {
+    record Exact(String cluster, long index, CommitTs at, long erasures, long laterIndex) implements RestorePoint {
         private static final int CLUSTER_DIGITS = 8;
-        private static final Pattern TEXT = Pattern.compile("([0-9a-f]{8})-([0-9]{1,18})-([0-9]{1,18})-([0-9]{1,18})");
+        private static final Pattern TEXT =
+                Pattern.compile("([0-9a-f]{8})-([0-9]{1,18})-([0-9]{1,18})-([0-9]{1,18})(?:-([0-9]{1,18}))?");
 
         static Exact of(String clusterId, long index, CommitTs at, long erasures) {
-            return new Exact(clusterId.substring(0, CLUSTER_DIGITS), index, at, erasures);
+            return new Exact(clusterId.substring(0, CLUSTER_DIGITS), index, at, erasures, index);
+        }
+
+        Exact withLaterIndex(long later) {
+            return new Exact(cluster, index, at, erasures, later);
         }
 
         /** Parses the result of {@link #toString}, or returns null. */
@@ -44,13 +51,14 @@ public sealed interface RestorePoint {
                             point.group(1),
                             Long.parseLong(point.group(2)),
                             new CommitTs(Long.parseLong(point.group(3))),
-                            Long.parseLong(point.group(4)))
+                            Long.parseLong(point.group(4)),
+                            Long.parseLong(Objects.requireNonNullElse(point.group(5), point.group(2))))
                     : null;
         }
 
         @Override
         public String toString() {
-            return cluster + "-" + index + "-" + at + "-" + erasures;
+            return cluster + "-" + index + "-" + at + "-" + erasures + (laterIndex == index ? "" : "-" + laterIndex);
         }
     }
 }

@@ -13,9 +13,12 @@ import io.statehouse.raft.snapshot.SnapshotFetch;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.LogPosition;
+import io.statehouse.statemachine.Sha256;
 import io.statehouse.statemachine.StoreFailedException;
 import io.statehouse.statemachine.apply.OfflineErasure;
+import io.statehouse.statemachine.apply.OfflineRestore;
 import io.statehouse.statemachine.apply.StateMachine;
+import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.erasure.Cleanups;
 import io.statehouse.statemachine.rebuild.Rewind;
 import io.statehouse.statemachine.state.Applied;
@@ -23,9 +26,12 @@ import io.statehouse.statemachine.state.ErasureReceipt;
 import io.statehouse.statemachine.storage.RocksStore;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 
 /** A data directory that is being restored, with the steps that backups and archives share. */
@@ -140,12 +146,38 @@ final class RestoreTarget {
      * Applies the erasures that a state lacks, and returns how many found data. It must run before {@link #rollBack}, because erasures
      * find names through commits that a rollback may remove.
      */
-    static int erase(StateMachine state, List<ErasureReceipt> erasures) {
+    static int erase(StateMachine state, List<ErasureReceipt> erasures, RestoreHooks hooks) {
+        OfflineRestore.suspendDeletion(state);
+        List<KeyOperation> replacements = new ArrayList<>();
         try {
-            return OfflineErasure.apply(state, erasures);
+            int applied = OfflineErasure.apply(
+                    state, erasures, scopes -> replacements.addAll(hooks.replacements(state, scopes)));
+            replacements.forEach(write -> OfflineRestore.commit(state, List.of(write)));
+            return applied;
         } catch (IllegalArgumentException e) {
             throw new StartRefusedException(ExitCode.BAD_CONFIGURATION, e.getMessage() + "; nothing was written", e);
         }
+    }
+
+    /** Returns a new staging directory with a checkpoint of a database. */
+    Path copy(Path database) throws IOException {
+        Path staging = state.newStaging();
+        // RocksDB creates the directory of a checkpoint itself.
+        Files.delete(staging);
+        try (StateMachine original = open(database)) {
+            original.checkpoint(staging);
+        }
+        OwnerOnly.close(staging);
+        return staging;
+    }
+
+    /** Carries what the hooks need from a later state, which is then deleted. */
+    static void carry(Path later, Path staging, RestoreHooks hooks) throws IOException {
+        try (StateMachine from = open(later);
+                StateMachine to = open(staging)) {
+            hooks.carry(from, to);
+        }
+        SnapshotDirectory.remove(later);
     }
 
     /** Removes the commits after one, and verifies the result. */
@@ -167,8 +199,12 @@ final class RestoreTarget {
         }
     }
 
-    /** Makes a staged state the state of a new cluster, whose members must clean their disks of all earlier erasures. */
-    Applied install(Path staging) throws IOException {
+    /** Marks a staged state as restored and makes it that of a new cluster, whose members must clean their disks of all earlier erasures. */
+    Applied install(Path staging, RestoreHooks hooks) throws IOException {
+        try (StateMachine restored = open(staging)) {
+            OfflineRestore.mark(restored);
+            hooks.inspect(restored);
+        }
         try (RocksStore store = RocksStore.open(staging)) {
             Cleanups.reopenAll(store);
         }
@@ -176,6 +212,13 @@ final class RestoreTarget {
         Applied holds = state.progressOf(staging);
         switchTo(staging);
         return holds;
+    }
+
+    /** Returns the seed id of a restored state. Founders with different sources, commits or feature levels get different ones. */
+    static String seedOf(String source, Applied holds) {
+        String text = source + "/" + holds.commitTs() + "/" + HexFormat.of().formatHex(holds.chainHash()) + "/"
+                + holds.featureLevel();
+        return HexFormat.of().formatHex(Sha256.of(text.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Makes a verified, fsynced directory the current database, and deletes the previous one. */

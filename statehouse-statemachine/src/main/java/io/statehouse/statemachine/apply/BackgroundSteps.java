@@ -5,6 +5,7 @@ import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.codec.HorizonCodec;
+import io.statehouse.statemachine.codec.RestoreCodec;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.command.Stamp;
 import io.statehouse.statemachine.decide.Decider;
@@ -64,11 +65,14 @@ final class BackgroundSteps {
     /** Returns whether {@link #retain} would find work at a time in epoch milliseconds. */
     static boolean isRetentionDue(Applied now, long wallMillis, Store store) {
         long logWallMillis = Math.max(wallMillis, now.logWallMillis());
-        return (now.trimming().namespaces() > 0 && HistoryRetention.isDue(store, now.featureLevel(), logWallMillis))
+        boolean mayDelete = !RestoreCodec.read(store).isDeletionSuspended();
+        return (mayDelete
+                        && now.trimming().namespaces() > 0
+                        && HistoryRetention.isDue(store, now.featureLevel(), logWallMillis))
                 || Parts.isReleaseDue(store, logWallMillis)
                 || (now.quotas() > 0 && Quotas.isDue(store))
                 || DeletedTimelines.isDue(store)
-                || HorizonStep.isDue(store, logWallMillis)
+                || (mayDelete && HorizonStep.isDue(store, logWallMillis))
                 || new Erasures(store).isAnyRunning()
                 || InheritedDeadlines.isDue(store)
                 || TimelineChanges.isEndDue(store, logWallMillis);
@@ -88,7 +92,9 @@ final class BackgroundSteps {
     Reply retain() {
         deleteEndedTimelines();
         new InheritedDeadlines(deadlines, heads, unit).step();
-        writer.advance(writer.applied().with(writer.retention().tick()));
+        if (!writer.isDeletionSuspended()) {
+            writer.advance(writer.applied().with(writer.retention().tick()));
+        }
         Parts.dropReleased(
                 writer.applied().logWallMillis(),
                 RELEASED_BY_TICK_MAX,
@@ -131,7 +137,10 @@ final class BackgroundSteps {
     /** Waits for erasures, because the rows of a key that is losing its name cover only part of its history. */
     private void advanceHorizon() {
         Horizon before = HorizonCodec.read(unit);
-        if (!before.isOn() || !writer.budget().horizon().hasRoom() || new Erasures(unit).isAnyRunning()) {
+        if (!before.isOn()
+                || writer.isDeletionSuspended()
+                || !writer.budget().horizon().hasRoom()
+                || new Erasures(unit).isAnyRunning()) {
             return;
         }
         // The horizon follows the sweep, which otherwise advances only with traffic.

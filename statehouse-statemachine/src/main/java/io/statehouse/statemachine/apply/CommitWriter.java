@@ -3,6 +3,7 @@ package io.statehouse.statemachine.apply;
 import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.StateDigest;
 import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.codec.RestoreCodec;
 import io.statehouse.statemachine.codec.ValueHome;
 import io.statehouse.statemachine.command.CommitOrigin;
 import io.statehouse.statemachine.command.Stamp;
@@ -135,7 +136,9 @@ final class CommitWriter implements ErasureContext.Committer {
             ledger.onReset(point.wallMillis());
         }
         if (applied.trimming().namespaces() > 0) {
-            applied = applied.with(retention().follow(committed));
+            if (!isDeletionSuspended()) {
+                applied = applied.with(retention().follow(committed));
+            }
             Parts.dropReleased(applied.logWallMillis(), RELEASED_PER_COMMIT_MAX, budget.releasedParts(), unit);
         }
     }
@@ -158,6 +161,10 @@ final class CommitWriter implements ErasureContext.Committer {
         Applied.LedgerSweep before = applied.ledgerSweep();
         applied = applied.with(ledger.sweep(before, applied.commitTs(), applied.logWallMillis(), budget.sweep(), unit));
         return !applied.ledgerSweep().equals(before);
+    }
+
+    boolean isDeletionSuspended() {
+        return RestoreCodec.read(unit).isDeletionSuspended();
     }
 
     HorizonStep horizon() {

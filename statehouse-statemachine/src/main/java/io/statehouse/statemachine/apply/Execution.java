@@ -5,6 +5,7 @@ import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.StateDigest;
 import io.statehouse.statemachine.codec.HorizonCodec;
+import io.statehouse.statemachine.codec.RestoreCodec;
 import io.statehouse.statemachine.command.BulkCommit;
 import io.statehouse.statemachine.command.CheckDigest;
 import io.statehouse.statemachine.command.ClientCommand;
@@ -20,6 +21,7 @@ import io.statehouse.statemachine.command.RecordCleanup;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.command.ResetLogTime;
 import io.statehouse.statemachine.command.ResolveTransaction;
+import io.statehouse.statemachine.command.ResumeDeletion;
 import io.statehouse.statemachine.command.RetainDue;
 import io.statehouse.statemachine.command.RevokeToken;
 import io.statehouse.statemachine.command.SetHorizon;
@@ -52,6 +54,7 @@ import io.statehouse.statemachine.state.Fingerprint;
 import io.statehouse.statemachine.state.Horizon;
 import io.statehouse.statemachine.state.KeptReply;
 import io.statehouse.statemachine.state.LiveTimeline;
+import io.statehouse.statemachine.state.RestoreMark;
 import io.statehouse.statemachine.storage.Store;
 import io.statehouse.statemachine.storage.WriteUnit;
 import io.statehouse.statemachine.timeline.TimelineChanges;
@@ -137,6 +140,27 @@ final class Execution {
         return writer.eraser(work);
     }
 
+    void mark(RestoreMark mark) {
+        RestoreCodec.write(mark, unit);
+    }
+
+    /** Commits a transaction of a restore. Quotas do not apply, nothing expires before it, and no reply is stored. */
+    Reply commitOffline(CommitTransaction commit) {
+        CommitPoint point = writer.nextPoint();
+        Decision decision = decider.decide(commit, point, heads);
+        if (decision.reply() instanceof Reply.Committed) {
+            writer.commit(new CommittedTransaction(
+                    point.commitTs(),
+                    point.wallMillis(),
+                    commit.txnId(),
+                    decision.events(),
+                    List.of(),
+                    commit.origin(),
+                    commit.owner()));
+        }
+        return decision.reply();
+    }
+
     private Reply execute(Command command) {
         background.expireDue(command instanceof ExpireDue || command instanceof RetainDue);
         parts.expire(writer.applied().logWallMillis(), unit);
@@ -163,7 +187,7 @@ final class Execution {
         return parts.store(part, writer.applied().logWallMillis(), quotaBytes, unit);
     }
 
-    private Reply raise(RaiseFeatureLevel raise) {
+    Reply raise(RaiseFeatureLevel raise) {
         if (raise.level() > writer.applied().featureLevel()) {
             writer.renewBudget(raise.level());
             heads.learnFeatureLevel(raise.level());
@@ -204,6 +228,14 @@ final class Execution {
         Horizon before = HorizonCodec.read(unit);
         if (before.ageMillis() != set.ageMillis()) {
             HorizonCodec.write(before.withAge(set.ageMillis()), unit);
+        }
+        return new Reply.RetentionSet();
+    }
+
+    private Reply resumeDeletion() {
+        RestoreMark mark = RestoreCodec.read(unit);
+        if (mark.isDeletionSuspended()) {
+            mark(mark.withDeletionSuspended(false));
         }
         return new Reply.RetentionSet();
     }
@@ -294,6 +326,7 @@ final class Execution {
             case SetRetention set -> set(set);
             case SetQuota set -> set(set);
             case SetHorizon set -> set(set);
+            case ResumeDeletion resume -> resumeDeletion();
             case Erase erase -> erase(erase);
             case CreateToken create ->
                 Tokens.create(create.token().madeAt(writer.applied().logWallMillis()), unit);

@@ -3,7 +3,6 @@ package io.statehouse.statemachine.apply;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.command.ErasureScope;
 import io.statehouse.statemachine.command.RaiseFeatureLevel;
-import io.statehouse.statemachine.command.Stamp;
 import io.statehouse.statemachine.erasure.Anchors;
 import io.statehouse.statemachine.state.ErasureReceipt;
 import java.util.HashSet;
@@ -33,6 +32,11 @@ public final class OfflineErasure {
      * @throws IllegalArgumentException if a listed erasure belongs to a different history
      */
     public static int apply(StateMachine state, List<ErasureReceipt> list) {
+        return apply(state, list, scopes -> {});
+    }
+
+    /** Like {@link #apply(StateMachine, List)}, and passes the scopes of the listed erasures to {@code before} while their data exists. */
+    public static int apply(StateMachine state, List<ErasureReceipt> list, Consumer<List<ErasureScope>> before) {
         OfflineErasure offline = new OfflineErasure(state);
         Set<ErasureReceipt.Request> known = new HashSet<>();
         state.erasures().list(0, Integer.MAX_VALUE).forEach(receipt -> known.add(receipt.request()));
@@ -45,6 +49,7 @@ public final class OfflineErasure {
                 .forEach(receipt ->
                         scopes.put(receipt.request(), Anchors.scopeOf(receipt, last, state.journal()::record)));
         scopes.values().removeIf(scope -> scope.targets().isEmpty());
+        before.accept(List.copyOf(scopes.values()));
         offline.finishRunning();
         scopes.forEach(offline::erase);
         return scopes.size();
@@ -65,10 +70,6 @@ public final class OfflineErasure {
     }
 
     private void step(Consumer<Execution> work) {
-        Stamp stamp = new Stamp(state.logWallMillis(), state.chainHash());
-        boolean unused = state.apply(state.applied(), stamp, commit -> {}, execution -> {
-            work.accept(execution);
-            return true;
-        });
+        OfflineRestore.step(state, work);
     }
 }

@@ -7,12 +7,14 @@ import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.LogPosition;
 import io.statehouse.statemachine.NoTimelineException;
 import io.statehouse.statemachine.PartId;
+import io.statehouse.statemachine.RetentionLimits;
 import io.statehouse.statemachine.StoreFailedException;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.codec.AppliedCodec;
 import io.statehouse.statemachine.codec.HorizonCodec;
 import io.statehouse.statemachine.codec.PartCodec;
+import io.statehouse.statemachine.codec.RestoreCodec;
 import io.statehouse.statemachine.command.BulkCommit;
 import io.statehouse.statemachine.command.ClientCommand;
 import io.statehouse.statemachine.command.Command;
@@ -44,6 +46,7 @@ import io.statehouse.statemachine.state.CommitPoint;
 import io.statehouse.statemachine.state.Horizon;
 import io.statehouse.statemachine.state.KeptReply;
 import io.statehouse.statemachine.state.LiveTimeline;
+import io.statehouse.statemachine.state.RestoreMark;
 import io.statehouse.statemachine.state.Retained;
 import io.statehouse.statemachine.state.Usage;
 import io.statehouse.statemachine.storage.KeyRange;
@@ -313,6 +316,15 @@ public final class StateMachine implements AutoCloseable {
     /** Returns a namespace's timelines except main, ordered by name. */
     public List<LiveTimeline> timelines(String namespace) {
         return Timelines.all(store, namespace);
+    }
+
+    public RestoreMark restoreMark() {
+        return RestoreCodec.read(store);
+    }
+
+    /** Returns the retention policies that have a rule, by namespace. */
+    public SortedMap<String, RetentionLimits> retentionPolicies() {
+        return Floors.policies(store);
     }
 
     public Horizon horizon() {

@@ -17,6 +17,7 @@ import io.statehouse.proto.storage.v1.LoggedPart;
 import io.statehouse.proto.storage.v1.LoggedRaiseFeatureLevel;
 import io.statehouse.proto.storage.v1.LoggedResetLogTime;
 import io.statehouse.proto.storage.v1.LoggedResolve;
+import io.statehouse.proto.storage.v1.LoggedResumeDeletion;
 import io.statehouse.proto.storage.v1.LoggedRetainDue;
 import io.statehouse.proto.storage.v1.LoggedRevokeToken;
 import io.statehouse.proto.storage.v1.LoggedSetHorizon;
@@ -42,6 +43,7 @@ import io.statehouse.statemachine.command.RaiseFeatureLevel;
 import io.statehouse.statemachine.command.RecordCleanup;
 import io.statehouse.statemachine.command.ResetLogTime;
 import io.statehouse.statemachine.command.ResolveTransaction;
+import io.statehouse.statemachine.command.ResumeDeletion;
 import io.statehouse.statemachine.command.RetainDue;
 import io.statehouse.statemachine.command.RevokeToken;
 import io.statehouse.statemachine.command.SetHorizon;
@@ -143,6 +145,7 @@ public final class LogCodec {
                         .setRules(QuotaCodec.toStored(set.quota())));
             case SetHorizon set ->
                 stored.setSetHorizon(LoggedSetHorizon.newBuilder().setAgeMs(set.ageMillis()));
+            case ResumeDeletion resume -> stored.setResumeDeletion(LoggedResumeDeletion.getDefaultInstance());
             case RaiseFeatureLevel raise ->
                 stored.setRaiseFeatureLevel(LoggedRaiseFeatureLevel.newBuilder().setLevel(raise.level()));
             case Erase erase -> stored.setErase(ErasureCodec.toStored(erase));
@@ -223,6 +226,7 @@ public final class LogCodec {
                         id,
                         stored.getSetQuota().getNamespace(),
                         QuotaCodec.toQuota(stored.getSetQuota().getRules()));
+            case RESUME_DELETION -> new ResumeDeletion(id);
             case SET_HORIZON -> new SetHorizon(id, stored.getSetHorizon().getAgeMs());
             case RECORD_CLEANUP -> new RecordCleanup(CleanupCodec.toProgress(stored.getRecordCleanup()));
             case RAISE_FEATURE_LEVEL -> toRaise(stored.getRaiseFeatureLevel().getLevel());

@@ -15,6 +15,7 @@ import io.statehouse.statemachine.codec.JournalValues;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.codec.KeyIndexCodec;
 import io.statehouse.statemachine.codec.PartCodec;
+import io.statehouse.statemachine.codec.RestoreCodec;
 import io.statehouse.statemachine.codec.TimelineCodec;
 import io.statehouse.statemachine.codec.ValueHome;
 import io.statehouse.statemachine.erasure.Erasures;
@@ -87,6 +88,7 @@ public final class Rebuild {
         copy(Table.META, HoldCodec.all(), ROWS_PER_UNIT);
         copy(Table.META, HorizonCodec.all(), ROWS_PER_UNIT);
         copy(Table.META, ErasureCodec.all(), ROWS_PER_UNIT);
+        copy(Table.META, RestoreCodec.all(), ROWS_PER_UNIT);
         copy(Table.READERS, PartCodec.allContents(), PARTS_PER_UNIT);
         copy(Table.READERS, PartCodec.allUploads(), ROWS_PER_UNIT);
         copy(Table.READERS, PartCodec.allReleased(), PARTS_PER_UNIT);

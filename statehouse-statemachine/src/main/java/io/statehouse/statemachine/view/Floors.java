@@ -3,6 +3,7 @@ package io.statehouse.statemachine.view;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.CompactedException;
 import io.statehouse.statemachine.NoTimelineException;
+import io.statehouse.statemachine.RetentionLimits;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.codec.RetentionCodec;
@@ -24,14 +25,25 @@ public final class Floors {
     /** Returns the namespaces whose conversations expire, each with its idle time in milliseconds. */
     public static SortedMap<String, Long> idleTimes(Rows rows) {
         SortedMap<String, Long> times = new TreeMap<>();
+        policies(rows).forEach((namespace, policy) -> {
+            if (policy.idleMillis() > 0) {
+                times.put(namespace, policy.idleMillis());
+            }
+        });
+        return times;
+    }
+
+    /** Returns the retention policies that have a rule, by namespace. */
+    public static SortedMap<String, RetentionLimits> policies(Rows rows) {
+        SortedMap<String, RetentionLimits> policies = new TreeMap<>();
         byte[] main = KeyCodec.ofTimeline(TimelineId.MAIN);
         for (Row row : rows.all(Table.RETENTION, KeyRange.ofPrefix(main))) {
-            long millis = RetentionCodec.decode(row.value()).policy().idleMillis();
-            if (millis > 0) {
-                times.put(KeyCodec.lastText(row.key(), main.length), millis);
+            RetentionLimits policy = RetentionCodec.decode(row.value()).policy();
+            if (!policy.equals(RetentionLimits.NONE)) {
+                policies.put(KeyCodec.lastText(row.key(), main.length), policy);
             }
         }
-        return times;
+        return policies;
     }
 
     /** Returns the retention state of a namespace. A timeline other than main keeps everything that was written on it. */

@@ -10,9 +10,11 @@ import io.statehouse.statemachine.codec.DroppedNames;
 import io.statehouse.statemachine.codec.EntryCodec;
 import io.statehouse.statemachine.codec.ErasureCodec;
 import io.statehouse.statemachine.codec.KeyCodec;
+import io.statehouse.statemachine.codec.RestoreCodec;
 import io.statehouse.statemachine.state.CommitPoint;
 import io.statehouse.statemachine.state.KeyHead;
 import io.statehouse.statemachine.state.Lineage;
+import io.statehouse.statemachine.state.RestoreMark;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.storage.Cursor;
 import io.statehouse.statemachine.storage.KeyRange;
@@ -82,6 +84,11 @@ public final class StateView {
     public CommitTs lastErasure() {
         byte[] row = store.get(Table.META, ErasureCodec.lastFinishedKey());
         return row == null ? CommitTs.ZERO : new CommitTs(KeyCodec.number(row));
+    }
+
+    /** Returns the store's current mark, whatever this view's commit. */
+    public RestoreMark restoreMark() {
+        return RestoreCodec.read(store);
     }
 
     private Lineage lineage(Agent agent) {

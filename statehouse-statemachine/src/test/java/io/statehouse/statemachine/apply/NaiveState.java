@@ -23,6 +23,7 @@ import io.statehouse.statemachine.command.LoggedBatch;
 import io.statehouse.statemachine.command.RaiseFeatureLevel;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.command.ResolveTransaction;
+import io.statehouse.statemachine.command.ResumeDeletion;
 import io.statehouse.statemachine.command.RetainDue;
 import io.statehouse.statemachine.command.RevokeToken;
 import io.statehouse.statemachine.command.SetHorizon;
@@ -178,6 +179,7 @@ public final class NaiveState {
             case BulkCommit bulk -> throw new IllegalArgumentException("the model takes the transaction itself");
             case SystemCommand system -> new Reply.Done();
             case SetHorizon set -> valid(set, this::set);
+            case ResumeDeletion resume -> new Reply.RetentionSet();
             case SetRetention set -> valid(set, this::set);
             case SetQuota set -> valid(set, this::set);
             case CreateTimeline create -> valid(create, valid -> change(valid, timelines::create));

@@ -8,6 +8,7 @@ import io.statehouse.node.agent.method.ToolCallKey;
 import io.statehouse.node.agent.run.RunFences;
 import io.statehouse.node.agent.run.UndeliveredClaims;
 import io.statehouse.node.agent.session.HoldScopes;
+import io.statehouse.node.agent.session.RestoredSession;
 import io.statehouse.node.agent.session.SessionChange;
 import io.statehouse.node.agent.session.StepEvents;
 import io.statehouse.node.agent.session.StoredRun;
@@ -23,6 +24,7 @@ import io.statehouse.proto.agent.RawJson;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.proto.agent.RunContract.PauseKind;
 import io.statehouse.proto.agent.ToolContract.ToolStatus;
+import io.statehouse.statemachine.state.RestoreMark;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -205,7 +207,10 @@ final class CallDecision {
         }
         HoldScopes scopes = HoldScopes.of(run).agent(request.call().agent()).tool(request.tool());
         change.watch(HoldScopes.gate(change.call()));
-        HoldInfo hold = scopes.find(change.call(), change.view());
+        RestoreMark mark = change.view().restoreMark();
+        HoldInfo hold = run.awaitsRelease(change.view())
+                ? RestoredSession.hold(mark)
+                : scopes.find(change.call(), change.view());
         if (hold != null) {
             RunFences.markHeld(change, run, hold.scope());
             return new Verdict.Pause(slot.key(), GuardPauseKind.HOLD, hold.scope());
@@ -224,11 +229,27 @@ final class CallDecision {
         if (Defaults.isTrue(request.checkOnly())) {
             return new Verdict.Execute(slot.key(), null);
         }
+        if (mayRepeatLostAttempt(mark)) {
+            own(slot.suspect(request, owner, scopes, mark));
+            // No finding can name the new claim yet, so there is a verdict.
+            return Objects.requireNonNull(new UnknownOutcome(request, events, slot).decide());
+        }
         approval.consume();
         ToolRecord claimed = slot.claim(request, owner, scopes, call.approval());
-        call.setClaim(claimed, request.call().run());
-        new UndeliveredClaims(change).add(claimed, call.firstStep());
+        own(claimed);
         return new Verdict.Execute(slot.key(), claimed.token());
+    }
+
+    private boolean mayRepeatLostAttempt(RestoreMark mark) {
+        return mark.exists()
+                && !slot.isReconciledSince(mark)
+                && (run.isRestored(mark)
+                        || new RestoredSession(change.call(), change.view(), change.sessionId()).hasRunlessTurn());
+    }
+
+    private void own(ToolRecord record) {
+        call.setClaim(record, request.call().run());
+        new UndeliveredClaims(change).add(record, call.firstStep());
     }
 
     /** Returns the verdict on a call that might repeat another one, whose outcome is not known yet. */

@@ -17,6 +17,7 @@ import io.statehouse.proto.agent.ToolContract.ToolStatus;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.Lifetime;
+import io.statehouse.statemachine.state.RestoreMark;
 import io.statehouse.statemachine.state.StoredEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 final class LedgerSlot {
     private final SessionChange change;
     private final String key;
-    private final @Nullable ToolRecord record;
+    private @Nullable ToolRecord record;
+    private boolean isReconciled;
 
     /** The name of the pointer that the record needs because its key is masked, or null. */
     private final @Nullable String pointer;
@@ -116,9 +118,25 @@ final class LedgerSlot {
     /** Settles an unknown outcome. */
     void reconcile(ToolStatus status, @Nullable RawJson output, @Nullable String error) {
         ToolRecord unknown = Objects.requireNonNull(record);
+        isReconciled = true;
         unknown.markReconciled(change.call().callerName());
         unknown.setOwnedOutcome(status, output, error);
         unknown.settlement(change.call()).forEach(change::write);
+    }
+
+    /** Returns whether this decision, or another one since the store's latest restore, has reconciled the record. */
+    boolean isReconciledSince(RestoreMark mark) {
+        return isReconciled
+                || ToolRecord.isReconciledSince(mark, change.view().find(ToolRecord.ledgerKey(change.call(), key)));
+    }
+
+    /** Stores an unknown outcome for the attempt that a restore may have lost. The slot has no record, or one that has failed. */
+    ToolRecord suspect(BeginGuard request, CallOwner owner, HoldScopes scopes, RestoreMark mark) {
+        ToolRecord unknown = start(request, owner, scopes);
+        unknown.suspectLostAttempt(mark);
+        unknown.writes(change.call()).forEach(change::write);
+        record = unknown;
+        return unknown;
     }
 
     /**
@@ -127,6 +145,19 @@ final class LedgerSlot {
      * @param approval the approval that covers all attempts with these arguments, or null
      */
     ToolRecord claim(BeginGuard request, CallOwner owner, HoldScopes scopes, @Nullable String approval) {
+        MethodCall call = change.call();
+        ToolRecord claimed = start(request, owner, scopes);
+        if (approval != null) {
+            claimed.setApproval(approval);
+        }
+        claimed.writes(call).forEach(change::write);
+        change.require(new CommitCondition.Absent(ToolRecord.heartbeatKey(call, key)));
+        change.write(ToolClaims.heartbeat(
+                call, key, request.holder(), request.policy().claimMs()));
+        return claimed;
+    }
+
+    private ToolRecord start(BeginGuard request, CallOwner owner, HoldScopes scopes) {
         MethodCall call = change.call();
         String inputHash = ToolClaims.inputHash(request.arguments().input());
         ToolRecord claimed = record;
@@ -144,13 +175,6 @@ final class LedgerSlot {
         claimed.setPointer(pointer);
         DocumentBuilder facts = CallsInFlight.attribution(request.call().run().id(), scopes);
         claimed.setGuard(StoredArguments.of(request.arguments()).writeTo(owner.writeTo(facts)));
-        if (approval != null) {
-            claimed.setApproval(approval);
-        }
-        claimed.writes(call).forEach(change::write);
-        change.require(new CommitCondition.Absent(ToolRecord.heartbeatKey(call, key)));
-        change.write(ToolClaims.heartbeat(
-                call, key, request.holder(), request.policy().claimMs()));
         return claimed;
     }
 }

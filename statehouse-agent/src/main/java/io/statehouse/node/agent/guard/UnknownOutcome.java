@@ -24,9 +24,6 @@ final class UnknownOutcome {
     /** Marks a claim whose tool returned an error result. */
     static final String ERROR_RESULT = "error_result";
 
-    /** Clients without runs begin the error of a reported unknown outcome with this. */
-    private static final String RELEASED_PREFIX = "outcome unknown: ";
-
     private final SessionChange change;
     private final BeginGuard request;
     private final StepEvents events;
@@ -44,7 +41,9 @@ final class UnknownOutcome {
     /** Returns the error of a record as a person should read it. */
     static String error(ToolRecord record) {
         String error = record.error();
-        return error.startsWith(RELEASED_PREFIX) ? error.substring(RELEASED_PREFIX.length()) : error;
+        return error.startsWith(ToolRecord.UNKNOWN_PREFIX)
+                ? error.substring(ToolRecord.UNKNOWN_PREFIX.length())
+                : error;
     }
 
     /** Returns the verdict, or null if the request's finding has settled the record. */

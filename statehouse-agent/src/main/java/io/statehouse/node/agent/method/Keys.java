@@ -12,10 +12,14 @@ import io.statehouse.statemachine.view.PageRequest;
 import io.statehouse.statemachine.view.StateView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads single keys, which may never have been written. */
 public final class Keys {
+    private static final int PAGE_KEYS = 1_000;
+    private static final long PAGE_BYTES = 4 << 20;
+
     private Keys() {}
 
     /** Returns the latest version, counting deletes, or 0 if the key was never written. */
@@ -54,6 +58,16 @@ public final class Keys {
         return value != null && !value.isInParts() && DocumentBuilder.node(value) instanceof JsonString text
                 ? text.value()
                 : null;
+    }
+
+    /** Passes all entries with a prefix to an action, reading a page at a time. */
+    public static void forEach(StateView view, Agent agent, String prefix, Consumer<NamedEntry> action) {
+        String after = null;
+        do {
+            ListPage<NamedEntry> page = view.scan(agent, new PageRequest(prefix, after, PAGE_KEYS, PAGE_BYTES));
+            page.items().forEach(action);
+            after = page.next();
+        } while (after != null);
     }
 
     /** Returns the first entries with a prefix; fewer than {@code max} only if there are no more. */

@@ -13,6 +13,14 @@ public interface Keyspace {
 
     long clockMillis();
 
+    /** The main timeline of a namespace, for reads outside a method call. */
+    record Main(String namespace, long clockMillis) implements Keyspace {
+        @Override
+        public TimelineId timeline() {
+            return TimelineId.MAIN;
+        }
+    }
+
     default Agent agent(String agentId) {
         return SharedAgents.agent(timeline(), namespace(), agentId);
     }

@@ -8,6 +8,7 @@ import io.statehouse.node.agent.method.Method;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.session.EventKeys;
 import io.statehouse.node.agent.session.Pauses;
+import io.statehouse.node.agent.session.RestoredSession;
 import io.statehouse.node.agent.session.StoredRun;
 import io.statehouse.node.agent.tool.ToolMethods;
 import io.statehouse.proto.agent.ApprovalContract.ApprovalStatus;
@@ -86,8 +87,10 @@ public final class PauseListing {
             case APPROVAL -> ApprovalMethods.status(call, view, pause.ref());
             case TOOL -> ToolMethods.status(call, view, pause.ref());
         };
-        boolean isWaiting =
-                status == ApprovalStatus.PENDING || status == ToolStatus.RUNNING || status == ToolStatus.AMBIGUOUS;
+        boolean isWaiting = status == ApprovalStatus.PENDING
+                || status == ToolStatus.RUNNING
+                || status == ToolStatus.AMBIGUOUS
+                || new RestoredSession(call, view, open.sessionId()).awaitsRelease(open);
         return new PauseInfo(
                 open.sessionId(),
                 pause.id(),

@@ -29,7 +29,7 @@ final class PauseSweep {
 
     static final String SUPERSEDED = "a new message superseded its run";
     static final String COMPLETED = "its run completed without it";
-    private static final String CANCELLED = "its run was cancelled";
+    static final String CANCELLED = "its run was cancelled";
     private static final String FAILED = "its run failed and was not resumed";
     private static final String DISPLACED = "its run was resumed and did not plan the call again";
 

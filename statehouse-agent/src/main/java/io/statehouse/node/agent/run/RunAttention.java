@@ -5,6 +5,8 @@ import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keyspace;
 import io.statehouse.node.agent.method.Method;
 import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.node.agent.session.Pauses;
+import io.statehouse.node.agent.session.RestoredSession;
 import io.statehouse.node.agent.session.StoredRun;
 import io.statehouse.node.agent.session.UnfinishedRuns;
 import io.statehouse.node.decision.ReadPoint;
@@ -15,10 +17,12 @@ import io.statehouse.proto.agent.RunControlContract;
 import io.statehouse.proto.agent.RunControlContract.AttentionCounts;
 import io.statehouse.proto.agent.RunControlContract.AttentionSummary;
 import io.statehouse.proto.agent.RunControlContract.GetAttention;
+import io.statehouse.proto.agent.RunControlContract.RestoreBacklog;
+import io.statehouse.proto.agent.RunControlContract.RestoredRun;
 import io.statehouse.proto.agent.RunControlContract.StalledRun;
 import io.statehouse.proto.agent.RunControlContract.UnusedApproval;
 import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
-import io.statehouse.statemachine.TimelineId;
+import io.statehouse.statemachine.state.RestoreMark;
 import io.statehouse.statemachine.view.ListPage;
 import io.statehouse.statemachine.view.NamedEntry;
 import io.statehouse.statemachine.view.PageRequest;
@@ -28,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -52,19 +57,14 @@ public final class RunAttention {
     private final long endNanos;
     private final List<StalledRun> runs = new ArrayList<>();
     private final List<UnusedApproval> approvals = new ArrayList<>();
+    private final List<RestoredRun> restored = new ArrayList<>();
+    private RestoreMark mark = RestoreMark.NONE;
     private long held;
     private boolean isPartial;
 
     /** Runs one short query of this node's state. */
     public interface Reader {
         ListPage<NamedEntry> read(Function<StateView, ListPage<NamedEntry>> query);
-    }
-
-    private record MainTimeline(String namespace, long clockMillis) implements Keyspace {
-        @Override
-        public TimelineId timeline() {
-            return TimelineId.MAIN;
-        }
     }
 
     private RunAttention(Keyspace call, Reader reader, long overdueMillis, long endNanos) {
@@ -78,12 +78,11 @@ public final class RunAttention {
         return Map.ofEntries(Method.of(RunControlContract.ATTENTION, RunAttention::get));
     }
 
-    /** Counts the stalled work of a namespace for the node itself. */
-    public static AttentionCounts count(String namespace, long nowMillis, Reader reader) {
+    /** Summarizes the stalled work of a namespace, without its holds, for the node itself. */
+    public static AttentionSummary summarize(String namespace, long nowMillis, Reader reader, int limit) {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIME_MILLIS_MAX);
-        return new RunAttention(new MainTimeline(namespace, nowMillis), reader, OVERDUE_MILLIS_DEFAULT, end)
-                .summarize(0, List.of())
-                .counts();
+        return new RunAttention(new Keyspace.Main(namespace, nowMillis), reader, OVERDUE_MILLIS_DEFAULT, end)
+                .summarize(limit, List.of());
     }
 
     private static AttentionSummary get(MethodCall call, GetAttention request) {
@@ -97,6 +96,10 @@ public final class RunAttention {
     private AttentionSummary summarize(long limit, List<HoldInfo> holds) {
         scan(ReservedKeys.DECISIONS, ReservedKeys.GRANT, this::addGrant);
         scan(ReservedKeys.RUNS, "", this::addRun);
+        if (mark.exists()) {
+            scan(ReservedKeys.PAUSES, "", this::addRunlessPause);
+        }
+        restored.sort(Comparator.comparing(run -> Instant.parse(run.since())));
         runs.sort(Comparator.comparing(run -> Instant.parse(run.since())));
         approvals.sort(Comparator.comparing(approval -> Instant.parse(approval.since())));
         return new AttentionSummary(
@@ -111,7 +114,14 @@ public final class RunAttention {
                         .toList(),
                 approvals.stream().limit(limit).toList(),
                 holds,
-                isPartial);
+                isPartial,
+                restored.isEmpty() && !mark.isDeletionSuspended()
+                        ? null
+                        : new RestoreBacklog(
+                                DocumentBuilder.time(mark.wallMillis()),
+                                restored.size(),
+                                restored.stream().limit(limit).toList(),
+                                mark.isDeletionSuspended()));
     }
 
     private Stream<StalledRun> runs(RunStatus status) {
@@ -124,6 +134,7 @@ public final class RunAttention {
         do {
             var request = new PageRequest(prefix, after, PAGE_KEYS, Long.MAX_VALUE);
             after = reader.read(view -> {
+                        mark = view.restoreMark();
                         ListPage<NamedEntry> page = view.scan(call.agent(agent), request);
                         page.items().forEach(entry -> add.accept(view, entry));
                         return page;
@@ -141,6 +152,11 @@ public final class RunAttention {
         StoredRun run = found.run();
         var views = new RunViews(call, view, found.sessionId());
         RunStatus status = views.status(run);
+        if (run.awaitsRelease(view)) {
+            restored.add(new RestoredRun(found.sessionId(), run.id(), run.agent(), status, run.startedAt()));
+            held++;
+            return;
+        }
         if (status == RunStatus.RUNNING || status == RunStatus.PAUSED) {
             held += run.hold(call, view) == null ? 0 : 1;
             return;
@@ -155,6 +171,21 @@ public final class RunAttention {
                     run.attempt(),
                     views.crashes(run),
                     DocumentBuilder.time(since)));
+        }
+    }
+
+    private void addRunlessPause(StateView view, NamedEntry indexed) {
+        Pauses.Open open = Pauses.find(call, view, indexed);
+        if (open != null
+                && open.run() == null
+                && new RestoredSession(call, view, open.sessionId()).awaitsRelease(open)) {
+            restored.add(new RestoredRun(
+                    open.sessionId(),
+                    null,
+                    Objects.requireNonNullElse(open.pause().agent(), ""),
+                    RunStatus.PAUSED,
+                    DocumentBuilder.time(open.sinceMillis())));
+            held++;
         }
     }
 

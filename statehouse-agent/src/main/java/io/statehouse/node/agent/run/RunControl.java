@@ -1,9 +1,11 @@
 package io.statehouse.node.agent.run;
 
 import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.Method;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.session.EventKeys;
+import io.statehouse.node.agent.session.RestoredSession;
 import io.statehouse.node.agent.session.SessionChange;
 import io.statehouse.node.agent.session.SessionDecision;
 import io.statehouse.node.agent.session.StoredRun;
@@ -12,6 +14,8 @@ import io.statehouse.node.error.ServiceException;
 import io.statehouse.proto.agent.RunControlContract;
 import io.statehouse.proto.agent.RunControlContract.CancelRun;
 import io.statehouse.proto.agent.RunControlContract.CancelledRun;
+import io.statehouse.proto.agent.RunControlContract.ReleaseRestored;
+import io.statehouse.proto.agent.RunControlContract.ReleasedRestored;
 import io.statehouse.proto.agent.RunControlContract.RetryRun;
 import io.statehouse.proto.agent.RunLifecycleContract.RunInfo;
 import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
@@ -23,7 +27,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Cancels and retries runs on behalf of someone who does not own them. */
+/** Cancels, retries and releases runs on behalf of someone who does not own them. */
 public final class RunControl {
     private final RunCommits commits;
 
@@ -33,7 +37,9 @@ public final class RunControl {
 
     public Map<String, Method> all() {
         return Map.ofEntries(
-                Method.of(RunControlContract.CANCEL, this::cancel), Method.of(RunControlContract.RETRY, this::retry));
+                Method.of(RunControlContract.CANCEL, this::cancel),
+                Method.of(RunControlContract.RETRY, this::retry),
+                Method.of(RunControlContract.RELEASE_RESTORED, RunControl::releaseRestored));
     }
 
     /** Every claim is conditional on the version of its run's record, so none can follow this commit. */
@@ -75,6 +81,19 @@ public final class RunControl {
                             run, "is " + status.word() + "; only a parked, abandoned or failed run can be retried");
             }
         });
+    }
+
+    private static ReleasedRestored releaseRestored(MethodCall call, ReleaseRestored request) {
+        Key document = EventKeys.of(call, request.sessionId()).session();
+        return call.commit(
+                view -> {
+                    var session = new RestoredSession(call, view, request.sessionId());
+                    return session.awaitsRelease()
+                            ? MethodCall.propose(
+                                    session.release(), List.of(Keys.unchanged(document, view.find(document))))
+                            : MethodCall.answer(new ReleasedRestored(false));
+                },
+                done -> new ReleasedRestored(true));
     }
 
     private static ServiceException notRetryable(StoredRun run, String why) {

@@ -4,6 +4,7 @@ import io.statehouse.node.agent.method.ContractCodec;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.session.EventKeys;
+import io.statehouse.node.agent.session.RestoredSession;
 import io.statehouse.node.agent.session.RunTally;
 import io.statehouse.node.agent.session.SessionChange;
 import io.statehouse.node.agent.session.StoredRun;
@@ -16,6 +17,7 @@ import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.json.JsonNode.JsonString;
 import io.statehouse.statemachine.json.JsonWriter;
+import io.statehouse.statemachine.state.RestoreMark;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -57,6 +59,9 @@ final class RunTable {
 
     private boolean hasEverCancelled;
     private long lastOrder;
+
+    /** Whether this decision has superseded a restored run. */
+    private boolean hasSupersededRestored;
 
     RunTable(SessionChange change) {
         this.change = change;
@@ -128,6 +133,13 @@ final class RunTable {
         lastOrder = Math.max(lastOrder + 1, nowMillis);
         EventKeys keys = change.keys();
         StoredRun run = StoredRun.create(change.view(), keys, id, spec, lastOrder, nowMillis);
+        // The model sees the unanswered turn of a restored run or pause, and may plan its calls again.
+        RestoreMark mark = change.view().restoreMark();
+        if (mark.exists()
+                && !hasSupersededRestored
+                && !new RestoredSession(change.call(), change.view(), change.sessionId()).hasRunlessPause()) {
+            run.markStartedAfter(mark);
+        }
         byHash.put(run.hash(), Optional.of(run));
         change.put(
                 keys.agent().key(ORDER + HexFormat.of().toHexDigits(lastOrder) + "/" + run.hash()),
@@ -199,6 +211,7 @@ final class RunTable {
     }
 
     void supersede(StoredRun run) {
+        hasSupersededRestored |= run.isRestored(change.view().restoreMark());
         requireStillAbandoned(run);
         stopClockIfAbandoned(run);
         end(run, RunStatus.SUPERSEDED, null);
@@ -234,6 +247,21 @@ final class RunTable {
             run.stopClock(
                     RunTally.read(change.view(), change.keys(), run.hash()).lastCallMillis());
         }
+    }
+
+    /** Returns a stored table after {@link #cancel} of a run, for a restore, which has no method call to decide in. */
+    static DocumentBuilder withCancelled(DocumentBuilder stored, StoredRun run) {
+        List<String> ended = hashes(stored, "ended");
+        List<String> failed = hashes(stored, "failed");
+        List<String> cancelled = hashes(stored, CANCELLED);
+        if (failed.remove(run.hash()) || run.isUnfinished()) {
+            prepend(cancelled, run);
+        }
+        ended.remove(run.hash());
+        prepend(ended, run);
+        return stored.with("ended", DocumentBuilder.strings(ended))
+                .with("failed", DocumentBuilder.strings(failed))
+                .with(CANCELLED, DocumentBuilder.strings(cancelled));
     }
 
     private static void prepend(List<String> hashes, StoredRun run) {

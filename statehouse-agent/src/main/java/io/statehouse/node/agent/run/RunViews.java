@@ -77,7 +77,8 @@ final class RunViews {
 
     /** Returns whether polling workers may take a run that has this derived status. */
     boolean isOffered(StoredRun run, RunStatus status) {
-        return status == RunStatus.READY || (status == RunStatus.ABANDONED && hasCrashed(run));
+        return status == RunStatus.READY
+                || (status == RunStatus.ABANDONED && hasCrashed(run) && !run.awaitsRelease(view));
     }
 
     /** Returns the number of attempts whose workers disappeared, including the latest. */

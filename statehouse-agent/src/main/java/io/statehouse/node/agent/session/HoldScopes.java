@@ -51,7 +51,7 @@ public final class HoldScopes {
         return new HoldScopes().agent(labels.get("agent")).labels(labels);
     }
 
-    public static Key gate(MethodCall call) {
+    public static Key gate(Keyspace call) {
         return call.agent(ReservedKeys.HOLDS).key("gate");
     }
 

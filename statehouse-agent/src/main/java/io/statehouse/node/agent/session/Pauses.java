@@ -93,6 +93,12 @@ public final class Pauses {
         change.delete(indexKey(change.call(), change.sessionId(), key));
     }
 
+    /** Returns the key of a pause and its index key. */
+    public static List<Key> keys(Keyspace call, Open open) {
+        Key key = EventKeys.of(call, open.sessionId()).pause(open.pause().id());
+        return List.of(key, indexKey(call, open.sessionId(), key));
+    }
+
     /** Returns the writes that remove and add the pauses of a request. */
     static List<KeyOperation> changes(MethodCall call, StateView view, RecordEvents request) {
         EventKeys keys = EventKeys.of(call, request.sessionId());
@@ -131,7 +137,7 @@ public final class Pauses {
     }
 
     /** Returns the pause that an index entry points to, or null if it is gone. */
-    public static @Nullable Open find(MethodCall call, StateView view, NamedEntry indexed) {
+    public static @Nullable Open find(Keyspace call, StateView view, NamedEntry indexed) {
         String sessionId = Keys.text(indexed.entry());
         if (sessionId == null) {
             return null;

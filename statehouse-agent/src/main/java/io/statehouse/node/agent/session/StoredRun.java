@@ -17,6 +17,7 @@ import io.statehouse.proto.agent.Word;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonNode.JsonString;
+import io.statehouse.statemachine.state.RestoreMark;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.StateView;
 import java.time.Instant;
@@ -43,6 +44,7 @@ public final class StoredRun {
 
     private static final String HANDED_BACK = "handed_back";
     private static final String HELD_BY = "held_by";
+    private static final String RESTORES = "restores";
     private static final String SERVED = "served";
     private static final String ACTIVE = "active_ms";
     private static final String ACTIVE_SINCE = "active_since_ms";
@@ -52,7 +54,11 @@ public final class StoredRun {
     /** The document of the run's session; null if the run's first commit creates it. */
     private final @Nullable StoredEntry session;
 
-    private StoredRun(@Nullable StoredEntry session, DocumentBuilder document) {
+    /** Null for a record whose session is being created or deleted. */
+    private final @Nullable EventKeys keys;
+
+    private StoredRun(@Nullable EventKeys keys, @Nullable StoredEntry session, DocumentBuilder document) {
+        this.keys = keys;
         this.session = session;
         this.document = document;
     }
@@ -65,6 +71,7 @@ public final class StoredRun {
     public static StoredRun create(
             StateView view, EventKeys keys, String id, RunSpec spec, long order, long nowMillis) {
         return new StoredRun(
+                keys,
                 view.find(keys.session()),
                 DocumentBuilder.empty()
                         .with("id", id)
@@ -88,12 +95,14 @@ public final class StoredRun {
     public static @Nullable StoredRun byHash(StateView view, EventKeys keys, String hash) {
         DocumentBuilder document = Keys.document(view, keys.run(hash));
         StoredEntry session = document == null ? null : view.find(keys.session());
-        return document == null || session == null || session.isTombstone() ? null : new StoredRun(session, document);
+        return document == null || session == null || session.isTombstone()
+                ? null
+                : new StoredRun(keys, session, document);
     }
 
     /** Wraps a record whose session is being created or deleted. */
     static StoredRun withoutSession(DocumentBuilder document) {
-        return new StoredRun(null, document);
+        return new StoredRun(null, null, document);
     }
 
     /** Returns the key that exists for as long as a worker sends heartbeats. */
@@ -156,7 +165,7 @@ public final class StoredRun {
     }
 
     /** Returns the run's position in the index of all runs. */
-    String position(String sessionId) {
+    public String position(String sessionId) {
         return IndexedRun.position(Instant.parse(startedAt()).toEpochMilli(), sessionId, hash());
     }
 
@@ -212,9 +221,32 @@ public final class StoredRun {
         return status() == RunStatus.RUNNING && !(isOn(call) && Keys.hasValue(view, leaseKey(call, worker())));
     }
 
-    /** Returns the hold that keeps the run paused, or null if there is none. */
+    /** Returns the hold that keeps the run waiting, or null if there is none. */
     public @Nullable HoldInfo hold(Keyspace call, StateView view) {
+        if (isUnfinished() && awaitsRelease(view)) {
+            return RestoredSession.hold(view.restoreMark());
+        }
         return status() == RunStatus.PAUSED ? HoldScopes.awaitedBy(this).find(call, view) : null;
+    }
+
+    /** Returns whether the run began before the store's latest restore, or took over the turn of one that did. */
+    public boolean isRestored(RestoreMark mark) {
+        return mark.exists() && document.number(RESTORES) != mark.number();
+    }
+
+    public void markStartedAfter(RestoreMark mark) {
+        document.with(RESTORES, mark.number());
+    }
+
+    /** Returns whether the run is restored, and no operator has released its session. */
+    public boolean awaitsRelease(StateView view) {
+        RestoreMark mark = view.restoreMark();
+        return isRestored(mark) && (keys == null || !RestoredSession.isReleased(view, keys, mark));
+    }
+
+    /** Returns the {@code by} and the {@code reason} of a cancellation. */
+    public DocumentBuilder cancellation() {
+        return document.object("cancellation");
     }
 
     /** Returns whether the latest attempt began on the timeline of the call. */
@@ -311,7 +343,7 @@ public final class StoredRun {
             @Nullable List<RawJson> input,
             long crashes,
             @Nullable HoldInfo hold) {
-        DocumentBuilder cancellation = document.object("cancellation");
+        DocumentBuilder cancellation = cancellation();
         return new RunInfo(
                 id(),
                 sessionId,

@@ -9,6 +9,7 @@ import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.CreateTimeline;
 import io.statehouse.statemachine.command.KeyOperation;
+import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -59,16 +60,22 @@ public final class Withdrawals {
         if (!canWithdraw(approval)) {
             return false;
         }
-        String namespace = change.call().namespace();
+        List<KeyOperation> writes = writes(change.call().namespace(), approval, reason);
+        change.require(new CommitCondition.Exists(writes.getFirst().key()));
+        writes.forEach(change::write);
+        return true;
+    }
+
+    /** Returns the writes that withdraw an unused approval. The first deletes the key that makes it pending or usable. */
+    public static List<KeyOperation> writes(String namespace, StoredApproval approval, String reason) {
         Key alive = approval.status() == StoredApproval.Status.PENDING
                 ? StoredApproval.openKey(namespace, approval.id())
                 : StoredApproval.grantKey(namespace, approval.id(), approval.digest());
-        change.require(new CommitCondition.Exists(alive));
-        change.write(new KeyOperation.Delete(alive));
-        change.put(
-                StoredApproval.withdrawalKey(namespace, approval.id()),
-                DocumentBuilder.empty().with("reason", reason).toNode());
-        return true;
+        return List.of(
+                new KeyOperation.Delete(alive),
+                new KeyOperation.Put(
+                        StoredApproval.withdrawalKey(namespace, approval.id()),
+                        DocumentBuilder.empty().with("reason", reason).toJson()));
     }
 
     /** Like {@link #withdraw}, and records the withdrawal as an event of the tool call. */

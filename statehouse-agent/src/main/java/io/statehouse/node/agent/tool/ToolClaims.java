@@ -6,14 +6,19 @@ import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.IdempotencyKey;
 import io.statehouse.node.agent.method.Keys;
+import io.statehouse.node.agent.method.Keyspace;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.session.HoldScopes;
 import io.statehouse.node.agent.session.Recording;
+import io.statehouse.node.agent.session.RestoredSession;
 import io.statehouse.node.decision.Decisions;
+import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.reserved.LayerKeys;
+import io.statehouse.node.reserved.StoredApproval;
 import io.statehouse.proto.agent.RawJson;
 import io.statehouse.proto.agent.RunContract.Recorded;
+import io.statehouse.proto.agent.RunControlContract;
 import io.statehouse.proto.agent.ToolContract;
 import io.statehouse.proto.agent.ToolContract.ClaimTool;
 import io.statehouse.proto.agent.ToolContract.ToolClaim;
@@ -22,11 +27,13 @@ import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.json.JsonWriter;
+import io.statehouse.statemachine.state.RestoreMark;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.StateView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** One call of {@code tools.claim}: grants the tool call to the caller, or reports its state. */
@@ -67,6 +74,11 @@ public final class ToolClaims {
                 ToolRecord.heartbeatKey(call, key),
                 DocumentBuilder.empty().with("holder", holder).toJson(),
                 Math.max(1, Defaults.or(ttlMs, CLAIM_DEFAULT.toMillis())));
+    }
+
+    /** Returns the write that lists a commit in a session's history, where an erasure finds its calls. A delete leaves no key behind. */
+    public static KeyOperation sessionLink(Keyspace call, String sessionId) {
+        return new KeyOperation.Delete(call.agent(LayerKeys.SESSION + sessionId).key("tool-claim"));
     }
 
     /** Every attempt uses the same transaction id. It stays free until one commits, which a retry then finds. */
@@ -173,9 +185,24 @@ public final class ToolClaims {
                 .requireFree(call, view));
         String approval = request.approval();
         // One approval covers all attempts with the same input.
-        if (approval != null && !approval.equals(record.approval())) {
-            Key grant = ApprovedAction.of(request.tool(), ContractCodec.node(request.input()))
-                    .grant(call, view, approval);
+        Key grant = approval == null || approval.equals(record.approval())
+                ? null
+                : ApprovedAction.of(request.tool(), ContractCodec.node(request.input()))
+                        .grant(call, view, approval);
+        RestoreMark mark = view.restoreMark();
+        if (mark.exists()) {
+            requireReleased(view, record.session());
+            if (mayRepeatLostAttempt(view, record.session(), entry, mark)) {
+                record.suspectLostAttempt(mark);
+                operations.addAll(record.writes(call));
+                conditions.addAll(LedgerPointers.unchanged(call, view, record));
+                if (record.session() != null) {
+                    operations.add(sessionLink(call, record.session()));
+                }
+                return MethodCall.propose(operations, conditions);
+            }
+        }
+        if (approval != null && grant != null) {
             record.setApproval(approval);
             operations.add(new KeyOperation.Delete(grant));
             conditions.add(new CommitCondition.Exists(grant));
@@ -184,12 +211,33 @@ public final class ToolClaims {
         conditions.addAll(LedgerPointers.unchanged(call, view, record));
         operations.add(heartbeat(call, key, request.holder(), request.ttlMs()));
         if (request.session() != null && !request.session().isEmpty()) {
-            // Lists this commit in the session's history, where an erasure finds the call. A delete leaves no key
-            // behind.
-            operations.add(new KeyOperation.Delete(
-                    call.agent(LayerKeys.SESSION + request.session()).key("tool-claim")));
+            operations.add(sessionLink(call, request.session()));
         }
         return recording.propose(view, operations, conditions);
+    }
+
+    private void requireReleased(StateView view, @Nullable String session) {
+        if (session != null && new RestoredSession(call, view, session).awaitsRelease()) {
+            throw new ServiceException(
+                    ErrorKind.RULE_BROKEN,
+                    "session " + session + " was unfinished when the store was restored, and waits until an operator"
+                            + " releases it with statehousectl runs release; nothing was applied",
+                    Map.of("reason", "held", "scope", RunControlContract.RESTORE_SCOPE));
+        }
+    }
+
+    /** Returns whether the call belongs to work that began before the restore: an approval, a run, a pause or a turn. */
+    private boolean mayRepeatLostAttempt(
+            StateView view, @Nullable String session, @Nullable StoredEntry entry, RestoreMark mark) {
+        if (Defaults.isTrue(request.isRepeatable()) || ToolRecord.isReconciledSince(mark, entry)) {
+            return false;
+        }
+        String approval = request.approval();
+        if (approval != null && mark.covers(view.find(StoredApproval.requestKey(call.namespace(), approval)))) {
+            return true;
+        }
+        RestoredSession restored = session == null ? null : new RestoredSession(call, view, session);
+        return restored != null && (restored.hasWork() || restored.hasRunlessTurn());
     }
 
     private List<CommitCondition> unchanged(@Nullable StoredEntry entry) {

@@ -18,6 +18,7 @@ import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonNode.JsonObject;
+import io.statehouse.statemachine.state.RestoreMark;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.StateView;
 import java.util.ArrayList;
@@ -32,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * <p>It edits the stored document in place, so members that a newer release wrote survive a rolling upgrade.
  */
 public final class ToolRecord {
+    /** Clients without runs begin the error of a reported unknown outcome with this, and then wait before they trust a finding. */
+    public static final String UNKNOWN_PREFIX = "outcome unknown: ";
+
     /** Set when the holder itself reported the outcome as unknown. */
     private static final String REPORTED_UNKNOWN = "reported_unknown";
 
@@ -207,6 +211,25 @@ public final class ToolRecord {
         if (session != null) {
             document.with("session", session);
         }
+    }
+
+    /**
+     * Turns the attempt that has just started into an unknown outcome, which stands for an attempt that a restore may have lost. It
+     * does not count against the call's attempts.
+     */
+    public void suspectLostAttempt(RestoreMark mark) {
+        document.with("attempt", attempt() - 1);
+        setOutcome(
+                ToolStatus.AMBIGUOUS,
+                null,
+                UNKNOWN_PREFIX + "the store was restored to " + DocumentBuilder.time(mark.wallMillis())
+                        + ", and the call may have been executed after that");
+    }
+
+    /** Returns whether an entry of the ledger has been reconciled since the store's latest restore. */
+    public static boolean isReconciledSince(RestoreMark mark, @Nullable StoredEntry entry) {
+        ToolRecord record = of(entry);
+        return record != null && record.wasReconciled() && !mark.covers(entry);
     }
 
     void countRepeat() {

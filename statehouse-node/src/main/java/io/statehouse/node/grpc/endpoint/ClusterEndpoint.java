@@ -30,6 +30,8 @@ import io.statehouse.proto.v1.NodeCertificate;
 import io.statehouse.proto.v1.NodeSetting;
 import io.statehouse.proto.v1.ResetLogTimeRequest;
 import io.statehouse.proto.v1.ResetLogTimeResponse;
+import io.statehouse.proto.v1.ResumeDeletionRequest;
+import io.statehouse.proto.v1.ResumeDeletionResponse;
 import io.statehouse.proto.v1.SetHorizonRequest;
 import io.statehouse.proto.v1.SetHorizonResponse;
 import io.statehouse.proto.v1.SyncArchiveRequest;
@@ -43,6 +45,7 @@ import io.statehouse.proto.v1.TransferLeadershipResponse;
 import io.statehouse.raft.ClusterView;
 import io.statehouse.raft.Member;
 import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.command.ResumeDeletion;
 import io.statehouse.statemachine.command.SetHorizon;
 import java.util.TreeMap;
 
@@ -113,6 +116,7 @@ record ClusterEndpoint(
                                 .setHollowCommits(found.horizon().hollowCommits())
                                 .setDroppedNames(found.horizon().droppedNames())
                                 .setCaughtUp(!found.isDue())
+                                .setSuspended(found.isSuspended())
                                 .build()));
     }
 
@@ -124,6 +128,18 @@ record ClusterEndpoint(
                 ClusterServiceGrpc.getSetHorizonMethod(),
                 request,
                 () -> namespaces.set(Calls.caller(), set).thenApply(done -> SetHorizonResponse.getDefaultInstance()));
+    }
+
+    @Override
+    public void resumeDeletion(ResumeDeletionRequest request, StreamObserver<ResumeDeletionResponse> observer) {
+        var resume = new ResumeDeletion(new TxnId(request.getTxnId()));
+        leader.respond(
+                observer,
+                ClusterServiceGrpc.getResumeDeletionMethod(),
+                request,
+                () -> namespaces
+                        .resume(Calls.caller(), resume)
+                        .thenApply(done -> ResumeDeletionResponse.getDefaultInstance()));
     }
 
     @Override

@@ -25,6 +25,8 @@ import io.statehouse.proto.v1.GetRetentionResponse;
 import io.statehouse.proto.v1.HistoryServiceGrpc;
 import io.statehouse.proto.v1.ListVersionsRequest;
 import io.statehouse.proto.v1.ListVersionsResponse;
+import io.statehouse.proto.v1.PreviewIdleExpiryRequest;
+import io.statehouse.proto.v1.PreviewIdleExpiryResponse;
 import io.statehouse.proto.v1.RevertRequest;
 import io.statehouse.proto.v1.RevertResponse;
 import io.statehouse.proto.v1.SetRetentionRequest;
@@ -92,6 +94,19 @@ record HistoryEndpoint(
                                 ApiMapper.namespace(request.getNamespace()),
                                 ApiMapper.freshness(request.getOptions()))
                         .thenApply(HistoryMapper::retention));
+    }
+
+    @Override
+    public void previewIdleExpiry(
+            PreviewIdleExpiryRequest request, StreamObserver<PreviewIdleExpiryResponse> observer) {
+        calls.respond(
+                observer,
+                () -> past.namespaces()
+                        .previewIdle(Calls.caller(), ApiMapper.namespace(request.getNamespace()), request.getIdleMs())
+                        .thenApply(count -> PreviewIdleExpiryResponse.newBuilder()
+                                .setConversations(count.conversations())
+                                .setPartial(count.isPartial())
+                                .build()));
     }
 
     @Override

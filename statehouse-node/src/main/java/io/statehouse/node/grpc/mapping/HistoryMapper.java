@@ -224,6 +224,7 @@ public final class HistoryMapper {
                 .setPolicy(policy(kept.retained().policy()))
                 .setFloorTs(kept.retained().floor().value())
                 .setReadTs(kept.at().value())
+                .setSuspended(kept.isSuspended())
                 .build();
     }
 

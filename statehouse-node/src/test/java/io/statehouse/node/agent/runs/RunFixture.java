@@ -2,6 +2,7 @@ package io.statehouse.node.agent.runs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Channel;
 import io.statehouse.node.HandClock;
 import io.statehouse.node.agent.Rpc;
 import io.statehouse.node.agent.method.DocumentBuilder;
@@ -31,6 +32,7 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -74,8 +76,22 @@ abstract class RunFixture {
         // The node takes the later of its own time and the log's.
         clock.pass(Duration.ofDays(36_500));
         node = new SecuredNode(log);
+        createTokens();
+    }
+
+    final void createTokens() {
         operator = node.token(SecuredNode.BOOTSTRAP, "root", AccessRole.ACCESS_ROLE_ADMIN, Grant.EVERYWHERE);
         writer = node.token(operator, "agent", AccessRole.ACCESS_ROLE_WRITER, Grant.EVERYWHERE);
+    }
+
+    /** Stops the node, and sends the next requests to another. {@link #pass}, {@link #log} and {@link #view} no longer apply. */
+    final void replaceNode(Supplier<SecuredNode> next) {
+        node.close();
+        node = next.get();
+    }
+
+    final Channel admin() {
+        return node.as(operator);
     }
 
     @BeforeEach

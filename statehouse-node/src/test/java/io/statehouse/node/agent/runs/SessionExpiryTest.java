@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.statehouse.node.agent.method.Keys;
+import io.statehouse.node.expiry.IdlePreview;
 import io.statehouse.node.expiry.ManualSweep;
 import io.statehouse.node.reserved.StoredApproval;
 import io.statehouse.statemachine.Agent;
@@ -85,6 +86,32 @@ class SessionExpiryTest extends RunFixture {
         assertThat(approval("open").text("status")).isEqualTo("pending");
         assertThat(verdict(start("done", "again", user("ada")).begin("t2", key("done", "done"))))
                 .isEqualTo("reuse");
+    }
+
+    @Test
+    void previewCountsWhatAPassDeletes() {
+        IntStream.range(0, 70).forEach(number -> call("events.create_session", "{'id':'idle" + number + "'}"));
+        pausedForApproval("pending", "r");
+        pass(IDLE);
+        call("events.create_session", "{'id':'recent'}");
+        List<String> before = live();
+
+        var preview =
+                new IdlePreview(namespace(), IDLE.toMillis(), log().logTime().millis());
+        IdlePreview.Count count;
+        do {
+            count = log().query(preview::advance);
+        } while (count.isPartial());
+
+        assertThat(count.conversations()).isEqualTo(70);
+        assertThat(live())
+                .containsAll(before.stream()
+                        .filter(key -> !key.startsWith("@workers"))
+                        .toList());
+        ManualSweep.pass(log(), namespace(), IDLE);
+        assertThat(live())
+                .filteredOn(key -> key.endsWith(" session"))
+                .containsExactly("@events:pending session", "@events:recent session");
     }
 
     @Test

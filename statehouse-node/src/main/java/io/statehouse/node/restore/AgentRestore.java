@@ -1,0 +1,103 @@
+package io.statehouse.node.restore;
+
+import io.statehouse.node.agent.method.Keyspace;
+import io.statehouse.node.agent.run.CarriedStops;
+import io.statehouse.node.agent.run.RunAttention;
+import io.statehouse.proto.agent.RunControlContract.RestoreBacklog;
+import io.statehouse.proto.agent.RunControlContract.RestoredRun;
+import io.statehouse.raft.backup.RestoreHooks;
+import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.TimelineId;
+import io.statehouse.statemachine.apply.OfflineRestore;
+import io.statehouse.statemachine.apply.StateMachine;
+import io.statehouse.statemachine.command.ErasureScope;
+import io.statehouse.statemachine.command.KeyOperation;
+import io.statehouse.statemachine.view.PageRequest;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Carries the agent layer's later facts into one restore, and reports what then waits for an operator. */
+public final class AgentRestore implements RestoreHooks {
+    /** The most waiting runs of a namespace that the report names. */
+    private static final int NAMED_MAX = 20;
+
+    private static final PageRequest ALL = new PageRequest("", null, PageRequest.ALL, Long.MAX_VALUE);
+
+    private final List<String> report = new ArrayList<>();
+
+    /** Returns the lines for the operator; none if the restore has left nothing to do. */
+    public List<String> report() {
+        return List.copyOf(report);
+    }
+
+    @Override
+    public boolean needsLaterState() {
+        return true;
+    }
+
+    @Override
+    public List<KeyOperation> replacements(StateMachine state, List<ErasureScope> scopes) {
+        return CarriedLedger.blanks(state.view(), scopes);
+    }
+
+    @Override
+    public void carry(StateMachine later, StateMachine restored) {
+        CommitTs before = restored.progress().commitTs();
+        long records = 0;
+        long cancellations = 0;
+        long holds = 0;
+        for (String namespace : namespaces(later)) {
+            var call = new Keyspace.Main(namespace, restored.logWallMillis());
+            var stops = new CarriedStops(
+                    call, later.view(), restored::view, writes -> OfflineRestore.commit(restored, writes));
+            records += new CarriedLedger(call, restored).carry(later.view());
+            cancellations += stops.carryCancellations();
+            holds += stops.carryHolds();
+        }
+        if (restored.progress().commitTs().isAfter(before)) {
+            report.add("Carried forward from after the point, in the commits after " + before + ": "
+                    + count(records, "tool record") + ", " + count(cancellations, "cancellation") + ", "
+                    + count(holds, "hold"));
+        }
+    }
+
+    @Override
+    public void inspect(StateMachine restored) {
+        long waiting = 0;
+        List<String> named = new ArrayList<>();
+        for (String namespace : namespaces(restored)) {
+            RestoreBacklog backlog = RunAttention.summarize(
+                            namespace, restored.logWallMillis(), query -> query.apply(restored.view()), NAMED_MAX)
+                    .restore();
+            if (backlog != null) {
+                waiting += backlog.waiting();
+                backlog.runs().forEach(run -> named.add(describe(namespace, run)));
+            }
+        }
+        if (waiting > 0) {
+            report.add(
+                    "Waiting for statehousectl runs release, because the lost history may have continued or cancelled them: "
+                            + count(waiting, "unfinished run"));
+            report.addAll(named);
+        }
+        if (waiting > named.size()) {
+            report.add("  and " + (waiting - named.size()) + " more; see statehousectl runs restored");
+        }
+        if (restored.restoreMark().isDeletionSuspended()) {
+            report.add("Idle expiry, retention and the horizon are suspended until statehousectl retention resume");
+        }
+    }
+
+    private static String describe(String namespace, RestoredRun run) {
+        return "  namespace " + namespace + ", session " + run.sessionId()
+                + (run.id() == null ? "" : ", run " + run.id()) + ", agent " + run.agent();
+    }
+
+    private static List<String> namespaces(StateMachine state) {
+        return state.view().namespaces(TimelineId.MAIN, ALL).items();
+    }
+
+    private static String count(long number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
+    }
+}

@@ -1,0 +1,187 @@
+package io.statehouse.node.agent.runs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.statehouse.proto.v1.ClusterServiceGrpc;
+import io.statehouse.proto.v1.ErasureServiceGrpc;
+import io.statehouse.proto.v1.ExportErasuresRequest;
+import io.statehouse.proto.v1.TakeArchiveBaseRequest;
+import io.statehouse.statemachine.codec.ErasureCodec;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What is known to have happened stays known through a restore. */
+@Tag("cluster")
+class CarriedFactsTest extends RestoreFixture {
+    @ParameterizedTest
+    @ValueSource(strings = {"archive", "newer base", "backup", "standby"})
+    void restoreToAnEarlierPointKeepsPaymentsCancellationsAndHolds(String source) throws InterruptedException {
+        Attempt paid = approved("paid", key("1", "1"));
+        Attempt cancelled = approved("cancelled", key("2", "2"));
+        Attempt failed = start("failed", "r");
+        failed.release("failed");
+        hold("tool:lifted");
+        String point = sync();
+        resume(paid).execute("t1", "succeeded", APPROVAL, key("1", "1"));
+        call("runs.cancel", cancelled.ref("'reason':'fraud'"));
+        call("runs.cancel", failed.ref());
+        if (source.equals("newer base")) {
+            var unused = ClusterServiceGrpc.newBlockingStub(admin())
+                    .takeArchiveBase(TakeArchiveBaseRequest.getDefaultInstance());
+        }
+        start("later", "r", user("ada")).execute("t1", "succeeded", key("secret", "secret"));
+        start("in-flight", "r").begin("t1", key("4", "4"));
+        hold("tool:mail");
+        lift("tool:lifted");
+
+        switch (source) {
+            case "backup" -> restoreBackup("--to-commit-ts", point);
+            case "standby" -> {
+                follow();
+                restoreArchive("--promote", "--to-commit-ts", point);
+            }
+            default -> restoreArchive("--to-commit-ts", point);
+        }
+
+        assertThat(printed).contains("3 tool records, 2 cancellations, 1 hold");
+        assertThat(waiting()).containsExactly("paid");
+        assertThat(resume(paid).begin("t1", APPROVAL, key("1", "1")).text("output"))
+                .isEqualTo("paid");
+        assertThat(call("runs.get", cancelled.ref()).object("cancellation").text("reason"))
+                .isEqualTo("fraud");
+        assertThat(failed.status()).isEqualTo("cancelled");
+        assertThat(withdrawal(cancelled.idOf("t1"))).contains("cancelled");
+        assertThat(verdict(new Attempt("cancelled", "other").acquire("continue")))
+                .isEqualTo("cancelled");
+        assertThat(texts(items(call("runs.find", "{'status':'cancelled'}"), "runs"), "session_id"))
+                .containsExactlyInAnyOrder("cancelled", "failed");
+        assertThat(texts(items(call("holds.list", "{}"), "holds"), "scope"))
+                .containsExactly("tool:lifted", "tool:mail");
+        // No erasure could find this record, because the restored state lacks its session.
+        assertThat(start("again", "r", user("ada"))
+                        .begin("t1", key("secret", "secret"))
+                        .text("output"))
+                .contains("Already executed", "lost in a restore");
+        assertThat(call("tools.get", "{'key':'pay/secret'}").toText()).doesNotContain("secret", "later");
+        assertThat(start("twice", "r").begin("t1", key("4", "4")).text("kind")).isEqualTo("outcome_unknown");
+        assertIntact();
+
+        erase("SESSION", "paid");
+        assertThat(call("tools.get", "{'key':'pay/1'}").text("error")).contains("erased");
+    }
+
+    @Test
+    void foundersCarryTheSameFactsWhileTheArchiveGrows() {
+        Attempt run = start("s", "r");
+        String point = sync();
+        run.execute("t1", "succeeded", key("1", "1"));
+        sync();
+        String first = restoreInto(path("first"), path("archive"), "--to-commit-ts", point);
+        run.execute("t2", "succeeded", key("2", "2"));
+        sync();
+
+        String second = restoreInto(
+                path("second"), path("archive"), "--point", first.replaceFirst("(?s).*--point ([^,]+),.*", "$1"));
+
+        assertThat(result(second)).contains("1 tool record,").isEqualTo(result(first));
+    }
+
+    private static String result(String printed) {
+        return printed.substring(printed.indexOf(" up to commit_ts ", printed.indexOf("Restored n1")));
+    }
+
+    @Test
+    void damageAfterThePointOnlyLimitsWhatIsCarried() {
+        Attempt run = start("s", "r");
+        String point = sync();
+        run.execute("t1", "succeeded", key("1", "1"));
+        sync();
+        run.execute("t2", "succeeded", key("2", "2"));
+        sync();
+
+        restore(() -> damageNewestLog(path("archive")), "--to-commit-ts", point);
+
+        assertThat(printed).contains("Warning: nothing after commit_ts");
+        assertThat(call("tools.get", "{'key':'pay/1'}").text("status")).isEqualTo("succeeded");
+    }
+
+    private static String damageNewestLog(String archive) {
+        try (Stream<Path> files = Files.walk(Path.of(archive))) {
+            Files.writeString(
+                    files.filter(file ->
+                                    Files.isRegularFile(file) && file.toString().contains("/log/"))
+                            .max(Path::compareTo)
+                            .orElseThrow(),
+                    "damaged");
+            return archive;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"older backup", "rewound backup", "archive", "archive before the payment", "restored twice"})
+    void erasedKeyStaysUsed(String source) throws IOException {
+        Attempt run = start("s", "r", user("ada"));
+        String unpaid = sync();
+        run.execute("t1", "succeeded", key("secret", "secret"));
+        run.release("completed");
+        String paid = sync();
+        String older = source.equals("older backup") || source.equals("restored twice") ? backup() : "";
+        erase("SESSION", "s");
+
+        switch (source) {
+            case "rewound backup" -> restoreBackup("--to-commit-ts", paid);
+            case "archive" -> restoreArchive("--to-commit-ts", paid);
+            case "archive before the payment" -> restoreArchive("--to-commit-ts", unpaid);
+            default -> restore(() -> older, "--erasures", exportErasures());
+        }
+        if (source.equals("restored twice")) {
+            restoreBackup("--to-commit-ts", paid);
+        }
+
+        assertThat(verdict(start("again", "r", user("ada")).begin("t1", key("secret", "secret"))))
+                .isEqualTo("reuse");
+        assertThat(call("tools.get", "{'key':'pay/secret'}").toText())
+                .contains("erased")
+                .doesNotContain("secret", "paid");
+        assertIntact();
+    }
+
+    private void erase(String kind, String name) {
+        assertThat(connectAsOperator(
+                        "ErasureService/Erase",
+                        "'reason':'test','names':true,'targets':[{'kind':'%s','name':'%s'}]".formatted(kind, name)))
+                .contains("receipt");
+        await().atMost(TIMEOUT)
+                .until(() -> receipts().stream()
+                        .allMatch(record -> ErasureCodec.decodeReceipt(record).isFinished()));
+    }
+
+    private List<byte[]> receipts() {
+        return ErasureServiceGrpc.newBlockingStub(admin())
+                .exportErasures(ExportErasuresRequest.getDefaultInstance())
+                .getErasuresList()
+                .stream()
+                .map(erasure -> erasure.getRecord().toByteArray())
+                .toList();
+    }
+
+    private String exportErasures() throws IOException {
+        List<String> lines = receipts().stream()
+                .map(record -> "{\"record\":\"" + Base64.getEncoder().encodeToString(record) + "\"}")
+                .toList();
+        return Files.write(Path.of(path("erasures")), lines).toString();
+    }
+}
