@@ -1,5 +1,6 @@
 package io.statehouse.node.restore;
 
+import io.statehouse.node.agent.guard.LostCalls;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.Keyspace;
@@ -78,6 +79,10 @@ final class CarriedLedger {
     }
 
     private void carry(Key key, StoredEntry entry) {
+        if (LostCalls.isCount(key)) {
+            // An earlier restore has written it, and the later history can only have lowered it.
+            return;
+        }
         JsonBytes value = Objects.requireNonNull(entry.value());
         StoredEntry present = restored.view().find(key);
         // The server writes records inline, so a value in parts is none and guards nothing.
@@ -90,6 +95,9 @@ final class CarriedLedger {
                 new ArrayList<>(List.of(new KeyOperation.Put(key, carried, PastViews.lifetime(entry))));
         if (record != null && record.session() != null && isErasable(record)) {
             writes.add(ToolClaims.sessionLink(call, record.session()));
+        }
+        if (record != null && !isErasable(record)) {
+            writes.addAll(LostCalls.add(call, restored.view(), entry));
         }
         OfflineRestore.commit(restored, writes);
         records += record == null ? 0 : 1;

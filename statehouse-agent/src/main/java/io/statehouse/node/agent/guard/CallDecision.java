@@ -240,11 +240,13 @@ final class CallDecision {
         return new Verdict.Execute(slot.key(), claimed.token());
     }
 
+    /** The caller must store an unknown outcome if this is true, because it may have used up a lost call. */
     private boolean mayRepeatLostAttempt(RestoreMark mark) {
         return mark.exists()
                 && !slot.isReconciledSince(mark)
                 && (run.isRestored(mark)
-                        || new RestoredSession(change.call(), change.view(), change.sessionId()).hasRunlessTurn());
+                        || new RestoredSession(change.call(), change.view(), change.sessionId()).hasRunlessTurn()
+                        || LostCalls.take(change, request));
     }
 
     private void own(ToolRecord record) {

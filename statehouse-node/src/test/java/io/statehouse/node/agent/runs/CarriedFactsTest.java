@@ -3,6 +3,7 @@ package io.statehouse.node.agent.runs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.proto.v1.ClusterServiceGrpc;
 import io.statehouse.proto.v1.ErasureServiceGrpc;
 import io.statehouse.proto.v1.ExportErasuresRequest;
@@ -78,6 +79,31 @@ class CarriedFactsTest extends RestoreFixture {
 
         erase("SESSION", "paid");
         assertThat(call("tools.get", "{'key':'pay/1'}").text("error")).contains("erased");
+    }
+
+    @Test
+    void redeliveredMessageReconcilesTheKeylessCallsOfItsLostRun() {
+        start("earlier", "r").release("completed");
+        String point = sync();
+        Attempt lost = start("s", "lost");
+        // Equal calls of one response are separate calls.
+        lost.execute("t1", "succeeded", "'plan':'equal'");
+        lost.execute("t2", "succeeded", "'plan':'equal'");
+        lost.execute("t3", "failed", amount(6));
+
+        restoreArchive("--to-commit-ts", point);
+
+        start("other", "r").execute("t1", "succeeded");
+        Attempt again = start("s", "again");
+        again.execute("t4", "succeeded", amount(6));
+        for (String step : List.of("t5", "t6")) {
+            DocumentBuilder question = again.begin(step, AT_ONCE, "'plan':'equal'");
+            assertThat(verdict(question)).isEqualTo("reconcile");
+            assertThat(verdict(again.begin(step, AT_ONCE, "'plan':'equal'", finding(question, "succeeded"))))
+                    .isEqualTo("reuse");
+        }
+        again.execute("t7", "succeeded", "'plan':'equal'");
+        assertIntact();
     }
 
     @Test
