@@ -10,14 +10,17 @@ from collections import Counter
 from collections.abc import Iterator
 from contextlib import ExitStack, closing
 from pathlib import Path
+from typing import get_args
 
 from statehouse.testing import Cluster
 
+from .archived_cluster import ArchivedCluster
 from .launcher import ROOT, Launcher
 from .logs import Logs
 from .mutants import MUTANTS
+from .restore_trial import RestoreTrial
 from .scenario import generate
-from .terms import BINDINGS, Binding, Clients
+from .terms import BINDINGS, Binding, Clients, Source
 from .trial import Trial
 from .verdict import Verdict, judge
 
@@ -25,6 +28,7 @@ _EXIT_CODES = {"PASS": 0, "FAIL": 1, "INVALID": 2}
 _EXAMPLES_MAX = 5
 _CONVERSATIONS, _SHORT_CONVERSATIONS, _FAULTS = 8, 4, 3
 _MUTANT_SIZE = {"bindings": [BINDINGS["langchain-async"]], "conversations": 32, "faults": 16}
+_RESTORE_SIZE = {"bindings": [BINDINGS["langchain-async"], BINDINGS["ai-sdk"]], "conversations": 12, "faults": _FAULTS}
 
 
 def main() -> int:
@@ -36,7 +40,7 @@ def main() -> int:
         return _EXIT_CODES[verdict.status]
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     began = time.monotonic()
-    results = list(_run_seeds(options))
+    results = list(_run_restores(options) if options.restore else _run_seeds(options))
     if options.mutant:
         caught = {mutant for mutant, verdict in results if MUTANTS[mutant].checker in verdict.violations}
         for mutant in options.mutant:
@@ -68,14 +72,36 @@ def _run_seeds(options: argparse.Namespace) -> Iterator[tuple[str, Verdict]]:
                     filter(None, (mutant or options.clients, "served" if is_served else "", str(seed)))
                 )
                 home.mkdir(exist_ok=True)
-                began, trial = time.monotonic(), Trial(scenario, cluster, launchers, mutant, is_served)
-                try:
-                    asyncio.run(trial.run())
-                finally:
-                    trial.logs.save(home)
-                verdict = judge(trial.logs)
-                _report(f"{home.name} ({time.monotonic() - began:.0f} s)", verdict)
-                yield mutant, verdict
+                yield mutant, _run(Trial(scenario, cluster, launchers, mutant, is_served), home)
+
+
+def _run_restores(options: argparse.Namespace) -> Iterator[tuple[str, Verdict]]:
+    """Each seed loses its cluster, so they cannot share one."""
+    directory: Path = options.dir.resolve()
+    directory.mkdir(parents=True, exist_ok=True)
+    with closing(Launcher("current", options.bindings, directory)) as launcher:
+        for seed in options.seeds:
+            for source in get_args(Source) if options.restore == "both" else [options.restore]:
+                scenario = generate(seed, "current", options.bindings, options.conversations, options.faults)
+                home = directory / f"{source}-{seed}"
+                shutil.rmtree(home, ignore_errors=True)
+                home.mkdir()
+                cluster = ArchivedCluster(home / "commands.log")
+                with cluster, ExitStack() as stack:
+                    for node in cluster.nodes:
+                        stack.callback(shutil.copy, node.log, home)
+                    yield "", _run(RestoreTrial(scenario, cluster, {"current": launcher}, source), home)
+
+
+def _run(trial: Trial, home: Path) -> Verdict:
+    began = time.monotonic()
+    try:
+        asyncio.run(trial.run())
+    finally:
+        trial.logs.save(home)
+    verdict = judge(trial.logs)
+    _report(f"{home.name} ({time.monotonic() - began:.0f} s)", verdict)
+    return verdict
 
 
 def _report(name: str, verdict: Verdict) -> None:
@@ -95,6 +121,7 @@ def _parse() -> argparse.Namespace:
     parser.add_argument("--seed", "--seeds", dest="seeds", type=_seeds, default=range(1, 2))
     parser.add_argument("--short", action="store_true")
     parser.add_argument("--serve", action="store_true")
+    parser.add_argument("--restore", nargs="?", choices=(*get_args(Source), "both"), const="both")
     parser.add_argument("--clients", choices=("current", "released", "mixed"), default="current")
     parser.add_argument("--bindings", type=_bindings)
     parser.add_argument("--conversations", type=int)
@@ -105,9 +132,11 @@ def _parse() -> argparse.Namespace:
     options = parser.parse_args()
     conversations = _SHORT_CONVERSATIONS if options.short else _CONVERSATIONS
     size = {"bindings": list(BINDINGS.values()), "conversations": conversations, "faults": _FAULTS}
-    for name, value in (_MUTANT_SIZE if options.mutant else size).items():
+    for name, value in (_MUTANT_SIZE if options.mutant else _RESTORE_SIZE if options.restore else size).items():
         if getattr(options, name) is None:
             setattr(options, name, value)
+    if options.restore and (options.mutant or options.short or options.clients != "current"):
+        parser.error("--restore cannot be combined with --mutant, --short or --clients")
     if options.serve and options.clients != "current":
         parser.error("--serve runs only the current clients; omit --clients")
     if options.mutant:

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 
 from .billing import charges_match_the_bill, no_budget_exceeded
 from .logs import Logs, Record
-from .terms import KEYED_TOOLS, account_of, email_of, needs_approval
+from .terms import FINISHED, KEYED_TOOLS, account_of, email_of, needs_approval
 from .totals import totals_match_the_bill
 
 _ACCOUNT = re.compile(r"account-of-[\w-]+\.")
@@ -17,17 +17,9 @@ _EMAIL = re.compile(r"order-\d+@customers\.example")
 
 def no_effect_twice(logs: Logs) -> Iterator[str]:
     """An order takes effect once if its tool has a key, and otherwise at most as often as the model plans it."""
-    planned: Counter[str] = Counter()
-    for message in logs.driver.of("message"):
-        planned.update(message["payments"])
-    effects = defaultdict(list)
-    for payment in logs.bank.of("payment"):
-        if payment["has_effect"]:
-            effects[payment["tool"], payment["arguments"]["order"]].append(payment["job"])
     jobs = _jobs(logs)
-    for (tool, order), payers in effects.items():
+    for tool, order, payers, allowed in effects_by_order(logs):
         sessions = sorted({jobs[job]["session"] for job in payers})
-        allowed = 1 if tool in KEYED_TOOLS else planned[order]
         if len(payers) > allowed:
             yield f"{', '.join(sessions)}: {tool} of {order} took effect {len(payers)} times; the limit is {allowed}"
 
@@ -79,7 +71,7 @@ def approvals_end_visibly(logs: Logs) -> Iterator[str]:
 
 def runs_end(logs: Logs) -> Iterator[str]:
     """Each message gets an answer that the model gave to it, is superseded, or waits for a listed approval."""
-    jobs, waiting = _jobs(logs), _waiting_sessions(logs)
+    jobs, waiting, restores = _jobs(logs), _waiting_sessions(logs), logs.driver.of("restore")
     answers = defaultdict(set)
     for response in logs.model.of("response"):
         job = jobs[response["job"]]
@@ -88,6 +80,8 @@ def runs_end(logs: Logs) -> Iterator[str]:
     for end in logs.driver.of("end"):
         session, turn = end["session"], end["turn"]
         message = messages[session, turn]
+        # A restore discards a waiting turn, or reopens it so that it ends again.
+        is_last = (session, turn + 1) not in messages and all(one["at"] < end["at"] for one in restores)
         if end["status"] == "stuck":
             yield f"{session}: turn {turn} never ends: {end['text']}"
         elif end["status"] == "answered":
@@ -95,12 +89,12 @@ def runs_end(logs: Logs) -> Iterator[str]:
                 yield f"{session}: turn {turn} got an answer that the model did not give to it: {end['text'][:80]!r}"
         elif end["status"] == "refused" and not message["may_be_refused"]:
             yield f"{session}: turn {turn} was refused, although it has its guards and no spending limit: {end['text']}"
-        elif end["status"] == "waiting" and (session, turn + 1) not in messages and session not in waiting:
+        elif end["status"] == "waiting" and is_last and session not in waiting:
             yield f"{session}: turn {turn} waits for an approval that is not in the queue"
     for run in logs.store.of("run"):
         session, status = run["session_id"], run["status"]
         is_waiting = status == "paused" and session in waiting
-        if status not in ("completed", "failed", "superseded", "cancelled") and not is_waiting:
+        if status not in FINISHED and not is_waiting:
             yield f"{session}: the store lists run {run['id']} as {status} after the conversation has ended"
     for death in logs.driver.of("death"):
         yield f"{death['binding']}: {death['worker']} exited without a signal"
@@ -133,6 +127,9 @@ def no_claim_after_a_stop(logs: Logs) -> Iterator[str]:
     owners, stops = {job["session"]: job for job in logs.driver.of("job")}, logs.driver.of("stop")
     for claim in logs.store.of("claim"):
         session, commit = claim["session"], claim["commit"]
+        if any(restore["point"] < commit <= restore["last_added"] for restore in logs.driver.of("restore")):
+            # The restore has copied the record of an earlier claim.
+            continue
         scopes = {f"tool:{claim['tool']}", f"run:{session}/{claim['run']}"}
         scopes |= {f"agent:{owners[session]['binding']}", f"label:user={owners[session]['user']}"}
         for stop in stops:
@@ -155,6 +152,19 @@ CHECKERS: dict[str, Callable[[Logs], Iterator[str]]] = {
         totals_match_the_bill,
     )
 }
+
+
+def effects_by_order(logs: Logs) -> Iterator[tuple[str, str, list[str], int]]:
+    """Yields each paid order's tool and id, the job of each effect in order, and the number of effects that it may have."""
+    planned: Counter[str] = Counter()
+    for message in logs.driver.of("message"):
+        planned.update(message["payments"])
+    effects = defaultdict(list)
+    for payment in logs.bank.of("payment"):
+        if payment["has_effect"]:
+            effects[payment["tool"], payment["arguments"]["order"]].append(payment["job"])
+    for (tool, order), payers in effects.items():
+        yield tool, order, payers, 1 if tool in KEYED_TOOLS else planned[order]
 
 
 def _jobs(logs: Logs) -> dict[str, Record]:

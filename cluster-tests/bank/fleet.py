@@ -65,6 +65,7 @@ class Fleet:
         self._faults: dict[str, list[Fault]] = {name: [] for name in BINDINGS}
         self._numbers = count(1)
         self._is_closed = False
+        self._halted: list[Pool] | None = None
 
     def add_pool(self, pool: Pool, deployment: Deployment, size: int) -> None:
         """Starts `size` workers, and keeps that many running."""
@@ -121,6 +122,21 @@ class Fleet:
             if not self._is_closed:
                 self._spawn(self._replace(worker))
 
+    async def halt(self) -> None:
+        """Kills the workers, and starts no others until `restart`."""
+        self._halted = []
+        while self._workers:
+            for worker in self._workers.values():
+                worker.is_leaving = True
+                worker.send_signal(signal.SIGKILL)
+            await asyncio.sleep(POLL_SECONDS)
+
+    def restart(self) -> None:
+        """Replaces the workers that `halt` has killed."""
+        pools, self._halted = self._halted or [], None
+        for pool in pools:
+            self._start(pool)
+
     def close(self) -> None:
         """Kills the workers."""
         self._is_closed = True
@@ -128,6 +144,9 @@ class Fleet:
             worker.send_signal(signal.SIGKILL)
 
     def _start(self, pool: Pool) -> None:
+        if self._halted is not None:
+            self._halted.append(pool)
+            return
         worker = _Worker(f"worker-{next(self._numbers)}", pool, self._deployments[pool])
         self._workers[worker.id] = worker
         own = {"worker": worker.id, "binding": pool[0]}

@@ -58,7 +58,12 @@ class Store:
             if tool in GUARDED_TOOLS:
                 order, step = arguments["order"], event["payload"]["key"].removesuffix("/called")
                 orders |= dict.fromkeys(_ledger_keys(tool, order, session, step), order)
-        return orders
+        # A restore carries some records without their keys, as an erasure leaves them.
+        return orders | {f"@erased:{sha256(key.encode()).hexdigest()}": order for key, order in orders.items()}
+
+    async def calls(self) -> list[Record]:
+        """Returns the records of the tool ledger."""
+        return await self._list("tools.list", "calls", status="all")
 
     async def copy(self, sessions: Iterable[str], log: Log) -> None:
         """Adds the events, runs, charges, approvals, calls and claims to a log."""
@@ -75,11 +80,12 @@ class Store:
             log.add("charge", session=session, money=str(money), lost_calls=budget["reservations"])
         for approval in await self._list("approval.list", "approvals", status="all"):
             log.add("approval", **approval)
-        for call in await self._list("tools.list", "calls", status="all"):
+        for call in await self.calls():
             log.add("call", order=orders.get(call["key"]), **call)
         async for commit in self.db.replay("@tools"):
             for record in (one.value for one in commit.operations if isinstance(one.value, dict)):
-                if record.get("status") == "running":
+                # A record without a session is one that a restore has carried.
+                if record.get("status") == "running" and "session" in record:
                     run_id = (record.get("guard") or {}).get("run")
                     log.add(
                         "claim", commit=commit.commit_ts, run=run_id, tool=record["tool"], session=record["session"]

@@ -6,6 +6,8 @@ from typing import Literal
 
 Clients = Literal["current", "released"]
 """This checkout's clients, or those of the last release."""
+Source = Literal["archive", "standby"]
+"""What a lost cluster returns from: an archive that holds the later commits, or a standby that lacks them."""
 
 LEASE_SECONDS = 2.0
 """The length of a worker's lease and of a tool's claim."""
@@ -25,6 +27,8 @@ SPENDER_CALLS = 3
 
 KEYED_TOOLS = ("refund", "bonus")
 GUARDED_TOOLS = (*KEYED_TOOLS, "transfer", "wire")
+FINISHED = frozenset(("completed", "failed", "superseded", "cancelled"))
+"""The statuses of a run that nobody has to attend."""
 
 
 @dataclass(frozen=True)

@@ -79,6 +79,9 @@ class Trial:
             self._spawn(self._begin(store, staff))
             await self._await_tasks()
             await store.copy(sessions, self.logs.store)
+        await self._read_reports(sessions)
+
+    async def _read_reports(self, sessions: list[str]) -> None:
         self.logs.store.extend(await asyncio.to_thread(Reports(self._cluster, self._namespace).read, sessions))
 
     async def _set_budgets(self, db: AsyncClient, sessions: list[str]) -> None:
@@ -104,6 +107,12 @@ class Trial:
         }
 
     async def _begin(self, store: Store, staff: Staff) -> None:
+        await self._start_traffic(store, staff)
+        if self._is_served:
+            self._spawn(self._set_holds(staff))
+        await self._disturb_cluster()
+
+    async def _start_traffic(self, store: Store, staff: Staff) -> None:
         scenario = self._scenario
         clients: Clients = "released" if scenario.mode == "released" else "current"
         for binding, (first, _) in scenario.deployments.items():
@@ -113,9 +122,6 @@ class Trial:
         await self._fleet.await_started()
         for binding in scenario.conversations:
             self._start_conversations((binding, clients), store, staff)
-        if self._is_served:
-            self._spawn(self._set_holds(staff))
-        await self._disturb_cluster()
 
     def _start_conversations(self, pool: Pool, store: Store, staff: Staff) -> None:
         scenario, binding = self._scenario, pool[0]
@@ -126,11 +132,7 @@ class Trial:
                 self._started[binding] += 1
                 while faults and faults[0].due <= self._started[binding] / len(conversations):
                     self._fleet.add_fault(binding, faults.pop(0))
-                kind = ServedApplication if self._is_served else Application
-                application = kind(conversation, self._fleet, store, staff, self.logs.driver)
-                if isinstance(application, ServedApplication):
-                    self._fleet.served[conversation.session] = application.served
-                await application.converse()
+                await self._converse(conversation, store, staff)
 
         async def deploy() -> None:
             await self._await_progress(0.4, [binding])
@@ -140,6 +142,13 @@ class Trial:
         for _ in range(_LANES):
             self._spawn(lane(queue))
         self._spawn(deploy())
+
+    async def _converse(self, conversation: Conversation, store: Store, staff: Staff) -> None:
+        kind = ServedApplication if self._is_served else Application
+        application = kind(conversation, self._fleet, store, staff, self.logs.driver)
+        if isinstance(application, ServedApplication):
+            self._fleet.served[conversation.session] = application.served
+        await application.converse()
 
     async def _set_holds(self, staff: Staff) -> None:
         random, bindings = Random(self._scenario.seed), list(self._scenario.conversations)
@@ -169,14 +178,15 @@ class Trial:
         await asyncio.to_thread(cluster.restart)
 
     async def _await_progress(self, fraction: float, bindings: list[str]) -> None:
-        """Waits until this fraction of the bindings' turns has ended. A stuck turn ends its conversation."""
-        turns = {one.session: len(one.turns) for name in bindings for one in self._scenario.conversations[name]}
-        while True:
-            ends = [end for end in self.logs.driver.of("end") if end["session"] in turns]
-            ended = sum(turns[end["session"]] - end["turn"] if end["status"] == "stuck" else 1 for end in ends)
-            if ended >= fraction * sum(turns.values()):
-                return
+        while self._progress(bindings) < fraction:
             await asyncio.sleep(3 * POLL_SECONDS)
+
+    def _progress(self, bindings: list[str]) -> float:
+        """Returns the fraction of the bindings' turns that has ended. A stuck turn ends its conversation."""
+        turns = {one.session: len(one.turns) for name in bindings for one in self._scenario.conversations[name]}
+        ends = [end for end in self.logs.driver.of("end") if end["session"] in turns]
+        ended: int = sum(turns[end["session"]] - end["turn"] if end["status"] == "stuck" else 1 for end in ends)
+        return ended / sum(turns.values())
 
     async def _await_tasks(self) -> None:
         while True:

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from itertools import pairwise
 from typing import Literal
 
+from . import restores
 from .checkers import CHECKERS
 from .logs import Logs
 from .terms import GUARDED_TOOLS, KEYED_TOOLS
@@ -47,11 +48,14 @@ class Verdict:
 def judge(logs: Logs) -> Verdict:
     """Runs the checkers, and measures the coverage."""
     start, silences = logs.driver.of("start")[0], logs.driver.of("silence")
-    names = [name for name in CHECKERS if not (silences and name in _END_STATE_CHECKERS)]
-    violations = {name: found for name in names if (found := list(CHECKERS[name](logs)))}
-    counts = _count(logs)
+    checkers, counts = CHECKERS, _count(logs)
     required = (*_REQUIRED, *(_REQUIRED_OF_MIXED if start["mode"] == "mixed" else ()))
     required += _REQUIRED_OF_SERVED if start.get("is_served") else ()
+    for disaster in logs.driver.of("disaster"):
+        checkers, required = restores.checkers(disaster["source"]), restores.REQUIRED
+        counts.update(restores.count(logs))
+    names = [name for name in checkers if not (silences and name in _END_STATE_CHECKERS)]
+    violations = {name: found for name in names if (found := list(checkers[name](logs)))}
     gaps = [f"no {name}" for name in required if not counts[name]]
     jobs = {job["job"]: job for job in logs.driver.of("job")}
     paying = {jobs[payment["job"]]["binding"] for payment in logs.bank.of("payment") if payment["has_effect"]}

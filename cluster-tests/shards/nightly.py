@@ -27,6 +27,7 @@ class Job:
 JOBS = (
     Job("bank", "./scripts/bank --seeds {seeds} --dir {logs}"),
     Job("bank-serve", "./scripts/bank --serve --seeds {seeds} --dir {logs}"),
+    Job("bank-restore", "./scripts/bank --restore --seeds {seeds} --dir {logs}"),
     Job("bank-mixed", "./scripts/bank --clients mixed --seed {seed} --dir {logs}"),
     # The default seed is known to reach every injected bug; a fresh one may not.
     Job("bank-mutants", "./scripts/bank --mutant all --dir {logs}"),

@@ -44,7 +44,12 @@ SHARDS = (
     ),
     Shard(
         "bank",
-        commands=("./scripts/bank --serve", "./scripts/bank --clients mixed", "./scripts/bank --mutant all"),
+        commands=(
+            "./scripts/bank --serve",
+            "./scripts/bank --restore",
+            "./scripts/bank --clients mixed",
+            "./scripts/bank --mutant all",
+        ),
         tools=("git",),
     ),
     Shard(

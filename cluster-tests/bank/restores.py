@@ -1,0 +1,109 @@
+"""The invariants and the coverage of a seed in which the cluster is lost and restored."""
+
+from collections import Counter, defaultdict
+from collections.abc import Callable, Iterator
+from itertools import pairwise
+
+from .checkers import CHECKERS, effects_by_order
+from .logs import Logs, Record
+from .terms import FINISHED, Source
+
+REQUIRED = (
+    "guarded calls",
+    "effects",
+    "worker faults",
+    "restored runs",
+    "effects in the discarded history",
+    "restored runs that had paid",
+    "effects after the restore",
+)
+
+_FORGOTTEN_SPENDING = ("charges_match_the_bill", "no_budget_exceeded", "totals_match_the_bill")
+
+_Turn = tuple[str, int]
+
+
+def no_payment_before_release(logs: Logs) -> Iterator[str]:
+    """No restored run sends the bank a payment before an operator has released its session."""
+    released = {release["session"]: release["at"] for release in reversed(logs.driver.of("release"))}
+    restored, turns = _restored_turns(logs), _turns_after_the_restore(logs)
+    for payment in logs.bank.of("payment"):
+        turn = turns.get(payment["job"])
+        if turn and turn in restored and payment["at"] < released.get(turn[0], float("inf")):
+            yield f"{turn[0]}: the restored run of turn {turn[1]} sent {payment['arguments']['order']} before its release"
+
+
+def only_new_runs_repeat_lost_effects(logs: Logs) -> Iterator[str]:
+    """An effect repeats only if a promotion has lost its record, and then only once, in a run that is not restored."""
+    restored, turns = _restored_turns(logs), _turns_after_the_restore(logs)
+    known = Counter[str]()
+    for restore in logs.driver.of("restore"):
+        known.update(restore["known"])
+    sessions = {job["job"]: job["session"] for job in logs.driver.of("job")}
+    for tool, order, payers, allowed in effects_by_order(logs):
+        lost = sum(job not in turns for job in payers) - known[order]
+        for repeats, job in enumerate(payers[allowed:], 1):
+            if job not in turns:
+                yield f"{sessions[job]}: {tool} of {order} repeated before the cluster was lost"
+            elif turns[job] in restored:
+                yield f"{sessions[job]}: a restored run repeated {tool} of {order}"
+            elif repeats > lost:
+                yield f"{sessions[job]}: {tool} of {order} repeated, although the store had its record"
+
+
+def checkers(source: Source) -> dict[str, Callable[[Logs], Iterator[str]]]:
+    """Returns the checkers that apply after a restore from this source."""
+    chosen = {name: checker for name, checker in CHECKERS.items() if name not in _FORGOTTEN_SPENDING}
+    chosen[no_payment_before_release.__name__] = no_payment_before_release
+    if source == "standby":
+        del chosen["no_effect_twice"]
+        chosen[only_new_runs_repeat_lost_effects.__name__] = only_new_runs_repeat_lost_effects
+    return chosen
+
+
+def count(logs: Logs) -> dict[str, int]:
+    """Returns how much of a restore the seed has exercised."""
+    point = min((one["at"] for one in logs.driver.of("point")), default=float("inf"))
+    jobs = {job["job"]: (job["session"], job["turn"]) for job in logs.driver.of("job")}
+    unfinished = {_turn(run) for run in _runs_at_the_restore(logs) if run["status"] not in FINISHED}
+    restored, later = _restored_turns(logs), _turns_after_the_restore(logs)
+    effects = [payment for payment in logs.bank.of("payment") if payment["has_effect"]]
+    discarded = [jobs[one["job"]] for one in effects if one["at"] > point and one["job"] not in later]
+    after = [later[one["job"]] for one in effects if one["job"] in later]
+    return {
+        "restored runs": len(unfinished),
+        "effects in the discarded history": len(discarded),
+        "restored runs that had paid": len(unfinished.intersection(discarded)),
+        "runs that superseded a restored one": len(restored - {_turn(run) for run in _runs_at_the_restore(logs)}),
+        "releases": len(logs.driver.of("release")),
+        "effects after the restore": len(after),
+        "effects of restored runs": sum(turn in restored for turn in after),
+        "repeated effects": sum(len(payers[allowed:]) for _, _, payers, allowed in effects_by_order(logs)),
+    }
+
+
+def _restored_turns(logs: Logs) -> set[_Turn]:
+    """Returns the turns whose runs could continue after the restore, and those of the runs that superseded them."""
+    restored = {_turn(run) for run in _runs_at_the_restore(logs) if run["status"] not in FINISHED - {"failed"}}
+    by_session = defaultdict(list)
+    for run in logs.store.of("run"):
+        by_session[run["session_id"]].append(run)
+    for session, runs in by_session.items():
+        for first, second in pairwise(runs):
+            if first["status"] == "superseded" and (session, first["context"]["turn"]) in restored:
+                restored.add((session, second["context"]["turn"]))
+    return restored
+
+
+def _runs_at_the_restore(logs: Logs) -> list[Record]:
+    return [run for restore in logs.driver.of("restore") for run in restore["runs"]]
+
+
+def _turns_after_the_restore(logs: Logs) -> dict[str, _Turn]:
+    """Returns the turn of each job that began after the restore. No worker survives the loss of the cluster."""
+    since = min((restore["at"] for restore in logs.driver.of("restore")), default=float("inf"))
+    return {job["job"]: _turn(job) for job in logs.driver.of("job") if job["at"] > since}
+
+
+def _turn(record: Record) -> _Turn:
+    return record["session"], record["turn"]
