@@ -64,7 +64,9 @@ def test_blocking_writes_are_part_of_the_checkpoints_commit(saver, step, monkeyp
     assert (saver.get_tuple(step).pending_writes, commits(saver._db) - before) == ([WRITE], 1)
 
 
-def test_writes_are_stored_although_their_checkpoint_is_refused(saver, step):
+def test_writes_are_stored_although_their_checkpoint_is_refused(saver, step, monkeypatch):
+    # This checkpoint is refused before it takes the writes, so they wait for the whole linger time.
+    monkeypatch.setattr(writer, "_LINGER_SECONDS", 0.2)
     saver.put(saver.get_tuple(CHAT).config, empty_checkpoint(), {}, {})
     assert finish(saver, step) == ["stored", ThreadTakenOver]
     assert saver.get_tuple(step).pending_writes == [WRITE]
