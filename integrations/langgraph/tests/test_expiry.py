@@ -4,9 +4,12 @@ import time
 from datetime import timedelta
 
 import pytest
+from langgraph.graph import START, MessagesState, StateGraph
+from langgraph.types import Send, interrupt
 from refund_agent import Agent, answer
 from refunds import PAUSED, Shop
 
+from langgraph_checkpoint_statehouse import StatehouseSaver
 from statehouse.runs import Guard
 
 LASTING = (
@@ -31,8 +34,8 @@ class Support:
         self.agent = Agent(shop, shop.tools(), reserve="0.01", guards=guards)
         self.clients = [shop.db.with_options(namespace=shop.namespace + suffix) for suffix in ("", "-threads")]
 
-    def say(self, thread, text):
-        config = {"configurable": {"thread_id": thread, "statehouse": {"labels": {"user": "ada"}}}}
+    def say(self, thread, text, **options):
+        config = {"configurable": {"thread_id": thread, "statehouse": {"labels": {"user": "ada"}, **options}}}
         return self.agent.graph.invoke({"messages": [("user", text)]}, config)
 
     def pay(self, thread, order):
@@ -83,3 +86,43 @@ def test_conversation_that_waits_for_an_approval_stays(support):
 
     support.shop.decide("A")
     assert support.agent.resume("asks") == "Done: sent 5"
+
+
+def test_conversation_of_a_cancelled_run_expires(support):
+    assert answer(support.say("asks", "pay A 5", run_id="r")) == PAUSED
+    support.shop.db.execute("runs.cancel", {"session_id": "asks", "id": "r"})
+
+    support.expire(lambda key: key.startswith(("asks ", "@events:asks ")))
+
+    assert support.agent.graph.get_state({"configurable": {"thread_id": "asks"}}).values == {}
+
+
+def test_unrecorded_threads_stay_while_they_have_a_next_step(support):
+    def ask(state):
+        text = state["messages"][-1].text
+        if text == "fail":
+            raise ValueError(text)
+        return {"messages": [("ai", interrupt("send?") if text == "ask" else "ok")]}
+
+    builder = StateGraph(MessagesState).add_node(ask).add_edge(START, "ask")
+    for name in ("beside", "joined", "sent"):
+        builder.add_node(name, lambda state: {})
+    builder.add_edge(START, "beside").add_edge(["ask", "beside"], "joined")
+    builder.add_conditional_edges("joined", lambda state: [Send("sent", state)])
+    graph = builder.compile(checkpointer=StatehouseSaver(support.clients[1], namespace=support.shop.namespace + "-threads"))
+
+    def run(thread, text, **options):
+        config = {"configurable": {"thread_id": thread}}
+        graph.invoke({"messages": [("user", text)]}, config, **options)
+        return config
+
+    waiting = [run("edited", "ask"), *(run(node, "hi", interrupt_before=[node]) for node in ("ask", "joined", "sent"))]
+    graph.update_state(waiting[0], {"messages": [("user", "a better draft")]}, as_node=START)
+    with pytest.raises(ValueError, match="fail"):
+        run("z-failed", "fail")
+    run("z-done", "hi")
+
+    # A pass visits the threads in the order of their names.
+    support.expire(lambda key: key.startswith("z-"))
+
+    assert [graph.get_state(config).next[0] for config in waiting] == ["ask", "ask", "joined", "sent"]

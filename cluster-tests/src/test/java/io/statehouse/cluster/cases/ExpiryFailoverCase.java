@@ -94,7 +94,7 @@ class ExpiryFailoverCase {
                 .execute("events.record", Map.of("session_id", id, "create", Map.of(), "events", events));
         client.commit(Commit.builder()
                 .put(id, "span", Json.parse("{\"first\":1,\"next\":2}"))
-                .put(id, "items/0000000000000000001", Json.EMPTY_OBJECT)
+                .put(id, "items/0000000000000000001", Json.of(Map.of("role", "user", "content", "hi")))
                 .build());
     }
 

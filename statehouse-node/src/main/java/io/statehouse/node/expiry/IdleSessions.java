@@ -42,10 +42,11 @@ final class IdleSessions {
         if (!hasBegun) {
             removal.countConversation();
             Key runState = state.agent(LayerKeys.RUN_STATES).key(id);
-            if (state.isIdle(runState)) {
+            if (state.isIdle(runState) && Shapes.isObjectText(state, runState)) {
                 removal.deleteUnchanged(runState);
             }
             deleteWriterLease(state, id, removal);
+            PendingWork.recordGivenUp(state, id, removal);
         }
         return removal;
     }
@@ -82,7 +83,8 @@ final class IdleSessions {
                 && (!UnfinishedRuns.of(state, state.view(), id).isEmpty()
                         || Pauses.of(state, state.view(), id).stream().anyMatch(pause -> isWaiting(state, pause))
                         || UndeliveredClaims.hasUnsettled(state, state.view(), id)
-                        || state.has(LeaseKeys.heldByWriterOf(keys.agent())));
+                        || state.has(LeaseKeys.heldByWriterOf(keys.agent()))
+                        || state.unsettled().areIn(state, id));
     }
 
     /** A pause without a run is the unfinished run of a 0.2 client. A failed run keeps its pauses even after they are over. */

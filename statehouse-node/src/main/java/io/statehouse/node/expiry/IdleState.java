@@ -17,7 +17,9 @@ import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.ListPage;
 import io.statehouse.statemachine.view.PageRequest;
 import io.statehouse.statemachine.view.StateView;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cutoff the last commit that is older than the idle time
  * @param recording the namespaces that have sessions
+ * @param unsettled shared by all steps of a pass
  */
 record IdleState(
         StateMachine machine,
@@ -36,12 +39,16 @@ record IdleState(
         String namespace,
         CommitTs cutoff,
         List<String> recording,
-        Supplier<TxnId> ids)
+        Supplier<TxnId> ids,
+        UnsettledCalls unsettled)
         implements Keyspace {
     private static final int PAGE_NAMES = 1_000;
 
     /** The most names that one listing reads. */
     private static final int NAMES_MAX = 100_000;
+
+    /** Enough for the name of an object's first member. */
+    private static final int OPENING_BYTES = 64;
 
     @Override
     public TimelineId timeline() {
@@ -54,7 +61,7 @@ record IdleState(
     }
 
     IdleState in(String other) {
-        return new IdleState(machine, view, other, cutoff, recording, ids);
+        return new IdleState(machine, view, other, cutoff, recording, ids, unsettled);
     }
 
     boolean isIdle(Agent agent) {
@@ -80,6 +87,11 @@ record IdleState(
         return entry != null && entry.isTombstone();
     }
 
+    /** Returns the commit that last wrote a key, which must exist. */
+    CommitTs writtenAt(Key key) {
+        return Objects.requireNonNull(view.find(key)).commitTs();
+    }
+
     boolean hasKeys(Agent agent, String prefix) {
         return first(agent, prefix, 1).findAny().isPresent();
     }
@@ -100,6 +112,12 @@ record IdleState(
                 .map(agent::key);
     }
 
+    /** Returns up to {@code count} of the last keys with a prefix, in descending order. */
+    Stream<Key> last(Agent agent, String prefix, int count) {
+        var request = new PageRequest(prefix, null, count, Long.MAX_VALUE, PageRequest.Order.LAST_NAME);
+        return view.keys(agent, request).items().stream().map(agent::key);
+    }
+
     private ListPage<String> page(Agent agent, String prefix, @Nullable String after, int size) {
         return view.keys(agent, new PageRequest(prefix, after, size, Long.MAX_VALUE));
     }
@@ -109,6 +127,27 @@ record IdleState(
         StoredEntry entry = view.find(key);
         JsonBytes value = entry == null ? null : entry.value();
         return value == null || value.isInParts() ? DocumentBuilder.NULL : DocumentBuilder.node(value);
+    }
+
+    boolean isInParts(Key key) {
+        StoredEntry entry = view.find(key);
+        return entry != null && entry.value() != null && entry.value().isInParts();
+    }
+
+    /** Returns the beginning of a key's JSON text without whitespace, even if it is stored in parts; empty if it has no value. */
+    String opening(Key key) {
+        StoredEntry entry = view.find(key);
+        JsonBytes value = entry == null ? null : entry.value();
+        if (value == null) {
+            return "";
+        }
+        byte[] text = value.isInParts()
+                ? machine.part(key.agent().namespace(), value.parts().parts().getFirst())
+                : value.utf8();
+        return text == null
+                ? ""
+                : new String(text, 0, Math.min(text.length, OPENING_BYTES), StandardCharsets.UTF_8)
+                        .replaceAll("\\s", "");
     }
 
     /** Returns a key's value if it is an object, or else an empty one. */

@@ -41,13 +41,18 @@ final class IdleThreads {
         }
         // The Java adapters can share an agent. Deleting one's keys is a write, so the other's go one idle time later.
         ThreadLayout layout = Arrays.stream(ThreadLayout.values())
-                .filter(one -> one.canExpire(state, agent))
+                .filter(one -> one.isIn(state, agent))
                 .findFirst()
                 .orElse(null);
-        if (layout == null || !IdleSessions.requireUnused(state, ThreadIds.of(agent.id()), removal)) {
+        if (layout == null) {
             return null;
         }
-        layout.begin(agent, removal);
+        List<String> ids = ThreadIds.of(agent.id());
+        PendingWork pending = layout.pendingWork(state, agent);
+        if ((pending != null && !pending.isGivenUp(state, ids)) || !IdleSessions.requireUnused(state, ids, removal)) {
+            return null;
+        }
+        layout.begin(state, agent, removal);
         deletePage(state, agent, layout, keysMax, removal);
         return removal.isEmpty() ? null : removal;
     }

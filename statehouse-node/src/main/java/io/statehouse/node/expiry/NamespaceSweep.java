@@ -48,6 +48,7 @@ final class NamespaceSweep {
     /** The namespaces that have sessions. A thread does not say in which of them its runs are recorded. */
     private final List<String> recording = new ArrayList<>();
 
+    private UnsettledCalls unsettled = new UnsettledCalls();
     private long idleMillis;
     private long startedMillis;
     private @Nullable CommitTs cutoff;
@@ -87,6 +88,7 @@ final class NamespaceSweep {
         cutoff = null;
         hasWarned = false;
         recording.clear();
+        unsettled = new UnsettledCalls();
         tasks.clear();
         tasks.add(namespaces(null));
         tasks.add(entries(EntryRule.PYDANTIC_RECORD, PydanticKeys.RECORDS, null));
@@ -124,7 +126,8 @@ final class NamespaceSweep {
         }
         Task task = tasks.pop();
         try {
-            Removal removal = task.plan(new IdleState(machine, machine.view(), namespace, cutoff, recording, ids));
+            Removal removal =
+                    task.plan(new IdleState(machine, machine.view(), namespace, cutoff, recording, ids, unsettled));
             if (removal != null) {
                 if (isRepeated) {
                     tasks.push(task);

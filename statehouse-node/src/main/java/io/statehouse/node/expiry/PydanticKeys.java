@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the conversations of Pydantic AI: a record each, a log of messages in {@code log/ID/RANDOM}, and two indexes. */
 final class PydanticKeys {
@@ -16,6 +17,8 @@ final class PydanticKeys {
 
     /** The key of a log that says whether a fork points into it, or whether it is being deleted. */
     static final String STATE = "state";
+
+    static final JsonString RELEASED = new JsonString("released");
 
     private static final String LARGE_RECORDS = "large-conversations";
     private static final String PLACES = "entries";
@@ -28,13 +31,31 @@ final class PydanticKeys {
     static void planRecord(IdleState state, Key key, Removal removal) {
         DocumentBuilder record = state.object(key);
         Key large = state.agent(LARGE_RECORDS).key(key.name());
-        boolean isRecord = (record.has("revision") && record.text("log").startsWith(key.name() + "/"))
-                || (state.hasShape(key, "scope", "large") && state.has(large));
-        if (isRecord && IdleSessions.requireUnused(state, List.of(key.name()), removal)) {
+        boolean isStub = state.hasShape(key, "scope", "large") && record.flag("large") && Shapes.isObject(state, large);
+        boolean isRecord = record.has("revision")
+                && record.text("conversation_id").equals(key.name())
+                && record.text("log").startsWith(key.name() + "/");
+        List<String> ids = List.of(key.name());
+        PendingWork pending = pendingWork(state, key.name());
+        if ((isRecord || isStub)
+                && (pending == null || pending.isGivenUp(state, ids))
+                && IdleSessions.requireUnused(state, ids, removal)) {
             removal.deleteUnchanged(key);
-            removal.deleteUnchanged(large);
+            if (isStub) {
+                removal.deleteUnchanged(large);
+            }
             removal.countConversation();
         }
+    }
+
+    /** Returns the deferred tool calls for whose approval or result a conversation waits, or null. */
+    static @Nullable PendingWork pendingWork(IdleState state, String id) {
+        Key key = state.agent(RECORDS).key(id);
+        Key whole = state.object(key).flag("large") ? state.agent(LARGE_RECORDS).key(id) : key;
+        DocumentBuilder requests = state.object(whole).object("deferred_tool_requests");
+        return requests.items("approvals").isEmpty() && requests.items("calls").isEmpty()
+                ? null
+                : PendingWork.interrupt(state, key);
     }
 
     /** Returns whether a key of the index lists a conversation that is gone. */
@@ -47,20 +68,21 @@ final class PydanticKeys {
     /** Returns whether an agent is a log that neither its conversation nor a fork can read. */
     static boolean isOrphanedLog(IdleState state, Agent agent) {
         Matcher name = LOG.matcher(agent.id());
-        if (!name.matches() || state.value(agent.key(STATE)).equals(new JsonString("shared"))) {
+        Key mark = agent.key(STATE);
+        if (!name.matches() || (state.has(mark) && !state.value(mark).equals(RELEASED))) {
             return false;
         }
         Key record = state.agent(RECORDS).key(name.group(2));
         String current = state.object(record).text("log");
         boolean isReplaced = !current.isEmpty() && !current.equals(name.group(1));
         return (isReplaced || !state.has(record))
-                && state.first(agent, "", ThreadLayout.SAMPLE).anyMatch(entry -> isPlaced(state, entry));
+                && state.first(agent, "", Shapes.SAMPLE).anyMatch(entry -> isPlaced(state, entry));
     }
 
     /** Returns the keys of a log, each after the key that locates it, and its state last. */
     static Stream<Key> ofLog(IdleState state, Agent log) {
         Stream<Key> entries = state.keys(log, "")
-                .filter(key -> !key.name().equals(STATE))
+                .filter(key -> isPlaced(state, key) || Shapes.hasMembers(state, key, "parent_id", "message"))
                 .flatMap(entry -> isPlaced(state, entry) ? Stream.of(place(state, entry), entry) : Stream.of(entry));
         return Stream.concat(entries, Stream.of(log.key(STATE)).filter(state::has));
     }

@@ -20,6 +20,13 @@ final class ThreadIds {
                 : List.of(agent);
     }
 
+    /** Returns the agents in which adapters may store a thread. */
+    static List<String> agentsOf(String id) {
+        return id.startsWith("@") || id.startsWith("%")
+                ? List.of("%" + id, "%" + Integer.toHexString(id.charAt(0)) + id.substring(1))
+                : List.of(id);
+    }
+
     /** Decodes one segment of a name with slashes. */
     static String ofSegment(String segment) {
         return ESCAPE.matcher(segment).replaceAll(escape -> character(escape.group(1)));

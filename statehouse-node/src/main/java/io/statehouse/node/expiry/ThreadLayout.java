@@ -4,22 +4,31 @@ import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.json.JsonNode.JsonArray;
 import io.statehouse.statemachine.json.JsonNode.JsonNumber;
 import io.statehouse.statemachine.json.JsonNode.JsonString;
-import io.statehouse.statemachine.view.PageRequest;
 import java.util.List;
-import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The ways in which adapters store a thread in one agent.
  *
- * <p>Released adapters do not mark their data, so a layout is recognized by the names and the shapes of its keys. Other keys of
- * the agent are never deleted. The names of the constants are stored.
+ * <p>Adapters do not mark their data, so a thread is recognized by the values of its head and its first items. A key of its agent is
+ * deleted only if both its name and its value are those of the layout. The names of the constants are stored.
  */
 enum ThreadLayout {
-    LANGGRAPH("h/[^/]*/|[cat]/[^/]*/.+|[iw]/[^/]*/.*/-?\\d+|taken", "h/", "taken", "c/", "t/", "a/", "w/", "i/"),
+    LANGGRAPH(
+            "h/[^/]*/|[cat]/[^/]*/.+|i/[^/]*/[^/]*/\\d{19}|w/[^/]*/.*/-?\\d+|taken",
+            "h/",
+            "taken",
+            "c/",
+            "t/",
+            "a/",
+            "w/",
+            "i/"),
     LANGGRAPH_JS("h/[^/]*|[cvw]/[^/]*/.+|s/[\\w-]{16,}|taken", "h/", "taken", "c/", "v/", "w/", "s/"),
     /** Reads ignore the head and take the newest checkpoint, which is complete for as long as it exists. */
     LANGGRAPH4J("graph/(head|(checkpoint|item)/\\d{19})", "graph/"),
@@ -29,12 +38,9 @@ enum ThreadLayout {
     OPENAI_AGENTS_JS("span|fence|operations/\\d{19}/\\w+|items/\\d{19}", "span", "fence", "operations/", "items/"),
     OPENCLAW("turns(/\\d{19})?|kept/.+", "turns", "kept/"),
     /** The Claude Agent SDK and Google ADK, after the head in another agent is gone. */
-    NUMBERED_LOG("\\d+/((entries|events)(/\\d{19})?|ids/.+)", ""),
+    NUMBERED_LOG("[1-9]\\d{0,17}/((entries|events)(/\\d{19})?|ids/.+)", ""),
     /** Pydantic AI, after the record in another agent is gone. */
     PYDANTIC_LOG(".*", "");
-
-    /** How many items are examined to recognize a list. */
-    static final int SAMPLE = 16;
 
     private final Pattern names;
 
@@ -47,52 +53,78 @@ enum ThreadLayout {
         this.prefixes = List.of(prefixes);
     }
 
-    /** Returns whether the agent holds a thread in this layout that waits for nothing. */
-    boolean canExpire(IdleState state, Agent agent) {
+    /** Returns whether the agent holds a thread in this layout. */
+    boolean isIn(IdleState state, Agent agent) {
         return switch (this) {
-            case LANGGRAPH -> LangGraphKeys.canExpire(state, agent.key("h//"));
-            case LANGGRAPH_JS -> LangGraphKeys.canExpire(state, agent.key("h/"));
-            case LANGGRAPH4J -> state.hasShape(agent.key("graph/head"), "checkpoints", "items");
-            case CHAT_MEMORY -> state.hasShape(agent.key("chat/messages"), "items", "last");
-            case OPENAI_AGENTS -> isOpenAiSession(state, agent);
-            case OPENAI_AGENTS_JS -> state.hasShape(agent.key("span"), "first", "next");
-            // A record under calls/ is a tool call whose outcome is unknown.
+            case LANGGRAPH -> LangGraphKeys.PYTHON.isThread(state, agent);
+            case LANGGRAPH_JS -> LangGraphKeys.JAVASCRIPT.isThread(state, agent);
+            case LANGGRAPH4J ->
+                Shapes.hasCounts(state, agent.key("graph/head"), "checkpoints", "items")
+                        && Shapes.allItems(
+                                state,
+                                agent.key("graph/checkpoint"),
+                                record -> Shapes.hasMembers(state, record, "id", "node", "next", "state"));
+            case CHAT_MEMORY -> isChatMemory(state, agent);
+            case OPENAI_AGENTS -> OpenAiKeys.isPythonSession(state, agent, owner(state, agent));
+            case OPENAI_AGENTS_JS -> OpenAiKeys.isJavaScriptSession(state, agent);
             case OPENCLAW ->
-                state.value(agent.key("turns")) instanceof JsonNumber
-                        && state.hasKeys(agent, "kept/")
-                        && !state.hasKeys(agent, "calls/");
+                Shapes.isList(state, agent.key("turns"))
+                        && Shapes.allItems(
+                                state,
+                                agent.key("turns"),
+                                turn -> state.opening(turn).startsWith("["))
+                        && state.first(agent, "kept/", Shapes.SAMPLE).anyMatch(mark -> Shapes.isTrue(state, mark));
             case NUMBERED_LOG -> NumberedLogs.isOrphaned(state, agent);
             case PYDANTIC_LOG -> PydanticKeys.isOrphanedLog(state, agent);
         };
     }
 
-    /** Applications have lists named {@code items} too, so the agent must hold nothing else, and the items must be the SDK's. */
-    private boolean isOpenAiSession(IdleState state, Agent agent) {
-        if (!(state.value(agent.key("items")) instanceof JsonNumber)) {
-            return false;
-        }
-        boolean isRecognized = state.hasKeys(agent, "items/")
-                ? state.first(agent, "items/", SAMPLE).map(state::object).anyMatch(ThreadLayout::isOpenAiItem)
-                : Stream.of("cleared", "popped").anyMatch(name -> state.value(agent.key(name)) instanceof JsonNumber);
-        var last = new PageRequest("", null, 2, Long.MAX_VALUE, PageRequest.Order.LAST_NAME);
-        return isRecognized
-                && state.first(agent, "", SAMPLE).allMatch(this::owns)
-                && state.view().keys(agent, last).items().stream()
-                        .map(agent::key)
-                        .allMatch(this::owns);
+    private static boolean isChatMemory(IdleState state, Agent agent) {
+        Key head = agent.key("chat/messages");
+        DocumentBuilder order = state.object(head);
+        return state.hasShape(head, "items", "last")
+                && Shapes.count(order.node("last")) >= 0
+                && order.node("items") instanceof JsonArray ranges
+                && ranges.items().stream()
+                        .allMatch(range -> range instanceof JsonArray ends
+                                && ends.items().size() == 2
+                                && ends.items().stream().allMatch(end -> Shapes.count(end) > 0))
+                && Shapes.hasHadItem(state, agent.key("chat/message"), order.number("last"));
     }
 
-    private static boolean isOpenAiItem(DocumentBuilder item) {
-        return (Set.of("user", "assistant").contains(item.text("role")) && item.has("content"))
-                || Set.of("function_call", "compaction").contains(item.text("type"))
-                || item.has("__enc__");
+    /** Returns what a thread in this layout waits for, or null. */
+    @Nullable
+    PendingWork pendingWork(IdleState state, Agent agent) {
+        return switch (this) {
+            case LANGGRAPH -> LangGraphKeys.PYTHON.pendingWork(state, agent);
+            case LANGGRAPH_JS -> LangGraphKeys.JAVASCRIPT.pendingWork(state, agent);
+            case LANGGRAPH4J -> nextNode(state, agent);
+            // A record under calls/ is a tool call whose outcome is unknown.
+            case OPENCLAW ->
+                state.first(agent, "calls/", 1)
+                        .map(call -> PendingWork.interrupt(state, call))
+                        .findAny()
+                        .orElse(null);
+            case CHAT_MEMORY, OPENAI_AGENTS, OPENAI_AGENTS_JS, NUMBERED_LOG, PYDANTIC_LOG -> null;
+        };
+    }
+
+    /** LangGraph4j stores neither interrupts nor errors, only the node that runs next. */
+    private static @Nullable PendingWork nextNode(IdleState state, Agent agent) {
+        return state.last(agent, "graph/checkpoint/", 1)
+                .filter(record ->
+                        !List.of("", "__END__").contains(state.object(record).text("next")))
+                .map(record -> new PendingWork(state.writtenAt(record), false))
+                .findAny()
+                .orElse(null);
     }
 
     /** Adds what only the first commit of an expiry does. */
-    void begin(Agent agent, Removal removal) {
-        if (this == LANGGRAPH || this == LANGGRAPH_JS) {
+    void begin(IdleState state, Agent agent, Removal removal) {
+        Key deleted = agent.key(LangGraphKeys.DELETED);
+        if ((this == LANGGRAPH || this == LANGGRAPH_JS) && (!state.has(deleted) || Shapes.isTrue(state, deleted))) {
             // Any new version of this key rejects the writes of runs that read the thread before it.
-            removal.delete(agent.key(LangGraphKeys.DELETED));
+            removal.delete(deleted);
         }
         if (this != NUMBERED_LOG && this != PYDANTIC_LOG) {
             removal.countConversation();
@@ -108,7 +140,7 @@ enum ThreadLayout {
         return some.stream()
                 .map(prefix -> state.keys(agent, prefix))
                 .reduce(Stream.empty(), Stream::concat)
-                .filter(this::owns);
+                .filter(owner(state, agent));
     }
 
     /** Returns the keys that a new conversation under the same id would list as its own, and never reuses. */
@@ -136,12 +168,30 @@ enum ThreadLayout {
                 removal.put(
                         agent.key("cleared"),
                         new JsonNumber(Long.toString(Keys.version(state.view(), agent.key("items")))));
-            case PYDANTIC_LOG -> removal.put(agent.key(PydanticKeys.STATE), new JsonString("released"));
+            case PYDANTIC_LOG -> removal.put(agent.key(PydanticKeys.STATE), PydanticKeys.RELEASED);
             case LANGGRAPH, LANGGRAPH_JS, LANGGRAPH4J, OPENAI_AGENTS_JS, OPENCLAW, NUMBERED_LOG -> {}
         }
     }
 
-    private boolean owns(Key key) {
-        return names.matcher(key.name()).matches();
+    /** Returns the test for the keys of an agent that belong to its thread. */
+    private Predicate<Key> owner(IdleState state, Agent agent) {
+        Predicate<Key> hasOwnValue = switch (this) {
+            case LANGGRAPH -> key -> LangGraphKeys.PYTHON.hasOwnValue(state, key);
+            case LANGGRAPH_JS -> key -> LangGraphKeys.JAVASCRIPT.hasOwnValue(state, key);
+            case OPENAI_AGENTS, OPENAI_AGENTS_JS, OPENCLAW -> key -> isItemOrMark(state, key);
+            case NUMBERED_LOG -> NumberedLogs.owner(state, agent);
+            // Their keys are the head and the items of the lists by which the thread was recognized.
+            case LANGGRAPH4J, CHAT_MEMORY, PYDANTIC_LOG -> key -> true;
+        };
+        return key -> names.matcher(key.name()).matches() && hasOwnValue.test(key);
+    }
+
+    private static boolean isItemOrMark(IdleState state, Key key) {
+        return switch (key.name().split("/", 2)[0]) {
+            case "fence", "kept" -> Shapes.isTrue(state, key);
+            case "popped", "cleared" -> Shapes.count(state.value(key)) >= 0;
+            case "operations" -> state.value(key) instanceof JsonString;
+            default -> true;
+        };
     }
 }

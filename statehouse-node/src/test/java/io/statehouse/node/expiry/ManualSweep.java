@@ -67,7 +67,8 @@ public final class ManualSweep {
             ReplicatedLog log, String namespace, String id, Duration idle) {
         return log.query(machine -> {
             CommitTs cutoff = machine.journal().latestAt(machine.logWallMillis() - idle.toMillis());
-            var state = new IdleState(machine, machine.view(), namespace, cutoff, List.of(), ManualSweep::newId);
+            var state = new IdleState(
+                    machine, machine.view(), namespace, cutoff, List.of(), ManualSweep::newId, new UnsettledCalls());
             return Optional.ofNullable(IdleSessions.plan(state, id)).map(Removal::transaction);
         });
     }

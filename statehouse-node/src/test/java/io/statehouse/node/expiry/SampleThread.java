@@ -24,25 +24,41 @@ public enum SampleThread {
     LANGGRAPH(
             "$ h// {'id':'#','last':{}}",
             "$ i//messages/# 'hi'",
-            "$ c//# {}",
-            "$ w//#/task/0 {}",
+            "$ c//# {'parent':'','checkpoint':{},'metadata':{},'values':{'__pregel_tasks':[]}}",
+            "$ w//#/task/0 {'task':'task','channel':'messages','value':null}",
             "%index t/#$ ['$','']",
             "%index m/term/$ '$'"),
-    LANGGRAPH_JS("$ h/ {'id':'#'}", "$ v//messages/^ {}", "$ c//# {}", "$ s/# []", "%index t/#$ ['$','','#']"),
-    LANGGRAPH4J("$ graph/head {'checkpoints':^,'items':^}", "$ graph/item/# 'hi'", "$ graph/checkpoint/# {}"),
+    LANGGRAPH_JS(
+            "$ h/ {'id':'#'}",
+            "$ v//messages/^ {'json':[]}",
+            "$ c//# {'parent':'','checkpoint':{},'metadata':{}}",
+            "$ s/# {'json':[]}",
+            "%index t/#$ ['$','','#']"),
+    LANGGRAPH4J(
+            "$ graph/head {'checkpoints':^,'items':^}",
+            "$ graph/item/# 'hi'",
+            "$ graph/checkpoint/# {'id':'^','node':'chat','next':'__END__','state':{}}"),
     CHAT_MEMORY("$ chat/messages {'items':[[1,^]],'last':^}", "$ chat/message/# {}"),
     OPENAI_AGENTS("$ items ^", "$ items/# {'role':'user','content':'hi'}"),
-    OPENAI_AGENTS_JS("$ span {'first':1,'next':^}", "$ items/# {}"),
+    OPENAI_AGENTS_JS("$ span {'first':1,'next':^}", "$ items/# {'role':'user','content':'hi'}"),
     OPENCLAW("$ turns ^", "$ turns/# []", "$ kept/^ true"),
     CLAUDE(
             "project $ {'log':1,'summary':null}",
-            "project/$ 1/entries/# {}",
+            "project/$ 1/entries/# {'type':'user','uuid':'^'}",
+            "project/$ 1/entries ^",
             "project/$ 1/ids/^ true",
             "project $/sub {'log':1,'summary':null}",
-            "project/$/sub 1/entries/# {}"),
+            "project/$/sub 1/entries ^",
+            "project/$/sub 1/ids/^ true",
+            "project/$/sub 1/entries/# {'type':'user','uuid':'^'}"),
     GOOGLE_ADK(
-            "app sessions/ada/$ {'log':1,'state':{},'updated':1.5}", "app/ada/$ 1/events/# {}", "app/ada/$ 1/events ^"),
-    PYDANTIC_AI("conversations $ {'revision':'^','log':'$/x'}", "log/$/x $-^ {}", "entries $-^ 'log/$/x'");
+            "app sessions/ada/$ {'log':1,'state':{},'updated':1.5}",
+            "app/ada/$ 1/events/# {'id':'^','invocation_id':'i','author':'user','timestamp':1.5}",
+            "app/ada/$ 1/events ^"),
+    PYDANTIC_AI(
+            "conversations $ {'conversation_id':'$','revision':'^','log':'$/x'}",
+            "log/$/x $-^ {'parent_id':null,'message':{}}",
+            "entries $-^ 'log/$/x'");
 
     public static final String NAMESPACE = "chats";
 
@@ -93,10 +109,15 @@ public enum SampleThread {
     }
 
     public static List<KeyOperation> puts(List<String> lines) {
+        return puts(NAMESPACE, lines);
+    }
+
+    public static List<KeyOperation> puts(String namespace, List<String> lines) {
         List<KeyOperation> puts = new ArrayList<>();
         for (String line : lines) {
             String json = line.split(" ", 3)[2].replace('\'', '"');
-            puts.add(new KeyOperation.Put(key(line), JsonBytes.ofTrusted(json.getBytes(StandardCharsets.UTF_8))));
+            Key key = new Agent(namespace, key(line).agent().id()).key(key(line).name());
+            puts.add(new KeyOperation.Put(key, JsonBytes.ofTrusted(json.getBytes(StandardCharsets.UTF_8))));
         }
         return puts;
     }

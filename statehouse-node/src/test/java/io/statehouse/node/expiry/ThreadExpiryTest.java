@@ -29,7 +29,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The sweep of adapter threads, one step at a time on a state machine. */
 class ThreadExpiryTest {
@@ -79,12 +81,7 @@ class ThreadExpiryTest {
     @Test
     void markOfAThreadThatItsSaverDeletedExpires() {
         write(List.of("t deleted true"));
-        execute(new CommitTransaction(
-                ManualSweep.newId(),
-                List.of(new KeyOperation.Delete(key("t h//"))),
-                List.of(),
-                List.of(),
-                CommitOrigin.NONE));
+        delete("t h//");
         now += IDLE;
 
         pass(SMALL_COMMIT);
@@ -118,6 +115,104 @@ class ThreadExpiryTest {
         pass(SMALL_COMMIT);
 
         assertThat(live()).isEqualTo(own);
+    }
+
+    /** Each case has the names of an adapter's keys, and other values. A line without a value is a deleted key. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "customers ada 'online'; customers ada; customers/ada 2026/events 1; customers/ada 2026/events/# 'signed'",
+                "customers ada 'online'; customers ada; customers/ada 1/entries 1; customers/ada 1/entries/# {'type':'x'}",
+                "customers ada; customers ada; customers/ada 1/entries 1; customers/ada 1/entries/# {'type':'x'}",
+                "app sessions/a/b 'token'; app sessions/a/b; app/a/b 1/events 1; app/a/b 1/events/# {'id':1}",
+                "app sessions/a/b {'log':'debug','state':'open','updated':'today'}",
+                "reports q1 {'log':1,'summary':'good'}; reports/q1 1/entries 1; reports/q1 1/entries/# {}",
+                "reports q1 {'log':1,'summary':null}; reports/q1 total 7",
+                "pages span {'first':1,'next':2}",
+                "pages span {'first':'a','next':'b'}; pages items/# {'type':'book'}",
+                "pages span {'first':1,'next':2}; pages items/# {'sku':7}",
+                "cart items 3; cart cleared 2",
+                "forum items 1; forum items/# {'role':'user','content':'hi','likes':4}",
+                "game turns 4; game kept/score 7",
+                "game turns 1; game turns/# {'move':'e4'}; game kept/score true",
+                "room chat/messages {'items':['hi'],'last':1}; room chat/message/# {}",
+                "room chat/messages {'items':[],'last':0}",
+                "plan graph/head {'checkpoints':['a'],'items':['b']}",
+                "plan graph/head {'checkpoints':1,'items':0}; plan graph/checkpoint/# {'km':3}",
+                "docs h/ {'id':'x'}; docs c//x 'text'",
+                "docs h// {'id':'x','last':{}}; docs c//x {'title':'x'}",
+                "account h/; account deleted '2026-01-01'",
+                "conversations c {'revision':1,'log':'c/today'}",
+                "conversations c {'scope':'team','large':false}; large-conversations c {}"
+            })
+    void keysThatOnlyHaveTheNamesOfAThreadStay(String lines) {
+        for (String line : lines.replace("#", "0000000000000000001").split("; ")) {
+            if (line.split(" ").length == 2) {
+                delete(line);
+            } else {
+                write(List.of(line));
+            }
+        }
+        now += IDLE;
+
+        assertThat(pass(SMALL_COMMIT)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "LANGGRAPH | t a/b/c 1; t c/d/e {}; t t/u/v []; t h/i/ {}; t w/x/y/1 2; t taken 3; t deleted 4; t i/j/k 1; t i/j/k/# 5",
+                "LANGGRAPH_JS | t h/index {'id':'a','title':'b'}; t v/2/api {'url':'u'}; t s/0123456789abcdef 1; t c/d/e 2",
+                "OPENAI_AGENTS_JS | t fence 'wooden'; t operations/#/a {}",
+                "OPENCLAW | t kept/note 'mine'",
+                "CLAUDE | project/t 1/ids/mine 'x'; project/t 2026/entries 1; project/t 2026/entries/# {'type':'x'}",
+                "GOOGLE_ADK | app/ada/t 2026/events 1; app/ada/t 2026/events/# 'x'; app/ada/t 1/entries 2",
+                "PYDANTIC_AI | log/t/x note 'mine'; large-conversations t 1"
+            })
+    void ownKeysInTheAgentOfAThreadStay(SampleThread layout, String lines) {
+        write(List.of(lines.replace("#", "0000000000000000001").split("; ")));
+        List<String> own = live();
+        IntStream.rangeClosed(1, 4).forEach(number -> write(layout.message("t", number)));
+        now += IDLE;
+
+        pass(SMALL_COMMIT);
+
+        assertThat(live()).isEqualTo(own);
+    }
+
+    /** Each case replaces or adds keys of a finished thread. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "true | LANGGRAPH | t c//# {@,'values':{'branch:to:ask':null}}",
+                "true | LANGGRAPH | t c//# {@,'values':{'__pregel_tasks':{'@items':[[1,1]]}}}",
+                "true | LANGGRAPH | t c//# {'parent':'','metadata':{},'checkpoint':{'updated_channels':['join:a+b:c']}}",
+                "false | LANGGRAPH | t c//# {@,'values':{'branch:to:ask':null}}; t w//#/task/-1 {'task':1,'channel':2,'value':3}",
+                "true | LANGGRAPH_JS | t c//# {~{'branch:to:ask (a)':1.5}}}}; t v//branch%3Ato%3Aask%20(a)/1.5 {'json':null}",
+                "false | LANGGRAPH_JS | t c//# {~{'branch:to:ask':2.5}}}}; t v//branch%3Ato%3Aask/1.5 {'json':null}",
+                "true | LANGGRAPH_JS | t c//# {~{'join:a+b:c':1}}}}; t v//join%3Aa%2Bb%3Ac/1 {'json':['a','b']}",
+                "false | LANGGRAPH_JS | t c//# {~{'join:a+b:c':1}}}}; t v//join%3Aa%2Bb%3Ac/1 {'json':['a']}",
+                "true | LANGGRAPH_JS | t c//# {~{'__pregel_tasks':1}}}}; t v//__pregel_tasks/1 {'json':[{'node':'d'}]}",
+                "false | LANGGRAPH_JS | t c//# {~{'__pregel_tasks':1}}}}; t v//__pregel_tasks/1 {'json':[]}",
+                "true | LANGGRAPH4J | t graph/checkpoint/# {'id':'1','node':'find','next':'book','state':{}}",
+                "true | PYDANTIC_AI | conversations t {'conversation_id':'t','revision':'1','log':'t/x','deferred_tool_requests':{'approvals':[{}]}}"
+            })
+    void threadStaysWhileItHasANextStep(boolean stays, SampleThread layout, String lines) {
+        write(layout.message("t", 1));
+        write(List.of(lines.replace("#", "0000000000000000001")
+                .replace("@,", "'parent':'','checkpoint':{},'metadata':{},")
+                .replace("~", "'parent':'','metadata':{},'checkpoint':{'json':{'channel_versions':")
+                .split("; ")));
+        List<String> before = live();
+        now += IDLE;
+
+        pass(SMALL_COMMIT);
+
+        assertThat(live()).isEqualTo(stays ? before : List.of());
     }
 
     @Test
@@ -266,6 +361,11 @@ class ThreadExpiryTest {
 
     private static SetRetention policy(long idle) {
         return new SetRetention(ManualSweep.newId(), NAMESPACE, new RetentionLimits(0, 0, 0, idle));
+    }
+
+    private void delete(String line) {
+        List<KeyOperation> delete = List.of(new KeyOperation.Delete(key(line)));
+        execute(new CommitTransaction(ManualSweep.newId(), delete, List.of(), List.of(), CommitOrigin.NONE));
     }
 
     private void write(List<String> lines) {

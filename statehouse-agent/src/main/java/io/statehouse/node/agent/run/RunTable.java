@@ -40,6 +40,8 @@ final class RunTable {
     /** The table has this member once the session has had a cancelled run. */
     static final String CANCELLED = "cancelled";
 
+    static final String ENDED = "ended";
+
     /** The length of each list. */
     private static final int LISTED_MAX = 8;
 
@@ -69,7 +71,7 @@ final class RunTable {
         this.nowMillis = change.call().nowMillis(change.view());
         DocumentBuilder stored = Objects.requireNonNullElseGet(
                 Keys.document(change.watch(change.keys().runTable())), DocumentBuilder::empty);
-        this.ended = hashes(stored, "ended");
+        this.ended = hashes(stored, ENDED);
         this.failed = hashes(stored, "failed");
         this.cancelled = hashes(stored, CANCELLED);
         this.hasEverCancelled = stored.has(CANCELLED);
@@ -288,7 +290,7 @@ final class RunTable {
     private void saveLists() {
         DocumentBuilder stored = DocumentBuilder.empty()
                 .with("order", lastOrder)
-                .with("ended", DocumentBuilder.strings(ended))
+                .with(ENDED, DocumentBuilder.strings(ended))
                 .with("failed", DocumentBuilder.strings(failed));
         if (hasEverCancelled) {
             stored.with(CANCELLED, DocumentBuilder.strings(cancelled));

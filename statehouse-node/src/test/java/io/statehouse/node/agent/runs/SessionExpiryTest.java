@@ -6,11 +6,10 @@ import static org.awaitility.Awaitility.await;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.expiry.IdlePreview;
 import io.statehouse.node.expiry.ManualSweep;
+import io.statehouse.node.expiry.SampleThread;
 import io.statehouse.node.reserved.StoredApproval;
-import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.command.CommitOrigin;
 import io.statehouse.statemachine.command.CommitTransaction;
-import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.view.StateView;
 import java.time.Duration;
@@ -22,6 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The expiry of idle sessions with their runs and approvals. */
 class SessionExpiryTest extends RunFixture {
@@ -65,15 +66,7 @@ class SessionExpiryTest extends RunFixture {
         approvedTurn("done");
         call("approval.request", "{'id':'open','action':'pay','arguments':{},'session':'done'}");
         String threads = namespace() + "-threads";
-        Stream.of("pending", "done")
-                .forEach(id -> commit(new CommitTransaction(
-                        ManualSweep.newId(),
-                        List.of(new KeyOperation.Put(
-                                new Agent(threads, id).key("span"),
-                                parse(object("'first':1,'next':1")).toJson())),
-                        List.of(),
-                        List.of(),
-                        CommitOrigin.NONE)));
+        Stream.of("pending", "done").forEach(id -> write(threads, SampleThread.OPENAI_AGENTS.message(id, 1)));
         pass(IDLE);
 
         ManualSweep.pass(log(), threads, IDLE);
@@ -82,7 +75,8 @@ class SessionExpiryTest extends RunFixture {
         assertThat(Stream.of("pending", "abandoned", "released", "unknown", "leased", "done")
                         .filter(id -> !exists(id)))
                 .containsExactly("done");
-        assertThat(ManualSweep.liveKeys(view(), threads)).containsExactly("pending span");
+        assertThat(ManualSweep.liveKeys(view(), threads))
+                .containsExactly("pending items", "pending items/0000000000000000001");
         assertThat(approval("open").text("status")).isEqualTo("pending");
         assertThat(verdict(start("done", "again", user("ada")).begin("t2", key("done", "done"))))
                 .isEqualTo("reuse");
@@ -112,6 +106,100 @@ class SessionExpiryTest extends RunFixture {
         assertThat(live())
                 .filteredOn(key -> key.endsWith(" session"))
                 .containsExactly("@events:pending session", "@events:recent session");
+    }
+
+    @Test
+    void callThatWasClaimedWithoutARunKeepsItsSessionAndThreadUntilItIsSettled() {
+        String threads = namespace() + "-threads";
+        for (String id : List.of("reported", "lapsed")) {
+            call("events.create_session", "{'id':'" + id + "'}");
+            call("tools.claim", "{'key':'$','tool':'pay','input':1,'holder':'h','session':'$'}".replace("$", id));
+            write(threads, SampleThread.CHAT_MEMORY.message(id, 1));
+        }
+        call("tools.claim", claiming("recorded", "recorded"));
+        call("tools.finish", "{'key':'reported','token':1,'outcome':'unknown'}");
+        pass(IDLE);
+
+        sweep(threads, namespace());
+
+        assertThat(List.of("reported", "lapsed", "recorded")).allMatch(this::exists);
+        assertThat(ManualSweep.liveKeys(view(), threads)).hasSize(4);
+
+        Stream.of("reported", "lapsed", "recorded")
+                .forEach(key -> call("tools.reconcile", "{'key':'" + key + "','outcome':'failed'}"));
+        pass(IDLE);
+        sweep(threads, namespace());
+
+        assertThat(List.of("reported", "lapsed", "recorded")).noneMatch(this::exists);
+        assertThat(ManualSweep.liveKeys(view(), threads)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void waitingThreadExpiresOnlyIfItsOwnRunWasGivenUp(boolean doesSessionExpireFirst) {
+        String threads = namespace() + "-threads";
+        String interrupt = " w//0000000000000000001/task/-3 {'task':'task','channel':'__interrupt__','value':1}";
+        String nextStep =
+                " c//0000000000000000001 {'parent':'','checkpoint':{},'metadata':{},'values':{'branch:to:a':null}}";
+        call("runs.cancel", pausedForApproval("asks-after-cancel", "r").ref());
+        List<String> asking = List.of("@cancelled", "completed", "failed", "asks-after-cancel", "unrecorded");
+        for (String id : asking) {
+            String agent = id.replace("@", "%@");
+            write(threads, SampleThread.LANGGRAPH.message(agent, 1).subList(0, 4));
+            write(threads, List.of(agent + interrupt));
+        }
+        write(threads, SampleThread.LANGGRAPH.message("stopped", 1).subList(0, 4));
+        write(threads, List.of("stopped" + nextStep));
+        call("runs.cancel", pausedForApproval("@cancelled", "r").ref());
+        start("completed", "r").release("completed");
+        start("failed", "r").release("failed");
+        start("stopped", "r").release("failed");
+        call("events.create_session", "{'id':'unrecorded'}");
+        pass(IDLE);
+
+        if (doesSessionExpireFirst) {
+            sweep(namespace());
+            assertThat(asking).noneMatch(this::exists);
+        }
+        sweep(threads);
+
+        assertThat(ManualSweep.liveKeys(view(), threads).stream()
+                        .map(key -> key.split(" ", 2)[0])
+                        .distinct())
+                .containsExactly("asks-after-cancel", "completed", "failed", "unrecorded");
+    }
+
+    @Test
+    void checkpointsThatACancelledRunAddsDoNotKeepItsThread() {
+        String threads = namespace() + "-threads";
+        String record = "{'parent':'%s','checkpoint':{},'metadata':{},'values':{'%s':null}}";
+        for (String id : List.of("same-turn", "new-turn")) {
+            Attempt run = start(id, "r");
+            write(threads, List.of(id + " c//a " + record.formatted("", "__start__")));
+            call("runs.cancel", run.ref());
+            write(
+                    threads,
+                    List.of(
+                            id + " c//b " + record.formatted("a", id.equals("new-turn") ? "__start__" : "x"),
+                            id + " c//c " + record.formatted("b", "branch:to:model"),
+                            id + " h// {'id':'c','last':{}}"));
+        }
+        pass(IDLE);
+
+        sweep(threads);
+
+        assertThat(ManualSweep.liveKeys(view(), threads)).hasSize(4).allMatch(key -> key.startsWith("new-turn "));
+    }
+
+    @Test
+    void onlyAFrameworksStateGoesWithItsSession() {
+        Stream.of("sdk", "own").forEach(id -> record(id, 1));
+        write(namespace(), List.of("run-states sdk '{\\'run\\':1}'", "run-states own {'step':3}"));
+        pass(IDLE);
+
+        sweep(namespace());
+
+        assertThat(live()).filteredOn(key -> key.startsWith("run-states")).containsExactly("run-states own");
     }
 
     @Test
@@ -212,6 +300,20 @@ class SessionExpiryTest extends RunFixture {
                 .limit(count)
                 .collect(Collectors.joining(","));
         call("events.record", "{'session_id':'%s','create':{},'events':[%s]}".formatted(session, events));
+    }
+
+    private void write(String namespace, List<String> lines) {
+        assertThat(commit(new CommitTransaction(
+                        ManualSweep.newId(),
+                        SampleThread.puts(namespace, lines),
+                        List.of(),
+                        List.of(),
+                        CommitOrigin.NONE)))
+                .isTrue();
+    }
+
+    private void sweep(String... namespaces) {
+        Stream.of(namespaces).forEach(namespace -> ManualSweep.pass(log(), namespace, IDLE));
     }
 
     private boolean commit(CommitTransaction transaction) {
