@@ -146,8 +146,10 @@ export interface LabeledSession {
   readonly isShared: boolean;
   /** Whether a live worker owns one of its runs. */
   readonly isRunning: boolean;
-  /** Whether it was not erased because it is shared. */
+  /** Whether it was not erased because it is shared or its owner is unknown. */
   readonly isKept: boolean;
+  /** Set if its conversation is stored and its labels are gone, so that it may or may not have the label. */
+  readonly isOwnerUnknown?: true;
 }
 
 /** The sessions that have a label, and the receipts of their erasure. Unlike a receipt, it names the sessions. */
@@ -233,7 +235,7 @@ export class Erasures {
    * Erases the sessions with a label such as `user=u-42`, and then its budgets, spending and totals.
    *
    * This cannot be undone. It is not atomic; repeat it after any failure. Throws `Refused` before erasing anything if a
-   * session has a running run, or also has another value for the label and `shared` refuses that.
+   * session has a running run, or if `shared` refuses one that also has another value for the label or whose owner is unknown.
    *
    * An adapter's conversations stay, and can then be found only by the returned ids. Its `forgetUser` erases both.
    */
@@ -338,7 +340,8 @@ export class Erasures {
     for (;;) {
       const page = await this.calls.send("ErasureService/FindLabel", request, o);
       for (const one of page.sessions) {
-        sessions.set(one.id, { id: one.id, runs: one.runs, isShared: one.shared, isRunning: one.running, isKept: one.kept });
+        const session = { id: one.id, runs: one.runs, isShared: one.shared, isRunning: one.running, isKept: one.kept };
+        sessions.set(one.id, one.ownerUnknown ? { ...session, isOwnerUnknown: true } : session);
       }
       if (page.cursor === "") {
         return { sessions: [...sessions.values()], isHeld: page.held, receipts: [] };

@@ -619,6 +619,7 @@ export interface LabeledSession {
   shared: boolean;
   running: boolean;
   kept: boolean;
+  ownerUnknown: boolean;
 }
 
 export interface ListAgentsRequest {

@@ -184,7 +184,9 @@ class LabeledSession:
     is_running: bool
     """Whether a live worker owns one of its runs."""
     is_kept: bool
-    """Whether it was not erased because it is shared."""
+    """Whether it was not erased because it is shared or its owner is unknown."""
+    is_owner_unknown: bool = False
+    """Whether its conversation is stored and its labels are gone, so that it may or may not have the label."""
 
 
 @dataclass(frozen=True)

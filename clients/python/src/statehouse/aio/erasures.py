@@ -78,7 +78,8 @@ class AsyncErasures:
         """Erases the sessions with a label such as `user=u-42`, and then its budgets, spending and totals.
 
         This cannot be undone. It is not atomic; repeat it after any failure. Raises `Refused` before erasing anything
-        if a session has a running run, or also has another value for the label and `shared` refuses that.
+        if a session has a running run, or if `shared` refuses one that also has another value for the label or whose
+        owner is unknown.
         `before_session` gets each session's id while a repeated call would still find it; erase other data under that
         id there.
 
@@ -171,7 +172,8 @@ class AsyncErasures:
         while True:
             page = await self._send(_wire.FIND_LABEL, label=label, shared=shared, cursor=cursor)
             for one in page.sessions:
-                sessions[one.id] = LabeledSession(one.id, one.runs, one.shared, one.running, one.kept)
+                flags = (one.shared, one.running, one.kept, one.owner_unknown)
+                sessions[one.id] = LabeledSession(one.id, one.runs, *flags)
             if not (cursor := page.cursor):
                 return LabelErasure(tuple(sessions.values()), page.held)
 

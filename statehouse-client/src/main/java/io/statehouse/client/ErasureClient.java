@@ -187,8 +187,8 @@ public final class ErasureClient {
      * @param shared the treatment of sessions that also have another value for the label
      * @param listener receives the progress; may be null
      * @return the sessions and the receipts
-     * @throws StatehouseException.Refused with {@code RULE_BROKEN} if a session has a running run, or is shared and
-     *     {@code shared} refuses that; nothing was erased
+     * @throws StatehouseException.Refused with {@code RULE_BROKEN} if a session has a running run, or if
+     *     {@code shared} refuses one that is shared or whose owner is unknown; nothing was erased
      */
     public LabelErasure eraseLabel(
             String label, String reason, LabelErasure.Shared shared, LabelErasure.@Nullable Listener listener) {
@@ -243,7 +243,12 @@ public final class ErasureClient {
                 sessions.put(
                         one.getId(),
                         new LabelErasure.Session(
-                                one.getId(), one.getRuns(), one.getShared(), one.getRunning(), one.getKept()));
+                                one.getId(),
+                                one.getRuns(),
+                                one.getShared(),
+                                one.getRunning(),
+                                one.getKept(),
+                                one.getOwnerUnknown()));
             }
             if (page.getCursor().isEmpty()) {
                 return new LabelErasure(List.copyOf(sessions.values()), page.getHeld(), List.of());

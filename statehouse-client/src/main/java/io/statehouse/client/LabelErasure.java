@@ -23,9 +23,23 @@ public record LabelErasure(List<Session> sessions, boolean held, List<Erasure> r
      * @param runs the number of its runs that have the label, or inherit it from the session
      * @param shared whether the session or one of its runs has another value for the label, such as another user
      * @param running whether a live worker owns one of its runs
-     * @param kept whether it was not erased because it is shared
+     * @param kept whether it was not erased because it is shared or its owner is unknown
+     * @param ownerUnknown whether its conversation is stored and its labels are gone, so that it may or may not have the label
      */
-    public record Session(String id, int runs, boolean shared, boolean running, boolean kept) {}
+    public record Session(String id, int runs, boolean shared, boolean running, boolean kept, boolean ownerUnknown) {
+        /**
+         * Creates a session whose labels are known.
+         *
+         * @param id the session ID
+         * @param runs the number of its runs with the label
+         * @param shared whether it has another value for the label
+         * @param running whether a live worker owns one of its runs
+         * @param kept whether it was not erased
+         */
+        public Session(String id, int runs, boolean shared, boolean running, boolean kept) {
+            this(id, runs, shared, running, kept, false);
+        }
+    }
 
     /** The treatment of shared sessions, which can only be erased whole. */
     public enum Shared {

@@ -37,6 +37,15 @@ public final class LayerKeys {
     /** The key prefix of the state of a session's guarded calls. */
     public static final String CALL = "call/";
 
+    /**
+     * The prefixes of keys that are only ever deleted. Their names link a session to a large tool result, by its name, and to an expired
+     * approval, by the hash of its id, even after retention has removed all values.
+     */
+    public static final String RESULT_LINK = "tool-result/";
+
+    /** See {@link #RESULT_LINK}. */
+    public static final String APPROVAL_LINK = "approval/";
+
     /** The agents outside a session whose keys hold its id, and are written in its commits. */
     public static final Set<String> SESSION_INDEXES = Set.of(ReservedKeys.PAUSES, ReservedKeys.RUNS);
 

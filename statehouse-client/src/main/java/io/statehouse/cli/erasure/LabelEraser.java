@@ -27,6 +27,9 @@ final class LabelEraser implements LabelErasure.Listener {
     private static final String MAY_REMAIN =
             "Whatever a framework stores for these sessions stays, and forget_user finds it only through them. After this erasure, pass each id to the adapter's forget method.";
 
+    private static final String OWNER_UNKNOWN =
+            "A conversation whose owner is unknown has outlived its session's labels, and is not erased. Check it, and pass its id to the adapter's forget method, or add --shared keep.";
+
     private final CommandContext session;
     private final String label;
     private final LabelErasure.Shared shared;
@@ -51,7 +54,7 @@ final class LabelEraser implements LabelErasure.Listener {
         LabelErasure found = session.client().erasures().previewLabel(label);
         ErasurePreview rest = session.client().erasures().preview(List.of(ErasureTarget.label(label)));
         List<LabelErasure.Session> erased = found.sessions().stream()
-                .filter(one -> !one.shared() || shared != LabelErasure.Shared.KEEP)
+                .filter(one -> !one.ownerUnknown() && (!one.shared() || shared != LabelErasure.Shared.KEEP))
                 .toList();
         conversations = StoredConversations.find(
                 session.client(), erased.stream().map(LabelErasure.Session::id).toList());
@@ -68,6 +71,9 @@ final class LabelEraser implements LabelErasure.Listener {
             session.output()
                     .line(
                             "A shared session also has another value of the label, and can only be erased whole. Add --shared erase or --shared keep.");
+        }
+        if (found.sessions().stream().anyMatch(LabelErasure.Session::ownerUnknown)) {
+            session.output().line(OWNER_UNKNOWN);
         }
         if (erased.stream().anyMatch(LabelErasure.Session::running)) {
             session.output().line("Wait for the running runs first, or stop them with runs cancel.");
@@ -110,7 +116,10 @@ final class LabelEraser implements LabelErasure.Listener {
         List<String> failures = new ArrayList<>();
         done.sessions().stream()
                 .filter(LabelErasure.Session::kept)
-                .forEach(one -> failures.add("The label remains in the shared session " + ShellWord.of(one.id())));
+                .forEach(one -> failures.add((one.ownerUnknown()
+                                ? "Retention has removed the labels of a stored conversation, so it was not searched: "
+                                : "The label remains in the shared session ")
+                        + ShellWord.of(one.id())));
         if (done.held()) {
             failures.add(HELD);
         }
@@ -160,7 +169,8 @@ final class LabelEraser implements LabelErasure.Listener {
 
     private void show(LabelErasure.Session one) {
         session.output()
-                .line("  " + ShellWord.of(one.id()) + ": " + Plural.of(one.runs(), "run")
+                .line("  " + ShellWord.of(one.id()) + ": "
+                        + (one.ownerUnknown() ? "owner unknown" : Plural.of(one.runs(), "run"))
                         + (one.shared() ? ", shared" : "") + (one.running() ? ", running" : "") + remainder(one.id()));
     }
 
@@ -193,6 +203,7 @@ final class LabelEraser implements LabelErasure.Listener {
                         .truth("shared", one.shared())
                         .truth("running", one.running())
                         .truth("kept", one.kept())
+                        .truth("owner_unknown", one.ownerUnknown())
                         .array(
                                 "conversations",
                                 conversations.getOrDefault(one.id(), List.of()).stream()

@@ -204,19 +204,32 @@ class ErasedUserTest extends ErasureFixture {
 
     @Tag("cluster")
     @Test
-    void endedReservationWithoutASessionGoesWithTheTimelineThatKeepsIt() {
+    void endedReservationWithoutASessionIsErasedFromTheTimelineThatKeepsIt() {
         ok("budget", "set", "label:user=*");
         String id = reserve(USER, 1);
         ok("budget", "settle", id);
         db.timelines().create("try");
         expire(id);
         removeHistory();
-        erase("refuse");
-        assertThat(find(MARKER)).extracting(TextMatch::key).containsExactly("reservation/" + id);
+        assertThat(find(MARKER)).extracting(TextMatch::key).contains("reservation/" + id);
 
-        db.timelines().delete("try");
+        assertErased();
+    }
 
-        awaitRemoval(MARKER);
+    @Tag("cluster")
+    @Test
+    void conversationWithAnUnknownOwnerIsReported() {
+        createSession(agents, "old-" + namespace, USER);
+        // Releases before 0.4 deleted the document and left no marks.
+        db.delete("@events:old-" + namespace, "session");
+        db.inNamespace(namespace + "-threads").put("old-" + namespace, "head", Json.of(1));
+        removeHistory();
+
+        assertThat(ok("erase", "--label", LABEL)).contains("Would erase 0 sessions", ": owner unknown");
+        assertThat(erase("refuse").screen()).contains("may have this label", "nothing was erased");
+        CommandShell.Run kept = erase("keep");
+        assertThat(kept.code()).isEqualTo(CommandExit.ERROR);
+        assertThat(kept.screen()).contains("so it was not searched: old-");
     }
 
     @Test

@@ -1,10 +1,13 @@
 package io.statehouse.node.erasure;
 
+import io.statehouse.node.reserved.LayerKeys;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.apply.StateMachine;
+import io.statehouse.statemachine.codec.JournalRecord;
 import io.statehouse.statemachine.event.CommittedTransaction;
+import io.statehouse.statemachine.event.KeyEvent;
 import java.util.function.Predicate;
 
 /** Visits the whole commits that wrote to an agent, on all timelines and below the retention floor. */
@@ -25,5 +28,25 @@ final class AgentCommits {
                 commit = machine.journal().next(agent, commit.commitTs());
             }
         }
+    }
+
+    /** Returns whether retention has removed the value of an event, and no erasure has covered it since. */
+    static boolean hasOnlyCommitment(StateMachine machine, CommittedTransaction commit, KeyEvent event) {
+        if (!(event instanceof KeyEvent.EntryErased removed && removed.wasPut())) {
+            return false;
+        }
+        JournalRecord record = machine.journal().record(commit.commitTs());
+        int position = record.commit().events().indexOf(event);
+        return position >= 0 && record.hasCommitment(position);
+    }
+
+    /** Returns whether a commit wrote to exactly one session. An import or an expiry may write to several. */
+    static boolean isOfOneSession(CommittedTransaction commit) {
+        return commit.events().stream()
+                        .map(event -> event.key().agent())
+                        .filter(LayerKeys::isOfSession)
+                        .distinct()
+                        .count()
+                == 1;
     }
 }

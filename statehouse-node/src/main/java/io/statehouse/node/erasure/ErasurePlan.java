@@ -1,8 +1,5 @@
 package io.statehouse.node.erasure;
 
-import static io.statehouse.node.erasure.ToolRecords.document;
-import static io.statehouse.node.erasure.ToolRecords.text;
-
 import io.statehouse.node.agent.totals.ReviewKeys;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.ServiceException;
@@ -10,14 +7,12 @@ import io.statehouse.node.json.JsonGuard;
 import io.statehouse.node.reserved.LayerKeys;
 import io.statehouse.node.reserved.SessionIndexKeys;
 import io.statehouse.node.reserved.SharedAgents;
-import io.statehouse.node.reserved.StoredApproval;
 import io.statehouse.node.service.PastViews;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.apply.StateMachine;
-import io.statehouse.statemachine.codec.JournalRecord;
 import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.command.ErasureScope;
 import io.statehouse.statemachine.command.ErasureTarget;
@@ -26,9 +21,6 @@ import io.statehouse.statemachine.event.KeyEvent;
 import io.statehouse.statemachine.json.JsonNode.JsonArray;
 import io.statehouse.statemachine.json.JsonNode.JsonString;
 import io.statehouse.statemachine.state.StoredEntry;
-import io.statehouse.statemachine.view.ListPage;
-import io.statehouse.statemachine.view.NamedEntry;
-import io.statehouse.statemachine.view.PageRequest;
 import io.statehouse.statemachine.view.StateView;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -46,9 +38,6 @@ import java.util.stream.Stream;
  * the keys through which the next plan finds the rest.
  */
 final class ErasurePlan {
-    private static final int PAGE_KEYS = 1_000;
-    private static final long PAGE_BYTES = 4 << 20;
-
     private final StateMachine machine;
     private final StateView view;
     private final String namespace;
@@ -62,12 +51,14 @@ final class ErasurePlan {
     private final Map<Key, Blanking> blankings = new LinkedHashMap<>();
     private final ToolTargets namedCalls;
     private final LabelKeys labels;
+    private final ApprovalTargets approvals;
+    private final RemovedCompanions removed;
 
     /** Groups of keys that must be erased together, and that no later plan lists again. */
     private final Set<List<ErasureTarget>> dependents = new LinkedHashSet<>();
 
-    /** The sessions' tool records, each with whether retention has left a commitment to one of its values. */
-    private final Map<SessionCall, Boolean> calls = new LinkedHashMap<>();
+    /** The sessions' tool records, each with the versions of which retention has left only a commitment. */
+    private final Map<SessionCall, List<ErasureTarget>> calls = new LinkedHashMap<>();
 
     /** The totals of labels to which the sessions have added. */
     private final Set<Key> labelTotals = new LinkedHashSet<>();
@@ -85,6 +76,8 @@ final class ErasurePlan {
         this.withNames = withNames;
         this.namedCalls = new ToolTargets(view, namespace);
         this.labels = new LabelKeys(past, namespace, reservations);
+        this.approvals = new ApprovalTargets(past, namespace);
+        this.removed = new RemovedCompanions(past, namespace, approvals);
     }
 
     /** Makes a plan. With {@code isSplit}, it covers only the first entries of a large index, or the first of many reservations. */
@@ -123,7 +116,7 @@ final class ErasurePlan {
                 case RequestedTarget.Index index -> {}
                 case RequestedTarget.ToolCall call -> plan.namedCalls.addToolCall(call.key());
                 case RequestedTarget.Label label -> plan.targets.add(plan.labels.holds(label));
-                case RequestedTarget.Approval approval -> plan.targets.addAll(plan.approvalKeys(approval.id()));
+                case RequestedTarget.Approval approval -> plan.targets.addAll(plan.approvals.of(approval.id()));
                 case RequestedTarget.Session session -> {
                     sessions.add(session.id());
                     plan.addSession(session.id());
@@ -131,7 +124,7 @@ final class ErasurePlan {
             }
         }
         if (!sessions.isEmpty()) {
-            plan.addApprovalsOf(sessions);
+            plan.approvals.current(sessions).forEach(id -> plan.dependents.add(plan.approvals.of(id)));
             plan.labelTotals.stream()
                     .filter(total -> OrphanedTotals.isOrphaned(plan.machine, plan.view, total, sessions))
                     .forEach(plan::addDependent);
@@ -147,13 +140,20 @@ final class ErasurePlan {
         var room = new TargetRoom(namespace, targets);
         dependents.forEach(room::offer);
         List<ErasureTarget> tombstones = new ArrayList<>();
-        for (Map.Entry<SessionCall, Boolean> call : calls.entrySet()) {
+        if (withNames) {
+            removed.groups().forEach(room::offer);
+        } else {
+            removed.groups().forEach(tombstones::addAll);
+        }
+        for (Map.Entry<SessionCall, List<ErasureTarget>> call : calls.entrySet()) {
             var found = new ToolTargets(view, namespace);
             Key record = call.getKey().record();
             found.addToolRecord(record, call.getKey().session());
-            boolean hasCommitments =
-                    call.getValue() && found.targets().contains(ErasureTarget.past(SharedAgents.TOOLS, record.name()));
-            if (!found.hasValues() && !hasCommitments) {
+            if (!found.targets().contains(ErasureTarget.past(SharedAgents.TOOLS, record.name()))) {
+                // Another session has used the key since.
+                found.targets().addAll(call.getValue());
+            }
+            if (!found.hasValues() && call.getValue().isEmpty()) {
                 tombstones.addAll(found.targets());
             } else if (room.offer(found.targets())) {
                 blankings.putAll(found.blankings());
@@ -267,6 +267,7 @@ final class ErasurePlan {
         targets.add(ErasureTarget.key(LayerKeys.RUN_STATES, id));
         AgentCommits.forEach(machine, namespace, agentId, commit -> {
             addCompanions(commit, id);
+            removed.add(commit, id);
             return true;
         });
         addIndexEntries(id);
@@ -275,17 +276,28 @@ final class ErasurePlan {
     private void addCompanions(CommittedTransaction commit, String id) {
         for (KeyEvent event : commit.events()) {
             Agent agent = event.key().agent();
-            if (!agent.namespace().equals(namespace)) {
+            // A timeline, which may be deleted by now, only records that a shared key has expired.
+            if (!agent.equals(SharedAgents.agent(agent.timeline(), namespace, agent.id()))) {
                 continue;
             }
+            String approval = approvals.idOf(event.key());
             if (agent.id().equals(SharedAgents.TOOLS)) {
-                calls.merge(new SessionCall(id, event.key()), hasOnlyCommitment(commit, event), Boolean::logicalOr);
-            } else if (agent.id().equals(StoredApproval.REQUESTS)) {
-                addExpiredApproval(event.key(), id);
+                List<ErasureTarget> commitments =
+                        calls.computeIfAbsent(new SessionCall(id, event.key()), unused -> new ArrayList<>());
+                if (AgentCommits.hasOnlyCommitment(machine, commit, event)) {
+                    commitments.add(ErasureTarget.version(event.key(), event.version(), commit.commitTs()));
+                }
+            } else if (approval != null) {
+                // A scan no longer finds it.
+                if (approvals.isExpiredOf(approval, id)) {
+                    dependents.add(approvals.of(approval));
+                }
             } else if (ReviewKeys.isOfLabel(event.key()) && (withNames || event instanceof KeyEvent.EntryPut)) {
                 labelTotals.add(event.key());
             } else if (ReviewKeys.isOfSession(event.key())) {
-                if (withNames || event instanceof KeyEvent.EntryPut || hasOnlyCommitment(commit, event)) {
+                if (withNames
+                        || event instanceof KeyEvent.EntryPut
+                        || AgentCommits.hasOnlyCommitment(machine, commit, event)) {
                     addDependent(event.key());
                 }
             } else if (event instanceof KeyEvent.EntryPut put && !put.value().isInParts()) {
@@ -301,15 +313,6 @@ final class ErasurePlan {
 
     private void addDependent(Key key) {
         dependents.add(List.of(ErasureTarget.key(key.agent().id(), key.name())));
-    }
-
-    private boolean hasOnlyCommitment(CommittedTransaction commit, KeyEvent event) {
-        if (!(event instanceof KeyEvent.EntryErased)) {
-            return false;
-        }
-        JournalRecord record = machine.journal().record(commit.commitTs());
-        int position = record.commit().events().indexOf(event);
-        return position >= 0 && record.hasCommitment(position);
     }
 
     private static boolean isId(JsonBytes value, String id) {
@@ -334,51 +337,6 @@ final class ErasurePlan {
                 addVersions(entry);
             }
         }
-    }
-
-    private void addApprovalsOf(Set<String> sessions) {
-        String prefix = StoredApproval.requestKey(namespace, "").name();
-        String after = null;
-        do {
-            ListPage<NamedEntry> page = view.scan(
-                    new Agent(namespace, StoredApproval.REQUESTS),
-                    new PageRequest(prefix, after, PAGE_KEYS, PAGE_BYTES));
-            for (NamedEntry request : page.items()) {
-                if (sessions.contains(text(document(request.entry().value()), "session"))) {
-                    dependents.add(approvalKeys(request.name().substring(prefix.length())));
-                }
-            }
-            after = page.next();
-        } while (after != null);
-    }
-
-    /** Adds a session's approval that idle expiry has deleted, which a scan no longer finds. */
-    private void addExpiredApproval(Key key, String session) {
-        String prefix = StoredApproval.requestKey(namespace, "").name();
-        List<StoredEntry> versions = key.name().startsWith(prefix) ? versions(key) : List.of();
-        if (!versions.isEmpty()
-                && versions.getFirst().isTombstone()
-                && versions.stream().anyMatch(request -> session.equals(text(document(request.value()), "session")))) {
-            dependents.add(approvalKeys(key.name().substring(prefix.length())));
-        }
-    }
-
-    /** An erased approval grants nothing, so it can go entirely. */
-    private List<ErasureTarget> approvalKeys(String id) {
-        List<Key> keys = new ArrayList<>(List.of(
-                StoredApproval.requestKey(namespace, id),
-                StoredApproval.openKey(namespace, id),
-                StoredApproval.withdrawalKey(namespace, id),
-                StoredApproval.decisionKey(namespace, id)));
-        for (StoredEntry request : versions(keys.getFirst())) {
-            String digest = text(document(request.value()), "digest");
-            if (!digest.isEmpty()) {
-                keys.add(StoredApproval.grantKey(namespace, id, digest));
-            }
-        }
-        return keys.stream()
-                .map(key -> ErasureTarget.key(key.agent().id(), key.name()))
-                .toList();
     }
 
     private void addVersions(Key key) {

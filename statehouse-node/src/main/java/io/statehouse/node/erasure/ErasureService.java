@@ -212,7 +212,8 @@ public final class ErasureService {
         RequestedTarget.Label parsed = RequestedTarget.Label.parse(label);
         return state.queryHistory(caller, namespace, ReadPoint.NOW, past -> {
             requireOneNamespace(past, namespace);
-            return new LabelSearch(past, namespace, parsed, shared).page(cursor);
+            return new LabelSearch(past, namespace, parsed, shared, other -> policy.permits(caller, Role.READER, other))
+                    .page(cursor);
         });
     }
 

@@ -1,29 +1,35 @@
 package io.statehouse.node.erasure;
 
 import io.statehouse.node.agent.budget.LabelBudgets;
+import io.statehouse.node.agent.budget.SessionBudgets;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.Keyspace;
 import io.statehouse.node.agent.totals.ReviewKeys;
 import io.statehouse.node.reserved.SharedAgents;
 import io.statehouse.node.service.PastViews;
 import io.statehouse.statemachine.Agent;
+import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.ErasureTarget;
-import io.statehouse.statemachine.journal.JournalQuery;
+import io.statehouse.statemachine.event.CommittedTransaction;
+import io.statehouse.statemachine.event.KeyEvent;
 import io.statehouse.statemachine.state.StoredEntry;
-import io.statehouse.statemachine.view.ListPage;
-import io.statehouse.statemachine.view.NamedEntry;
-import io.statehouse.statemachine.view.PageRequest;
 import io.statehouse.statemachine.view.StateView;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /** Finds a label outside its sessions: in reservations, in the names of its budgets and accounts, in totals, and in a lifted hold. */
 final class LabelKeys {
     private static final int PAGE_KEYS = 1_000;
-    private static final long PAGE_BYTES = 4 << 20;
 
     private final PastViews past;
     private final StateView view;
@@ -42,22 +48,20 @@ final class LabelKeys {
 
     void add(RequestedTarget.Label label) {
         var budgets = new LabelBudgets(label.text());
-        boolean hasAllVersions = true;
+        List<LabelBudgets.AccountKeys> incomplete = new ArrayList<>();
         for (LabelBudgets.AccountKeys account : budgets.accounts(main, view)) {
-            hasAllVersions &= !account.places().isEmpty();
+            boolean hasAllVersions = !account.places().isEmpty();
             for (Key place : account.places()) {
                 hasAllVersions &= addHolders(place, budgets);
+            }
+            if (!hasAllVersions) {
+                incomplete.add(account);
             }
             keys.addAll(account.places().reversed());
             keys.add(account.spent());
             keys.add(account.gate());
         }
-        if (!hasAllVersions) {
-            // A reservation outlives its place by 30 days, so it may have survived the retention that removed the
-            // place.
-            addLive(view, budgets);
-            addLive(past.at(past.floor(new JournalQuery.Scope.OfAgent(spending))), budgets);
-        }
+        addFromJournal(incomplete, budgets);
         budgets.limitKeys().stream()
                 .map(main.agent(SharedAgents.BUDGETS)::key)
                 .filter(limits -> view.find(limits) != null)
@@ -101,17 +105,45 @@ final class LabelKeys {
         return true;
     }
 
-    private void addLive(StateView at, LabelBudgets budgets) {
-        String after = null;
-        do {
-            ListPage<NamedEntry> page =
-                    at.scan(spending, new PageRequest(LabelBudgets.RESERVATION_PREFIX, after, PAGE_KEYS, PAGE_BYTES));
-            for (NamedEntry reservation : page.items()) {
-                if (budgets.isNamedIn(Objects.requireNonNull(reservation.entry().value()))) {
-                    reservations.add(spending.key(reservation.name()), budgets::isNamedIn, budgets::without);
+    /**
+     * Adds the reservations that were written together with the keys of accounts. A reservation outlives its place by 30 days, and a
+     * backup outlives both, but the journal keeps the names in a commit for as long as it keeps the name of the reservation.
+     */
+    private void addFromJournal(List<LabelBudgets.AccountKeys> accounts, LabelBudgets budgets) {
+        Set<Key> own = new HashSet<>();
+        NavigableMap<CommitTs, CommitTs> spans = new TreeMap<>();
+        for (LabelBudgets.AccountKeys account : accounts) {
+            own.addAll(account.places());
+            own.addAll(List.of(account.spent(), account.gate()));
+            CommitTs last = account.places().stream()
+                    .map(place -> Objects.requireNonNull(view.find(place)).commitTs())
+                    .max(Comparator.naturalOrder())
+                    .orElse(view.at());
+            spans.merge(view.createdAt(account.gate()), last, BinaryOperator.maxBy(Comparator.naturalOrder()));
+        }
+        CommitTs reached = CommitTs.ZERO;
+        for (Map.Entry<CommitTs, CommitTs> span : spans.entrySet()) {
+            reached = new CommitTs(Math.max(reached.value(), span.getKey().value() - 1));
+            CommittedTransaction commit = past.machine().journal().next(spending, reached);
+            while (commit != null && !commit.commitTs().isAfter(span.getValue()) && !reservations.isFull()) {
+                if (commit.events().stream().map(KeyEvent::key).anyMatch(own::contains)) {
+                    addWritten(commit, budgets);
+                }
+                reached = commit.commitTs();
+                commit = past.machine().journal().next(spending, reached);
+            }
+        }
+    }
+
+    private void addWritten(CommittedTransaction commit, LabelBudgets budgets) {
+        for (KeyEvent event : commit.events()) {
+            if (event.key().agent().equals(spending)
+                    && SessionBudgets.isReservation(event.key().name())) {
+                reservations.add(event.key(), budgets::isNamedIn, budgets::without);
+                if (AgentCommits.hasOnlyCommitment(past.machine(), commit, event)) {
+                    reservations.addRemoved(event, commit.commitTs());
                 }
             }
-            after = page.next();
-        } while (after != null && !reservations.isFull());
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.statehouse.node.erasure;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.Keyspace;
 import io.statehouse.node.agent.session.EventKeys;
+import io.statehouse.node.agent.session.LabelMarks;
 import io.statehouse.node.agent.session.StoredRun;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.Refusals;
@@ -31,6 +32,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -40,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  * Searches one bounded page of a namespace's sessions for a label.
  *
  * <p>It uses no index, because those omit pruned sessions and the runs of timelines. On main it visits every session that was ever
- * written, and on other timelines their own commits.
+ * written, and on other timelines their own commits. The horizon removes the ids of deleted sessions, so the search finally takes ids from
+ * the names of stored conversations, and tests their {@link LabelMarks}.
  */
 public final class LabelSearch {
     /** A page ends with the session or commit at which it has read this many keys and operations. */
@@ -53,22 +56,32 @@ public final class LabelSearch {
     /** On main, the last agent visited; on another timeline, its number and the last commit visited. */
     private static final Pattern CURSOR = Pattern.compile("|@.*|([1-9][0-9]{0,8})/([0-9]{1,18})", Pattern.DOTALL);
 
+    /** The last agent visited in the search for conversations: the length of its namespace, the namespace, and its id. */
+    private static final Pattern THREAD_CURSOR = Pattern.compile("~([0-9]{1,6}):(.+)", Pattern.DOTALL);
+
     private final StateMachine machine;
     private final StateView view;
     private final Keyspace main;
     private final RequestedTarget.Label label;
     private final LabelTraces traces;
     private final SharedSessions shared;
+    private final StoredThreads threads;
     private final Map<String, Session> found = new LinkedHashMap<>();
     private long reads;
 
-    LabelSearch(PastViews past, String namespace, RequestedTarget.Label label, SharedSessions shared) {
+    LabelSearch(
+            PastViews past,
+            String namespace,
+            RequestedTarget.Label label,
+            SharedSessions shared,
+            Predicate<String> isReadable) {
         this.machine = past.machine();
         this.view = past.present();
         this.main = new MainKeyspace(namespace, view.wallMillis());
         this.label = label;
         this.traces = new LabelTraces(label);
         this.shared = shared;
+        this.threads = new StoredThreads(machine, view, isReadable);
     }
 
     /** The treatment of a session that also has another value of the label. Later turns quote earlier ones, so it cannot be split. */
@@ -80,7 +93,8 @@ public final class LabelSearch {
     }
 
     /** A session with the label; the API describes the members. */
-    public record Session(String id, int runs, boolean isShared, boolean isRunning, boolean isKept) {}
+    public record Session(
+            String id, int runs, boolean isShared, boolean isRunning, boolean isKept, boolean isOwnerUnknown) {}
 
     /** Some sessions; {@code cursor} is empty on the last page. */
     public record Page(List<Session> sessions, String cursor, boolean isHeld) {
@@ -90,14 +104,25 @@ public final class LabelSearch {
     }
 
     Page page(String cursor) {
+        String next = search(cursor);
+        return new Page(List.copyOf(found.values()), next, Keys.hasValue(view, label.holdKey(main)));
+    }
+
+    private String search(String cursor) {
+        Matcher thread = THREAD_CURSOR.matcher(cursor);
+        if (thread.matches()
+                && Integer.parseInt(thread.group(1)) < thread.group(2).length()) {
+            int length = Integer.parseInt(thread.group(1));
+            return searchThreads(new Agent(
+                    thread.group(2).substring(0, length), thread.group(2).substring(length)));
+        }
         Matcher position = CURSOR.matcher(cursor);
         if (!position.matches()) {
             throw Refusals.invalid("cursor", "not that of an earlier response");
         }
-        String next = position.group(1) == null
+        return position.group(1) == null
                 ? searchMain(cursor)
                 : searchTimelines(Integer.parseInt(position.group(1)), new CommitTs(Long.parseLong(position.group(2))));
-        return new Page(List.copyOf(found.values()), next, Keys.hasValue(view, label.holdKey(main)));
     }
 
     private String searchMain(String cursor) {
@@ -109,7 +134,7 @@ public final class LabelSearch {
                     new PageRequest(LayerKeys.SESSION, after, PAGE_KEYS, PAGE_BYTES));
             for (String agentId : page.items()) {
                 if (mayHaveLabel(new EventKeys(main.agent(agentId)))) {
-                    examine(agentId);
+                    examine(agentId, false);
                 }
                 if (isFull()) {
                     return agentId;
@@ -160,19 +185,44 @@ public final class LabelSearch {
             } else {
                 records(commit)
                         .filter(put -> hasLabel(put.key().name(), put.value()))
-                        .forEach(put -> examine(put.key().agent().id()));
+                        .forEach(put -> examine(put.key().agent().id(), false));
                 after = commit.commitTs();
             }
         }
-        return "";
+        // Without retention, every session still has its labels.
+        return machine.retention(TimelineId.MAIN, main.namespace()).floor().equals(CommitTs.ZERO)
+                ? ""
+                : searchThreads(null);
+    }
+
+    private String searchThreads(@Nullable Agent after) {
+        Agent last = threads.walk(after, this::examineThread, this::isFull);
+        return last == null ? "" : "~" + last.namespace().length() + ":" + last.namespace() + last.id();
+    }
+
+    private void examineThread(Agent thread, String id) {
+        reads++;
+        EventKeys keys = EventKeys.of(main, id);
+        StoredEntry session = id.isEmpty() ? null : view.find(keys.session());
+        if (session == null || !session.isTombstone()) {
+            return;
+        }
+        LabelMarks marks = new LabelMarks(view, keys);
+        if (marks.has(label.name(), label.value()) || (!marks.areKept() && threads.hasValues(thread))) {
+            examine(keys.agent().id(), !marks.areKept());
+        }
     }
 
     private boolean isFull() {
         return reads >= READS_MAX || found.size() >= SESSIONS_MAX;
     }
 
-    /** Reads the whole history of a session, which is what its erasure would remove, and adds the session if that has the label. */
-    private void examine(String agentId) {
+    /**
+     * Reads the whole history of a session, which is what its erasure would remove, and adds the session if that has the label.
+     *
+     * @param needsOwner whether to report the session if nothing tells its labels any longer
+     */
+    private void examine(String agentId, boolean needsOwner) {
         if (found.containsKey(agentId)) {
             return;
         }
@@ -194,11 +244,47 @@ public final class LabelSearch {
             return true;
         });
         values.remove("");
+        LabelMarks marks = new LabelMarks(view, new EventKeys(main.agent(agentId)));
+        boolean hasOther = !Set.of(label.value()).containsAll(values)
+                || traced.contains(LabelTraces.Value.OTHER)
+                || marks.hasOther(label.name(), label.value());
         byRecord.keySet().removeIf(name -> name.startsWith(EventKeys.RUN_LABELS));
-        if (values.remove(label.value()) || traced.contains(LabelTraces.Value.SAME)) {
-            boolean isShared = !values.isEmpty() || traced.contains(LabelTraces.Value.OTHER);
-            found.put(agentId, describe(agentId, byRecord, isShared));
+        if (values.contains(label.value())
+                || traced.contains(LabelTraces.Value.SAME)
+                || marks.has(label.name(), label.value())) {
+            found.put(agentId, describe(agentId, byRecord, hasOther));
+        } else if (needsOwner
+                && !hasOther
+                && hasLostLabels(agentId, byRecord.containsKey(LayerKeys.SESSION_DOCUMENT))) {
+            found.put(agentId, describeUnknown(agentId));
         }
+    }
+
+    /** Without its document, only the totals of a session's runs show its labels, and the horizon removes those commits. */
+    private boolean hasLostLabels(String agentId, boolean hasDocument) {
+        EventKeys keys = new EventKeys(main.agent(agentId));
+        if (view.createdAt(keys.session()).equals(CommitTs.ZERO)) {
+            return true;
+        }
+        CommittedTransaction first = machine.journal().find(view.createdAt(keys.session()));
+        // An erasure has turned the put into a delete.
+        boolean wasErased = first != null
+                && first.events().stream()
+                        .noneMatch(event -> event.key().equals(keys.session())
+                                && AgentCommits.hasOnlyCommitment(machine, first, event));
+        return !hasDocument && !wasErased && view.find(keys.runTable()) == null;
+    }
+
+    /** It may be another user's, so it is never erased with the label. */
+    private Session describeUnknown(String agentId) {
+        if (shared == SharedSessions.REFUSE) {
+            throw new ServiceException(
+                    ErrorKind.RULE_BROKEN,
+                    "a stored conversation may have this label, but retention has removed its session's labels; the preview lists"
+                            + " it; forget it by its id, or set the option shared to keep; nothing was erased",
+                    Map.of("reason", "owner_unknown"));
+        }
+        return new Session(agentId.substring(LayerKeys.SESSION.length()), 0, false, false, true, true);
     }
 
     private Session describe(String agentId, Map<String, String> byRecord, boolean isShared) {
@@ -221,7 +307,8 @@ public final class LabelSearch {
         if (isRunning && !isKept && shared != SharedSessions.PREVIEW) {
             throw refusal("running", "has a running run; wait for it or cancel it");
         }
-        return new Session(agentId.substring(LayerKeys.SESSION.length()), (int) runs, isShared, isRunning, isKept);
+        return new Session(
+                agentId.substring(LayerKeys.SESSION.length()), (int) runs, isShared, isRunning, isKept, false);
     }
 
     /** Errors get logged, so this one does not name the session. */

@@ -2,9 +2,7 @@ package io.statehouse.node.erasure;
 
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.totals.ReviewKeys;
-import io.statehouse.node.reserved.LayerKeys;
 import io.statehouse.node.reserved.SessionIndexKeys;
-import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.event.KeyEvent;
 import java.util.List;
@@ -34,16 +32,11 @@ final class LabelTraces {
 
     /** Returns nothing for a commit of several sessions, such as an import, because its totals may be those of any of them. */
     Set<Value> in(CommittedTransaction commit) {
-        List<Key> keys = commit.events().stream().map(KeyEvent::key).toList();
-        if (keys.stream()
-                        .map(Key::agent)
-                        .filter(LayerKeys::isOfSession)
-                        .distinct()
-                        .count()
-                != 1) {
+        if (!AgentCommits.isOfOneSession(commit)) {
             return Set.of();
         }
-        return keys.stream()
+        return commit.events().stream()
+                .map(KeyEvent::key)
                 .filter(key -> ReviewKeys.isOfLabel(key) && key.name().contains(namePart))
                 .map(key -> key.name().endsWith(ending) ? Value.SAME : Value.OTHER)
                 .collect(Collectors.toSet());

@@ -3,6 +3,7 @@ package io.statehouse.node.erasure;
 import io.statehouse.node.reserved.SharedAgents;
 import io.statehouse.node.reserved.StoredApproval;
 import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.StateView;
 
@@ -17,9 +18,10 @@ final class ProtectedKeys {
                 && !agentId.equals(StoredApproval.DECISIONS);
     }
 
-    /** Returns whether a version is the current one of a protected key. */
+    /** Returns whether a version is the current one of a protected key. Other timelines only record that such a key has expired. */
     static boolean isCurrent(StateView view, Key key, long version) {
-        StoredEntry current = areIn(key.agent().id()) ? view.find(key) : null;
+        StoredEntry current =
+                areIn(key.agent().id()) && key.agent().timeline().equals(TimelineId.MAIN) ? view.find(key) : null;
         return current != null && current.version() == version;
     }
 }

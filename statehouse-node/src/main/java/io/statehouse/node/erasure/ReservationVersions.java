@@ -1,11 +1,13 @@
 package io.statehouse.node.erasure;
 
+import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Sha256;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.command.ErasureTarget;
+import io.statehouse.statemachine.event.KeyEvent;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.StateView;
 import java.nio.charset.StandardCharsets;
@@ -59,6 +61,14 @@ final class ReservationVersions {
             if (isNew && current != null && !current.isTombstone() && current.version() == version.version()) {
                 blanks.add(new Blanking(key, current, blanking.apply(value, version.wallMillis())));
             }
+        }
+    }
+
+    /** Adds a version that retention has removed, and the reservation's other past versions, because a backup may still have them. */
+    void addRemoved(KeyEvent put, CommitTs at) {
+        if (!isFull()) {
+            targets.add(ErasureTarget.version(put.key(), put.version(), at));
+            targets.add(ErasureTarget.past(put.key().agent().id(), put.key().name()));
         }
     }
 

@@ -32,6 +32,7 @@ final class SessionSpending {
         Set<Key> reservations = new LinkedHashSet<>();
         AgentCommits.forEach(past.machine(), namespace, LayerKeys.SESSION + session, commit -> {
             collect(commit, session, reservations);
+            addRemoved(commit);
             return true;
         });
         // Reservations from before feature level 12 are not in their session's history.
@@ -69,6 +70,16 @@ final class SessionSpending {
             }
             SessionBudgets.accountKeys(session, key.name())
                     .forEach(name -> budgets.add(ErasureTarget.key(SharedAgents.SPENDING, name)));
+        }
+    }
+
+    private void addRemoved(CommittedTransaction commit) {
+        for (KeyEvent event : commit.events()) {
+            if (isSpending(event.key())
+                    && SessionBudgets.isReservation(event.key().name())
+                    && AgentCommits.hasOnlyCommitment(past.machine(), commit, event)) {
+                versions.addRemoved(event, commit.commitTs());
+            }
         }
     }
 

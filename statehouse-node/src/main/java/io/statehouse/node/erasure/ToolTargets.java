@@ -28,6 +28,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -172,14 +173,24 @@ final class ToolTargets {
         }
     }
 
+    /** Returns the whole keys of a large result's pieces. */
+    List<ErasureTarget> pieceKeys(String name) {
+        return PIECE_NAMES.stream()
+                .flatMap(format -> pieces(format, name))
+                .map(piece -> ErasureTarget.key(ReservedKeys.TOOL_RESULTS, piece.name()))
+                .toList();
+    }
+
     /** Probes by number, because a listing omits expired pieces, whose values are still in the history. */
+    private Stream<Key> pieces(String format, String name) {
+        return Stream.iterate(0, number -> number + 1)
+                .map(number -> key(ReservedKeys.TOOL_RESULTS, String.format(Locale.ROOT, format, name, number)))
+                .takeWhile(piece -> view.find(piece) != null);
+    }
+
     private void addPieces(String format, String name) {
-        for (int number = 0; ; number++) {
-            Key piece = key(ReservedKeys.TOOL_RESULTS, String.format(Locale.ROOT, format, name, number));
+        for (Key piece : pieces(format, name).toList()) {
             List<StoredEntry> versions = versions(piece);
-            if (view.find(piece) == null) {
-                return;
-            }
             if (!versions.isEmpty() && versions.getLast().version() == 1) {
                 addVersions(piece);
             } else {

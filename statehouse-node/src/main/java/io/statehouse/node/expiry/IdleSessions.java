@@ -115,7 +115,7 @@ final class IdleSessions {
             // Erasure finds a deleted approval through its session's commits. A guard's request is in one already.
             Agent owner = EventKeys.of(state, session).agent();
             if (!state.object(request).has("run") && Sizes.of(owner.id()) <= Limits.DEFAULT.idBytesMax()) {
-                removal.delete(owner.key("approval"));
+                removal.delete(owner.key(LayerKeys.APPROVAL_LINK + EventKeys.hash(id)));
             }
         }
     }

@@ -20,9 +20,11 @@ final class PydanticKeys {
 
     static final JsonString RELEASED = new JsonString("released");
 
+    /** The agent of a log: the groups are its name and the conversation's id. */
+    static final Pattern LOG = Pattern.compile("log/((.*)/[^/]+)", Pattern.DOTALL);
+
     private static final String LARGE_RECORDS = "large-conversations";
     private static final String PLACES = "entries";
-    private static final Pattern LOG = Pattern.compile("log/((.*)/[^/]+)", Pattern.DOTALL);
     private static final Pattern INDEXED = Pattern.compile("(all|\\p{XDigit}{32})/\\d{18}/\\p{XDigit}{32}");
 
     private PydanticKeys() {}

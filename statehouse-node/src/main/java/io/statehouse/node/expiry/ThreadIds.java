@@ -1,11 +1,14 @@
 package io.statehouse.node.expiry;
 
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Reverses the escaping with which adapters turn a thread's id into a name. */
-final class ThreadIds {
+public final class ThreadIds {
     private static final Pattern ESCAPE = Pattern.compile("%(25|2F|40)");
 
     private ThreadIds() {}
@@ -18,6 +21,22 @@ final class ThreadIds {
                         agent.substring(1),
                         ESCAPE.matcher(agent).replaceFirst(escape -> character(escape.group(1))))
                 : List.of(agent);
+    }
+
+    /** Returns every id whose conversation some adapter would store in an agent with this name. */
+    public static List<String> candidates(String agent) {
+        List<String> ids = new ArrayList<>(of(agent));
+        // PROJECT/ID and PROJECT/ID/SUBAGENT of the Claude Agent SDK, and APP/USER/ID of Google ADK.
+        Stream.of(agent.split("/", -1))
+                .skip(1)
+                .limit(2)
+                .map(ThreadIds::ofSegment)
+                .forEach(ids::add);
+        Matcher log = PydanticKeys.LOG.matcher(agent);
+        if (log.matches()) {
+            ids.add(log.group(2));
+        }
+        return ids;
     }
 
     /** Returns the agents in which adapters may store a thread. */

@@ -118,6 +118,12 @@ public final class StateView {
         }
     }
 
+    /** Returns the commit that first wrote a key on its own timeline; 0 if none did, or if the key's name is gone. */
+    public CommitTs createdAt(Key key) {
+        byte[] row = store.get(Table.KEYS, KeyCodec.ofKey(key));
+        return row == null ? CommitTs.ZERO : new CommitTs(KeyCodec.number(row));
+    }
+
     /** Returns the tombstone of a key whose name the horizon has dropped. It has no transaction id. */
     private @Nullable StoredEntry dropped(Key key) {
         KeyHead head = DroppedNames.headOf(key, store);

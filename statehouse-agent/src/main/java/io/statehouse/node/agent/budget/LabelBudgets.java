@@ -23,8 +23,6 @@ public final class LabelBudgets {
     /** The value in the name of a default budget. */
     public static final String ANY_VALUE = "*";
 
-    public static final String RESERVATION_PREFIX = Reservation.PREFIX;
-
     private static final String GATES = "gate/";
     private static final String HELD = "held";
 

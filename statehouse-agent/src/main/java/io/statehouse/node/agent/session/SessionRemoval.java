@@ -81,10 +81,14 @@ public final class SessionRemoval {
         String id = request.id();
         boolean isPurge = Defaults.isTrue(request.purge());
         EventKeys keys = EventKeys.of(call, id);
+        boolean isMain = call.timeline().equals(TimelineId.MAIN);
+        if (isMain) {
+            markLabels(call, keys);
+        }
         boolean isMissing = false;
         try {
             call.commitBlind(
-                    List.of(new KeyOperation.Delete(keys.session())),
+                    deletes(isMain ? List.of(keys.session(), LabelMarks.kept(keys)) : List.of(keys.session())),
                     List.of(new CommitCondition.Exists(keys.session())));
         } catch (ServiceException e) {
             if (e.kind() != ErrorKind.CONFLICT) {
@@ -104,6 +108,18 @@ public final class SessionRemoval {
         Outcome outcome =
                 purge(call, id, 0, view -> !Keys.hasValue(view, keys.session()), call.endOfWait(PURGE_TIME.toMillis()));
         return ContractCodec.raw(ContractCodec.encode(new Purge(outcome != Outcome.UNFINISHED)));
+    }
+
+    /** Takes a commit of its own, because a retry of the delete must send the same operations. */
+    private static void markLabels(MethodCall call, EventKeys keys) {
+        call.withNewId().commit(view -> {
+            List<Key> marks = new LabelMarks(view, keys).add(keys.session());
+            return marks.isEmpty() ? MethodCall.answer(None.NULL) : MethodCall.propose(deletes(marks), List.of());
+        });
+    }
+
+    private static List<KeyOperation> deletes(List<Key> keys) {
+        return keys.stream().<KeyOperation>map(KeyOperation.Delete::new).toList();
     }
 
     /** Deletes the remaining keys of an expired session, for as long as the caller allows. */
@@ -247,12 +263,22 @@ public final class SessionRemoval {
                 deletes.add(new KeyOperation.Delete(first));
             }
         }
+        // Retention leaves the history of other timelines whole, so they need no marks.
+        boolean isMain = call.timeline().equals(TimelineId.MAIN);
+        LabelMarks marks = new LabelMarks(view, keys);
+        if (isMain && Keys.hasValue(view, keys.session())) {
+            deletes.addAll(deletes(marks.add(keys.session())));
+            deletes.add(new KeyOperation.Delete(LabelMarks.kept(keys)));
+        }
         // A pause, a run or a call takes several deletes, so a page with them ends early.
         int taken = 0;
         ReviewEntries review = new ReviewEntries(call, view, id);
         while (taken < page.size() && deletes.size() < PAGE_KEYS && !review.isReadLimitReached()) {
             Key key = page.get(taken);
-            List<Key> entries = review.of(key);
+            List<Key> entries = new ArrayList<>(review.of(key));
+            if (isMain) {
+                entries.addAll(marks.add(key));
+            }
             if (deletes.size() + entries.size() >= PAGE_KEYS) {
                 break;
             }
@@ -268,7 +294,7 @@ public final class SessionRemoval {
                 }
             }
         }
-        if (taken == page.size() && call.timeline().equals(TimelineId.MAIN)) {
+        if (taken == page.size() && isMain) {
             SessionIndex index = new SessionIndex(view, EventKeys.catalogue(call));
             deletes.addAll(index.remove(id));
             if (number > 0 && Keys.hasValue(view, index.item(number))) {

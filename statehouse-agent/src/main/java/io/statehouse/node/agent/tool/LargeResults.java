@@ -2,12 +2,14 @@ package io.statehouse.node.agent.tool;
 
 import io.statehouse.node.agent.method.ContractCodec;
 import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.node.reserved.LayerKeys;
 import io.statehouse.proto.agent.RawJson;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.proto.agent.ToolContract.ToolInfo;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Limits;
+import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonNode.JsonObject;
 import io.statehouse.statemachine.json.JsonNode.JsonString;
@@ -34,6 +36,9 @@ public final class LargeResults {
 
     private static final int PIECES_MAX = 1_000;
 
+    /** Clients name a result with a UUID. */
+    private static final int NAME_LENGTH_MAX = 36;
+
     private LargeResults() {}
 
     static ToolInfo resolve(MethodCall call, ToolInfo tool) {
@@ -45,6 +50,16 @@ public final class LargeResults {
         String name = referenceIn(ContractCodec.node(output));
         JsonNode result = name == null ? null : read(call, name);
         return result == null || referenceIn(result) != null ? output : ContractCodec.raw(result);
+    }
+
+    /** Returns the write through which erasing a session finds the large result of a call, if it has one. */
+    static List<KeyOperation> link(MethodCall call, ToolRecord record) {
+        String name = referenceIn(record.output());
+        String session = record.session();
+        return name == null || name.length() > NAME_LENGTH_MAX || session == null || session.isEmpty()
+                ? List.of()
+                : List.of(new KeyOperation.Delete(
+                        call.agent(LayerKeys.SESSION + session).key(LayerKeys.RESULT_LINK + name)));
     }
 
     private static @Nullable String referenceIn(JsonNode output) {

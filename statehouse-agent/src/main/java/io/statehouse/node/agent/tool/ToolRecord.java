@@ -291,6 +291,7 @@ public final class ToolRecord {
     public List<KeyOperation> settlement(MethodCall call) {
         List<KeyOperation> operations = new ArrayList<>(writes(call));
         operations.add(new KeyOperation.Delete(heartbeatKey(call, key())));
+        operations.addAll(LargeResults.link(call, this));
         return operations;
     }
 

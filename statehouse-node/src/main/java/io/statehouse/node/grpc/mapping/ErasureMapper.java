@@ -194,7 +194,8 @@ public final class ErasureMapper {
                     .setRuns(session.runs())
                     .setShared(session.isShared())
                     .setRunning(session.isRunning())
-                    .setKept(session.isKept()));
+                    .setKept(session.isKept())
+                    .setOwnerUnknown(session.isOwnerUnknown()));
         }
         return wire.build();
     }

@@ -60,7 +60,8 @@ abstract class RunFixture {
     private final HandClock clock = new HandClock();
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final StateMachine machine = StateMachine.open(new TreeStore(), Limits.DEFAULT);
+    private final TreeStore store = new TreeStore();
+    private final StateMachine machine = StateMachine.open(store, Limits.DEFAULT);
     private final ReplicatedLog log =
             SoloLog.open(new Member("n1", "127.0.0.1:1", "127.0.0.1:1"), machine, clock, new SplittableRandom(1));
     private SecuredNode node;
@@ -379,7 +380,22 @@ abstract class RunFixture {
     }
 
     String connectAsOperator(String path, String members) {
-        return post(operator, path, "'txnId':'" + UUID.randomUUID() + "'," + members);
+        return connectAsOperator(namespace, path, members);
+    }
+
+    String connectAsOperator(String other, String path, String members) {
+        return postBody(
+                operator, path, "{'namespace':'%s','txnId':'%s',%s}".formatted(other, UUID.randomUUID(), members));
+    }
+
+    /** Like {@link #connectAsOperator}, for a method that only reads. */
+    DocumentBuilder queryAsOperator(String path, String members) {
+        return parse(post(operator, path, members));
+    }
+
+    /** Returns a copy of the store, as a backup would. */
+    TreeStore copyOfStore() {
+        return store.copy();
     }
 
     StateView view() {
