@@ -48,6 +48,21 @@ def test_approver_grant_keeps_its_tools(guarded: str, namespace: str) -> None:
                 root.admin.create_token("bob", invalid)
 
 
+def test_approver_sees_the_requester_and_settles_with_a_large_result(guarded: str, namespace: str) -> None:
+    with Client(guarded, token=GUARDED["STATEHOUSE_AUTH_BOOTSTRAP"], timeout=60) as root:
+        writing = root.admin.create_token(f"writer-{namespace}", f"writer:{namespace}")
+        approving = root.admin.create_token(f"approver-{namespace}", f"approver(export):{namespace}")
+    with Client(guarded, token=writing, namespace=namespace, timeout=60) as db:
+        db.approvals("support").request("a", "export", {})
+        db.execute("tools.claim", {"key": "k", "tool": "export", "input": 1, "holder": "h"})
+        db.execute("tools.finish", {"key": "k", "token": 1, "outcome": "unknown"})
+    result = "\N{PACKAGE}x" * 400_000
+    with Client(guarded, token=approving, namespace=namespace, timeout=60) as db:
+        assert [one.requested_by for one in db.approvals("").pending()] == [f"writer-{namespace}"]
+        db.tools("desk").reconcile("k", result)
+        assert db.tools("desk").get("k")["output"] == result
+
+
 def test_who_may_only_read_is_told_what_became_of_a_tool_call(guarded: str, namespace: str) -> None:
     with Client(guarded, token=GUARDED["STATEHOUSE_AUTH_BOOTSTRAP"], timeout=60) as root:
         writing = root.admin.create_token(f"writer-{namespace}", f"writer:{namespace}")

@@ -34,6 +34,8 @@ export interface Approval {
   readonly timeline?: string | undefined;
   /** The session that the requester named. */
   readonly session?: string | undefined;
+  /** The token or verified person that requested it; absent without authentication, or if an earlier release stored it. */
+  readonly requestedBy?: string | undefined;
   /** The id of the run whose guard requested it. */
   readonly run?: string | undefined;
   /** The labels of that run. */
@@ -152,6 +154,7 @@ function approval({ expires_at, decision, run, labels, withdrawal, ...result }: 
     digest: result.digest,
     timeline: result.timeline ?? undefined,
     session: result.session ?? undefined,
+    ...(result.requested_by !== undefined && { requestedBy: result.requested_by }),
     ...(run !== undefined && { run, labels }),
     ...(withdrawal && { withdrawal: { reason: withdrawal.reason, at: new Date(withdrawal.at) } }),
     expires: new Date(expires_at),

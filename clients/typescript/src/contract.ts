@@ -83,6 +83,7 @@ export type UsableApproval = {
   readonly run?: string;
   readonly labels?: Record<string, string>;
   readonly withdrawal?: WithdrawalInfo;
+  readonly requested_by?: string;
   readonly grant: GrantKey;
 };
 
@@ -96,7 +97,7 @@ export type DecideApproval = {
   readonly if_pending?: boolean | undefined;
 };
 
-/** An approval. `digest` is a hash of the action and its arguments. One that a guard requested names its `run` and has that run's `labels`. One with a `withdrawal` has the status `refused`. */
+/** An approval. `digest` is a hash of the action and its arguments. One that a guard requested names its `run` and has that run's `labels`. One with a `withdrawal` has the status `refused`. `requester` is the name that the caller chose, and `requested_by` is its token or verified person. */
 export type ApprovalInfo = {
   readonly id: string;
   readonly status: ApprovalStatus;
@@ -114,6 +115,7 @@ export type ApprovalInfo = {
   readonly run?: string;
   readonly labels?: Record<string, string>;
   readonly withdrawal?: WithdrawalInfo;
+  readonly requested_by?: string;
 };
 
 /** Reads an approval, waiting up to `wait_ms` while it is pending. */
@@ -269,6 +271,7 @@ export type RequestedApproval = {
   readonly run?: string;
   readonly labels?: Record<string, string>;
   readonly withdrawal?: WithdrawalInfo;
+  readonly requested_by?: string;
   readonly recorded?: Recorded;
 };
 

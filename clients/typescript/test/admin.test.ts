@@ -25,6 +25,24 @@ test("an approver grant keeps its tools", async () => {
   }
 });
 
+test("an approver sees the requester and settles a call with a large result", async () => {
+  const options = { addresses: await guarded(), ...PATIENT };
+  const root = new Admin({ ...options, token: BOOTSTRAP });
+  const namespace = freshNamespace();
+  const as = async (role: string) =>
+    new Statehouse({ ...options, namespace, token: await root.createToken(`${role}-${namespace}`, [`${role}:${namespace}`]) });
+  const [agent, desk] = [await as("writer"), await as("approver")];
+  await agent.approvals("support").request("a", "export", {});
+  await agent.execute("tools.claim", { key: "k", tool: "export", input: 1, holder: "h" });
+  await agent.execute("tools.finish", { key: "k", token: 1, outcome: "unknown" });
+  const output = "x".repeat(5_000_000);
+
+  await desk.tools("desk").reconcile("k", { output });
+
+  assert.equal((await desk.tools("desk").get("k")).output, output);
+  assert.equal((await desk.approvals("").get("a")).requestedBy, `writer-${namespace}`);
+});
+
 test("a token grants what it says until it is revoked", async () => {
   const options = { addresses: await guarded(), ...PATIENT };
   const root = new Admin({ ...options, token: BOOTSTRAP });

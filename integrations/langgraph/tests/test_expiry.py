@@ -109,7 +109,9 @@ def test_unrecorded_threads_stay_while_they_have_a_next_step(support):
         builder.add_node(name, lambda state: {})
     builder.add_edge(START, "beside").add_edge(["ask", "beside"], "joined")
     builder.add_conditional_edges("joined", lambda state: [Send("sent", state)])
-    graph = builder.compile(checkpointer=StatehouseSaver(support.clients[1], namespace=support.shop.namespace + "-threads"))
+    graph = builder.compile(
+        checkpointer=StatehouseSaver(support.clients[1], namespace=support.shop.namespace + "-threads")
+    )
 
     def run(thread, text, **options):
         config = {"configurable": {"thread_id": thread}}

@@ -90,6 +90,7 @@ class UsableApproval(TypedDict):
     run: NotRequired[str]
     labels: NotRequired[dict[str, str]]
     withdrawal: NotRequired[WithdrawalInfo]
+    requested_by: NotRequired[str]
     grant: GrantKey
 
 class DecideApproval(TypedDict):
@@ -102,7 +103,7 @@ class DecideApproval(TypedDict):
     if_pending: NotRequired[bool | None]
 
 class ApprovalInfo(TypedDict):
-    """An approval. `digest` is a hash of the action and its arguments. One that a guard requested names its `run` and has that run's `labels`. One with a `withdrawal` has the status `refused`."""
+    """An approval. `digest` is a hash of the action and its arguments. One that a guard requested names its `run` and has that run's `labels`. One with a `withdrawal` has the status `refused`. `requester` is the name that the caller chose, and `requested_by` is its token or verified person."""
     id: str
     status: ApprovalStatus
     action: str
@@ -119,6 +120,7 @@ class ApprovalInfo(TypedDict):
     run: NotRequired[str]
     labels: NotRequired[dict[str, str]]
     withdrawal: NotRequired[WithdrawalInfo]
+    requested_by: NotRequired[str]
 
 class GetApproval(TypedDict):
     """Reads an approval, waiting up to `wait_ms` while it is pending."""
@@ -259,6 +261,7 @@ class RequestedApproval(TypedDict):
     run: NotRequired[str]
     labels: NotRequired[dict[str, str]]
     withdrawal: NotRequired[WithdrawalInfo]
+    requested_by: NotRequired[str]
     recorded: NotRequired[Recorded]
 
 class GetBudget(TypedDict):

@@ -37,6 +37,8 @@ class Approval:
     """The name of the timeline on which it was requested; empty if an earlier release stored the request."""
     session: str = ""
     """The session that the requester named, or empty."""
+    requested_by: str = ""
+    """The token or verified person that requested it; empty without authentication, or if an earlier release stored it."""
 
     @property
     def grant(self) -> tuple[str, str]:
@@ -79,6 +81,7 @@ def approval(told: Mapping[str, Any]) -> Approval:
         decided and Decision(decided["by"], decided["token"] or "", decided["reason"] or "", _time(decided["at"])),
         told.get("timeline") or "",
         told.get("session") or "",
+        told.get("requested_by") or "",
     )
 
 

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param decision the decision, or null if there is none yet
  * @param timeline the timeline on which it was requested, or empty if an earlier release stored the request
  * @param session the session that the requester named, or empty
+ * @param requestedBy the token or verified person that requested it; empty without authentication, or if an earlier release stored it
  */
 public record Approval(
         String id,
@@ -28,7 +29,34 @@ public record Approval(
         Instant expiresAt,
         @Nullable Decision decision,
         String timeline,
-        String session) {
+        String session,
+        String requestedBy) {
+    /**
+     * Creates an approval without an authenticated requester.
+     *
+     * @param id the ID chosen by the requester
+     * @param status the status when the approval was read
+     * @param action the name of the action
+     * @param arguments the exact arguments that were requested
+     * @param digest a hash of the action and arguments, independent of the order of object members
+     * @param expiresAt the time after which it can no longer be decided or used
+     * @param decision the decision, or null if there is none yet
+     * @param timeline the timeline on which it was requested, or empty
+     * @param session the session that the requester named, or empty
+     */
+    public Approval(
+            String id,
+            Status status,
+            String action,
+            Json arguments,
+            String digest,
+            Instant expiresAt,
+            @Nullable Decision decision,
+            String timeline,
+            String session) {
+        this(id, status, action, arguments, digest, expiresAt, decision, timeline, session, "");
+    }
+
     /**
      * Creates an approval without a timeline or a session.
      *
@@ -92,7 +120,8 @@ public record Approval(
                                 orEmpty(decision.reason()),
                                 Instant.parse(decision.at())),
                 orEmpty(info.timeline()),
-                orEmpty(info.session()));
+                orEmpty(info.session()),
+                orEmpty(info.requestedBy()));
     }
 
     private static String orEmpty(@Nullable String text) {

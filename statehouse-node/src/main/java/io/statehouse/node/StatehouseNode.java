@@ -237,7 +237,14 @@ public final class StatehouseNode implements AutoCloseable {
         NodeSecurity.Tokens tokens = config.security().tokens();
         return tokens == null
                 ? AccessPolicy.OPEN
-                : new TokenPolicy(log, tokens.bootstrap(), tokens.owner(), Clock.systemUTC(), config.audit(), provider);
+                : new TokenPolicy(
+                        log,
+                        tokens.bootstrap(),
+                        tokens.owner(),
+                        tokens.separatesDuties(),
+                        Clock.systemUTC(),
+                        config.audit(),
+                        provider);
     }
 
     private static Services.Past past(StateService state, StateService.Node core, NodeLimits limits) {

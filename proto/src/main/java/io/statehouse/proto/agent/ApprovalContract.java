@@ -92,6 +92,7 @@ public final class ApprovalContract {
     /**
      * An approval. {@code digest} is a hash of the action and its arguments. One that a guard requested names its
      * {@code run} and has that run's {@code labels}. One with a {@code withdrawal} has the status {@code refused}.
+     * {@code requester} is the name that the caller chose, and {@code requested_by} is its token or verified person.
      */
     public record ApprovalInfo(
             String id,
@@ -109,7 +110,8 @@ public final class ApprovalContract {
             @Nullable String usedAt,
             @Omitted @Nullable String run,
             @Omitted @Nullable Map<String, String> labels,
-            @Omitted @Nullable WithdrawalInfo withdrawal) {
+            @Omitted @Nullable WithdrawalInfo withdrawal,
+            @Omitted @Nullable String requestedBy) {
         /** Creates an approval that belongs to no run. */
         public ApprovalInfo(
                 String id,
@@ -139,6 +141,7 @@ public final class ApprovalContract {
                     expiresAt,
                     decision,
                     usedAt,
+                    null,
                     null,
                     null,
                     null);

@@ -104,6 +104,11 @@ public interface AccessPolicy {
     /** Throws unless the caller may decide on calls of the tool. */
     default void requireApprover(CallContext caller, String namespace, String tool) {}
 
+    /** Returns whether the caller who has requested an approval is barred from deciding it. */
+    default boolean separatesDuties() {
+        return false;
+    }
+
     /** Returns whether people can sign in, which reserves the names that begin with {@link Person#PREFIX}. */
     default boolean verifiesPersons() {
         return false;

@@ -1,8 +1,12 @@
 package io.statehouse.node.reserved;
 
+import io.statehouse.node.json.JsonGuard;
 import io.statehouse.proto.agent.ReservedKeys;
+import io.statehouse.statemachine.JsonBytes;
+import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.command.Lifetime;
+import io.statehouse.statemachine.json.JsonNode.JsonString;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.ListPage;
 import io.statehouse.statemachine.view.PageRequest;
@@ -10,6 +14,7 @@ import io.statehouse.statemachine.view.StateView;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Recognizes changes to the stored pieces of large tool results.
@@ -23,6 +28,9 @@ public final class ToolResultPieces {
 
     /** The clients keep a piece for 31 days, and the ledger keeps its record for 30. */
     private static final long KEPT_MILLIS_MIN = Duration.ofDays(30).toMillis();
+
+    /** The length of every piece but the last, where a client stores several. */
+    private static final int CONTINUED_CHARACTERS = 250_000;
 
     private static final long NAMES_BYTES_MAX = 1 << 20;
 
@@ -44,6 +52,32 @@ public final class ToolResultPieces {
         }
         StoredEntry piece = NAME.matcher(operation.key().name()).matches() ? view.find(operation.key()) : null;
         return piece != null && piece.value() != null && !isRetry(operation, piece);
+    }
+
+    /** Returns whether the operation stores an expiring piece of a new result, and so cannot alter a result that is complete. */
+    public static boolean isUpload(StateView view, KeyOperation operation) {
+        Key key = operation.key();
+        if (!(operation instanceof KeyOperation.Put put
+                && put.lifetime() instanceof Lifetime.Lasting
+                && NAME.matcher(key.name()).matches())) {
+            return false;
+        }
+        StoredEntry stored = view.find(key);
+        if (stored != null && stored.value() != null) {
+            return isRetry(put, stored);
+        }
+        String result = key.name().substring(0, key.name().indexOf('/') + 1);
+        var last = new PageRequest(result, null, 1, Long.MAX_VALUE, PageRequest.Order.LAST_NAME);
+        return view.scan(key.agent(), last).items().stream()
+                .allMatch(piece -> piece.name().compareTo(key.name()) < 0
+                        && isContinued(piece.entry().value()));
+    }
+
+    private static boolean isContinued(@Nullable JsonBytes piece) {
+        return piece != null
+                && !piece.isInParts()
+                && JsonGuard.stored(piece) instanceof JsonString text
+                && text.value().codePoints().count() == CONTINUED_CHARACTERS;
     }
 
     private static boolean includesPiece(StateView view, KeyOperation.DeletePrefix delete, int keysMax) {

@@ -186,6 +186,7 @@ public final class ApprovalCommand {
                         approval.requestedAt()
                                 + optional(" by ", approval.requester())
                                 + optional(": ", approval.reason()))
+                .add("Authenticated as", approval.requestedBy())
                 .add("Timeline", approval.timeline())
                 .add("Session", approval.session())
                 .add("Run", approval.run())

@@ -33,8 +33,9 @@ public record NodeSecurity(
      *
      * @param bootstrap a secret that can create and revoke tokens; empty if none
      * @param owner the admin token of a node in local mode, which is not stored in the cluster; empty if none
+     * @param separatesDuties whether callers are barred from deciding their own approval requests
      */
-    public record Tokens(String bootstrap, String owner) {
+    public record Tokens(String bootstrap, String owner, boolean separatesDuties) {
         /** Omits the secrets. */
         @Override
         public String toString() {
@@ -59,7 +60,7 @@ public record NodeSecurity(
 
     /** Returns the security of a single node that serves the holder of one token. */
     static NodeSecurity ofOwner(String token) {
-        return new NodeSecurity(null, false, null, new Tokens("", token), null);
+        return new NodeSecurity(null, false, null, new Tokens("", token, false), null);
     }
 
     /** Returns whether this is a node in local mode that requires its owner's token. */
@@ -74,7 +75,12 @@ public record NodeSecurity(
 
     private static @Nullable Tokens tokens(Settings settings) {
         String bootstrap = settings.text(Setting.AUTH_BOOTSTRAP);
+        boolean separatesDuties = settings.isOn(Setting.AUTH_SEPARATE_DUTIES);
         if (!settings.isOn(Setting.AUTH)) {
+            if (separatesDuties) {
+                throw new ConfigException(settings.name(Setting.AUTH_SEPARATE_DUTIES) + " is on, but "
+                        + Setting.AUTH.key() + " is off, so callers have no names; turn it on");
+            }
             if (!bootstrap.isEmpty()) {
                 throw new ConfigException(settings.name(Setting.AUTH_BOOTSTRAP) + " is set, but " + Setting.AUTH.key()
                         + " is off; turn it on, or remove the secret");
@@ -85,7 +91,7 @@ public record NodeSecurity(
             throw new ConfigException(settings.name(Setting.AUTH_BOOTSTRAP) + " has fewer than "
                     + BOOTSTRAP_CHARACTERS_MIN + " characters; generate one with: openssl rand -hex 32");
         }
-        return new Tokens(bootstrap, "");
+        return new Tokens(bootstrap, "", separatesDuties);
     }
 
     /** A malformed secret only causes a warning: a node that has run with it must restart, and other tokens work. */

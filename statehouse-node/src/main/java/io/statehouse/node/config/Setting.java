@@ -261,6 +261,11 @@ public enum Setting {
             "",
             "Bootstrap secret of at least 32 characters. It can create and revoke tokens; use it to"
                     + " create the first one."),
+    AUTH_SEPARATE_DUTIES(
+            "auth.separate.duties",
+            Kind.SWITCH,
+            "false",
+            "Refuse a decision on an approval by the token or person that requested it (with auth)."),
     OIDC_ISSUER(
             "oidc.issuer",
             Kind.TEXT,

@@ -29,6 +29,7 @@ import io.statehouse.statemachine.Role;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +68,12 @@ public final class ProtoAccessRules {
             TimelineInfo.getDescriptor().getFile(),
             GetStateRequest.getDescriptor().getFile(),
             WatchRequest.getDescriptor().getFile());
+
+    private static final Set<String> OPEN_TO_APPROVERS = Set.of(
+            "statehouse.v1.AgentService/Execute",
+            "statehouse.v1.StatehouseService/Commit",
+            "statehouse.v1.CommitStreamService/CommitStream",
+            "statehouse.v1.LargeValueService/PutPart");
 
     private static final Map<String, Rule> RULES = read();
 
@@ -131,12 +138,11 @@ public final class ProtoAccessRules {
     }
 
     /**
-     * Returns whether a call that needs the writer role also admits approvers, because it carries an agent method or the
-     * commit that a member computed for one. The method is checked once the request has been parsed.
+     * Returns whether a call that needs the writer role also admits approvers, because it may carry an agent method, the
+     * commit that a member computed for one, or a large tool result. That is checked once the request has been parsed.
      */
     static boolean admitsApprovers(AccessPolicy.Arrival arrival) {
-        return arrival.rpc().equals("statehouse.v1.AgentService/Execute")
-                || (arrival.hasForwardingKey() && arrival.rpc().equals("statehouse.v1.StatehouseService/Commit"));
+        return OPEN_TO_APPROVERS.contains(arrival.rpc());
     }
 
     /** Returns the names of all RPCs that have a rule. */

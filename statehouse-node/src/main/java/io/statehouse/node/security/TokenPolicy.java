@@ -48,6 +48,7 @@ public final class TokenPolicy implements AccessPolicy {
     private final ReplicatedLog log;
     private final String bootstrapSha256;
     private final AccessToken owner;
+    private final boolean separatesDuties;
     private final InstantSource clock;
     private final @Nullable AuditPlace place;
     private final AuditLog audit = new AuditLog();
@@ -59,6 +60,7 @@ public final class TokenPolicy implements AccessPolicy {
      *
      * @param bootstrap a secret that may create and revoke tokens; empty if there is none
      * @param ownerSecret the admin token of a node in local mode; empty if there is none
+     * @param separatesDuties whether callers are barred from deciding their own requests
      * @param clock provides the timestamps of audit lines
      * @param place the location of the audit files; null to audit only to the process log
      * @param provider null if people cannot sign in
@@ -67,11 +69,13 @@ public final class TokenPolicy implements AccessPolicy {
             ReplicatedLog log,
             String bootstrap,
             String ownerSecret,
+            boolean separatesDuties,
             InstantSource clock,
             @Nullable AuditPlace place,
             @Nullable OidcProvider provider) {
         this.persons = provider == null ? null : new Persons(provider, audit);
         this.log = log;
+        this.separatesDuties = separatesDuties;
         this.clock = clock;
         this.place = place;
         this.bootstrapSha256 = bootstrap.isEmpty() ? NO_SECRET : TokenText.sha256(bootstrap);
@@ -202,6 +206,11 @@ public final class TokenPolicy implements AccessPolicy {
                     authority.audited(), authority.arrival(), "APPROVER of the tool in " + namespace, About.NOTHING);
             throw Refusals.deniedTool(tool, namespace);
         }
+    }
+
+    @Override
+    public boolean separatesDuties() {
+        return separatesDuties;
     }
 
     @Override

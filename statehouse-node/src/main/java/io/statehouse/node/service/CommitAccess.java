@@ -58,6 +58,9 @@ public final class CommitAccess {
         List<Key> protectedKeys = new ArrayList<>();
         requireActor(caller, transaction);
         boolean isOpenToApprovers = isOpenToApprovers(caller, transaction, source);
+        if (transaction.operations().isEmpty() && !isOpenToApprovers) {
+            policy.require(caller, Role.WRITER, null);
+        }
         KeyGrants writes = new KeyGrants(policy, caller, Role.WRITER, transaction.txnId());
         for (KeyOperation operation : transaction.operations()) {
             if (isOpenToApprovers
@@ -68,7 +71,9 @@ public final class CommitAccess {
                 }
                 continue;
             }
-            writes.require(operation.key());
+            if (!isResultOfApprover(caller, operation)) {
+                writes.require(operation.key());
+            }
             if (requireIfProtected(caller, transaction.txnId(), operation, transaction.conditions(), source)) {
                 protectedKeys.add(operation.key());
             }
@@ -81,6 +86,15 @@ public final class CommitAccess {
             reads.require(read.key());
         }
         return protectedKeys;
+    }
+
+    /** Clients store a large result before they settle its call. */
+    private boolean isResultOfApprover(CallContext caller, KeyOperation operation) {
+        String namespace = operation.key().agent().namespace();
+        return ToolResultPieces.mayChange(operation)
+                && !policy.permits(caller, Role.WRITER, namespace)
+                && policy.permits(caller, Role.APPROVER, namespace)
+                && log.query(machine -> ToolResultPieces.isUpload(machine.view(), operation));
     }
 
     /** Operators may name any actor, because an import keeps the original ones. */

@@ -44,7 +44,10 @@ public final class LargeValueService {
 
     /** Stores a part for a later commit. A rejection fails the future. */
     public CompletableFuture<PartId> put(CallContext caller, StorePart part) {
-        policy.require(caller, Role.WRITER, part.namespace());
+        // An approver may settle a call with a large result. Parts that no commit refers to are dropped.
+        if (!policy.permits(caller, Role.APPROVER, part.namespace())) {
+            policy.require(caller, Role.WRITER, part.namespace());
+        }
         guard.checkNamespace(part.namespace());
         LimitGuard.atMost("partBytes", Limits.DEFAULT.partBytes(), part.content().length);
         state.requireRoom();

@@ -197,6 +197,7 @@ class NodeConfigTest {
         refused(Map.of(Setting.TLS_CLIENT_AUTH, "true"), "tls.client.auth", "tls.ca");
         refused(Map.of(Setting.RAFT_TLS_CERT, "n1.pem", Setting.RAFT_TLS_KEY, "n1-key.pem"), "raft.tls.ca");
         refused(Map.of(Setting.AUTH_BOOTSTRAP, "x".repeat(32)), "auth.bootstrap", "auth is off");
+        refused(Map.of(Setting.AUTH_SEPARATE_DUTIES, "true"), "auth.separate.duties", "auth is off");
         refused(Map.of(Setting.AUTH, "true", Setting.AUTH_BOOTSTRAP, "short"), "auth.bootstrap", "32");
     }
 

@@ -165,8 +165,9 @@ class AccessMatrixTest {
             case NAMESPACE -> isEverywhere || namespace.equals(OWN);
             case EVERYWHERE -> isEverywhere;
         };
-        // JsonRpcMatrixTest covers the agent methods that approvers may also call.
-        boolean hasRole = role == Role.APPROVER ? asked == Role.READER : role.includes(asked);
+        // JsonRpcMatrixTest covers the agent methods that approvers may also call, and ApproverTest their commits.
+        boolean isForApprovers = asked == Role.READER || "PutPart".equals(method.getBareMethodName());
+        boolean hasRole = role == Role.APPROVER ? isForApprovers : role.includes(asked);
         return hasRole && isThere ? Status.Code.OK : Status.Code.PERMISSION_DENIED;
     }
 }

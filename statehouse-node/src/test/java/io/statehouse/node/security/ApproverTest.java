@@ -4,10 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.statehouse.node.caller.CommitSource;
+import io.statehouse.node.config.Setting;
 import io.statehouse.proto.v1.AccessGrant;
 import io.statehouse.proto.v1.AccessRole;
 import io.statehouse.proto.v1.Origin;
+import io.statehouse.proto.v1.Transaction;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -15,6 +22,8 @@ class ApproverTest {
     private static final AccessGrant REFUNDS = SecuredNode.grant(AccessRole.ACCESS_ROLE_APPROVER, "shop").toBuilder()
             .addTools("refund")
             .build();
+
+    private static final AccessGrant WRITER = SecuredNode.grant(AccessRole.ACCESS_ROLE_WRITER, "shop");
 
     private final SecuredNode node = new SecuredNode();
     private final ShopCaller agent = caller("agent", SecuredNode.grant(AccessRole.ACCESS_ROLE_WRITER, "shop"));
@@ -71,6 +80,74 @@ class ApproverTest {
     }
 
     @Test
+    void requestNamesItsTokenWhateverNameTheCallerGives() {
+        ShopCaller dana = caller("dana", REFUNDS, WRITER);
+
+        assertThat(dana.call("approval.request", "{'id':'a','action':'refund','arguments':{},'requester':'support'}"))
+                .contains("'requester':'support'", "'requested_by':'dana'");
+        assertThat(dana.approve("a", "Ada")).contains("'status':'approved'", "'requested_by':'dana'");
+    }
+
+    @Test
+    void separatedDutiesBarTheRequesterFromDeciding() {
+        try (var strict = new SecuredNode(Map.of(Setting.AUTH_SEPARATE_DUTIES, "true"))) {
+            ShopCaller dana = caller(strict, "dana", SecuredNode.grant(AccessRole.ACCESS_ROLE_ADMIN, "shop"));
+            ShopCaller desk = caller(strict, "desk", REFUNDS);
+            dana.prepare("a", "refund");
+
+            assertThatThrownBy(() -> dana.approve("a", "desk")).hasMessageContaining("dana has requested approval a");
+            assertThatThrownBy(() -> dana.call("approval.decide", "{'id':'a','decision':'refused'}"))
+                    .hasMessageContaining("auth.separate.duties");
+            assertThat(desk.approve("a", "dana")).contains("'status':'approved'");
+        }
+    }
+
+    @Test
+    void separatedDutiesAllowOnlyTheRefusalOfARequestWithoutARequester() {
+        try (var strict = new SecuredNode(Map.of(Setting.AUTH_SEPARATE_DUTIES, "true"))) {
+            ShopCaller root = caller(strict, "root", SecuredNode.grant(AccessRole.ACCESS_ROLE_ADMIN, "shop"));
+            String digest = root.call("approval.request", "{'id':'a','action':'refund','arguments':{}}")
+                    .replaceAll(".*'digest':'(\\w+)'.*", "$1");
+            String earlier = "{'id':'a','action':'refund','arguments':{},'digest':'%s','ttl_ms':3600000}";
+            root.put("@approvals", "request/a", earlier.formatted(digest), 0);
+
+            assertThatThrownBy(() -> root.approve("a", "Dana")).hasMessageContaining("does not name its requester");
+            assertThat(root.call("approval.decide", "{'id':'a','decision':'refused'}"))
+                    .contains("'status':'refused'");
+        }
+    }
+
+    @Test
+    void approverStoresOnlyThePiecesOfANewResult() {
+        ShopCaller desk = caller("desk", REFUNDS);
+        String name = UUID.randomUUID().toString();
+        String first = "'\\'" + "x".repeat(249_999) + "'";
+        long month = Duration.ofDays(31).toMillis();
+        agent.prepare("a", "refund");
+
+        desk.put("tool-results", name + "/000000", first, month);
+        desk.put("tool-results", name + "/000001", "'y\\''", month);
+        desk.put("tool-results", name + "/000001", "'y\\''", month);
+
+        desk.call("tools.reconcile", "{'key':'a','outcome':'succeeded','output':{'@result':'" + name + "'}}");
+        assertThat(agent.call("tools.get", "{'key':'a'}")).contains("xxxy'");
+        Stream.<ThrowingCallable>of(
+                        () -> desk.put("tool-results", name + "/000001", "'z'", month),
+                        () -> desk.put("tool-results", name + "/000002", "'z'", month),
+                        () -> desk.put("tool-results", name + "/0", "'z'", month),
+                        () -> desk.put("tool-results", UUID.randomUUID() + "/0", "'z'", 0),
+                        () -> desk.put("tool-results", "notes", "'z'", month),
+                        () -> desk.put("other", UUID.randomUUID() + "/0", "'z'", month),
+                        () -> desk.commit(Transaction.newBuilder()),
+                        () -> caller(
+                                        "reader",
+                                        SecuredNode.grant(AccessRole.ACCESS_ROLE_READER, "shop"),
+                                        SecuredNode.grant(AccessRole.ACCESS_ROLE_APPROVER, "elsewhere"))
+                                .put("tool-results", UUID.randomUUID() + "/0", "'z'", month))
+                .forEach(write -> assertThatThrownBy(write).hasMessageContaining("PERMISSION_DENIED"));
+    }
+
+    @Test
     void refusalNamesTheRoleThatWouldSuffice() {
         ShopCaller desk = caller("desk", REFUNDS);
 
@@ -96,6 +173,10 @@ class ApproverTest {
     }
 
     private ShopCaller caller(String name, AccessGrant... grants) {
+        return caller(node, name, grants);
+    }
+
+    private static ShopCaller caller(SecuredNode node, String name, AccessGrant... grants) {
         return ShopCaller.of(node.as(""), node.token(SecuredNode.BOOTSTRAP, name, List.of(grants)));
     }
 }

@@ -76,16 +76,28 @@ record ShopCaller(Channel channel) {
     }
 
     void put(String agent, Origin.Builder origin) {
-        var put = TransactionOperation.newBuilder()
-                .setNamespace("shop")
-                .setAgentId(agent)
-                .setKey("k")
-                .setJson(ByteString.copyFromUtf8("1"));
+        commit(Transaction.newBuilder().setOrigin(origin).addOperations(operation(agent, "k", "1")));
+    }
+
+    /** Puts a value that expires unless {@code ttlMillis} is 0. */
+    void put(String agent, String key, String json, long ttlMillis) {
+        commit(Transaction.newBuilder()
+                .addOperations(operation(agent, key, json).setTtlMs(ttlMillis)));
+    }
+
+    void commit(Transaction.Builder transaction) {
         var unused = StatehouseServiceGrpc.newBlockingStub(channel)
                 .commit(CommitRequest.newBuilder()
                         .setTxnId(UUID.randomUUID().toString())
-                        .setTransaction(
-                                Transaction.newBuilder().setOrigin(origin).addOperations(put))
+                        .setTransaction(transaction)
                         .build());
+    }
+
+    private static TransactionOperation.Builder operation(String agent, String key, String json) {
+        return TransactionOperation.newBuilder()
+                .setNamespace("shop")
+                .setAgentId(agent)
+                .setKey(key)
+                .setJson(ByteString.copyFromUtf8(json.replace('\'', '"')));
     }
 }

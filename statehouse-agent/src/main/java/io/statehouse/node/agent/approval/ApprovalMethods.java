@@ -76,6 +76,7 @@ public final class ApprovalMethods {
                 id,
                 action,
                 new ApprovalRequests.Origin(
+                        call.caller().authority(),
                         request.requester(),
                         call.timelineName(),
                         Recording.sessionOf(request.session(), request.record())),
@@ -165,6 +166,7 @@ public final class ApprovalMethods {
                 id,
                 (approval, view) -> {
                     call.rights().requireApprover(approval.action());
+                    Requesters.requireOther(call, approval, isApproved);
                     // A request may have been put directly, with a digest that does not match the arguments it shows.
                     boolean isAsShown = ApprovedAction.of(approval).digest().equals(approval.digest());
                     if (!isAsShown || (digest != null && !digest.equals(approval.digest()))) {
@@ -302,7 +304,8 @@ public final class ApprovalMethods {
                 approval.usedMillis() == 0 ? null : DocumentBuilder.time(approval.usedMillis()),
                 request.optionalText("run"),
                 request.has("labels") ? request.object("labels").texts() : null,
-                withdrawal);
+                withdrawal,
+                request.optionalText(Requesters.NAME));
     }
 
     private static DecisionInfo describe(StoredApproval.Written decision) {

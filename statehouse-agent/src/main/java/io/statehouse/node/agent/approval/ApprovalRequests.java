@@ -3,6 +3,7 @@ package io.statehouse.node.agent.approval;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.session.StoredRun;
+import io.statehouse.node.caller.Authority;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.reserved.StoredApproval;
 import io.statehouse.statemachine.command.CommitCondition;
@@ -21,9 +22,11 @@ public final class ApprovalRequests {
     /**
      * The source of a request.
      *
+     * @param requester the name that the caller chose
      * @param timeline all timelines share one queue of approvals, so the person who decides must see this
      */
     public record Origin(
+            Authority caller,
             @Nullable String requester,
             String timeline,
             @Nullable String session) {}
@@ -33,7 +36,7 @@ public final class ApprovalRequests {
         if (id.getBytes(StandardCharsets.UTF_8).length > ID_BYTES_MAX) {
             throw Refusals.invalid("id", "has more than " + ID_BYTES_MAX + " bytes");
         }
-        return DocumentBuilder.empty()
+        DocumentBuilder request = DocumentBuilder.empty()
                 .with("id", id)
                 .with("action", action.action())
                 .with("arguments", action.arguments())
@@ -43,6 +46,7 @@ public final class ApprovalRequests {
                 .with("ttl_ms", ttlMillis)
                 .with("timeline", origin.timeline())
                 .with("session", origin.session());
+        return Requesters.record(origin.caller(), request);
     }
 
     /** Adds the id and the labels of the run that makes a request. */

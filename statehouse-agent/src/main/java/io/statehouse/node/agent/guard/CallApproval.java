@@ -131,7 +131,8 @@ final class CallApproval {
 
     private Verdict requestNew(LedgerSlot slot, StoredRun run, @Nullable String reason) {
         String id = freeId();
-        var origin = new ApprovalRequests.Origin(request.call().agent(), withdrawals.timeline(), change.sessionId());
+        var origin = new ApprovalRequests.Origin(
+                change.call().caller().authority(), request.call().agent(), withdrawals.timeline(), change.sessionId());
         DocumentBuilder document = ApprovalRequests.inRun(
                 ApprovalRequests.document(
                         id, action(), origin, reason, request.policy().approvalTtlMs()),
