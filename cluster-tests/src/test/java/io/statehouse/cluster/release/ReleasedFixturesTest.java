@@ -1,5 +1,9 @@
 package io.statehouse.cluster.release;
 
+import io.statehouse.proto.agent.RunControlContract.RestoreBacklog;
+import io.statehouse.proto.agent.RunControlContract;
+import io.statehouse.proto.agent.AgentJson;
+import io.statehouse.client.AgentClient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -171,6 +175,7 @@ class ReleasedFixturesTest {
             assertThat(client.put("ada", "new", Json.of(1)).commitTs())
                     .isGreaterThan(Long.parseLong(release.property("last.commit")));
 
+            releaseRestoredRuns(client);
             Transcript.replay(release.file("reads.jsonl"), node.httpPort());
             assertThat(LARGE.equals(client.get("ada", "book").value()))
                     .as("the large value is intact")
@@ -204,6 +209,20 @@ class ReleasedFixturesTest {
                 .isInstanceOfSatisfying(
                         StatehouseException.Refused.class,
                         refused -> assertThat(refused.code()).isEqualTo(RefusalCode.PERMISSION_DENIED));
+    }
+
+    /** After a restore, unfinished runs read as the release recorded them only once they are released. */
+    private static void releaseRestoredRuns(StatehouseClient client) {
+        for (String namespace : client.namespaces()) {
+            AgentClient agents = client.inNamespace(namespace).agentLayer();
+            String summary = agents.query("runs.attention", Map.of()).text();
+            RestoreBacklog backlog =
+                    AgentJson.result(RunControlContract.ATTENTION, summary).restore();
+            if (backlog != null) {
+                backlog.runs()
+                        .forEach(run -> agents.execute("runs.release_restored", Map.of("session_id", run.sessionId())));
+            }
+        }
     }
 
     /** Stops the clock at the last recorded commit, so that leases, approvals and stored responses have not expired. */
