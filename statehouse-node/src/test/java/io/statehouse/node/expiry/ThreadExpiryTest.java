@@ -146,7 +146,7 @@ class ThreadExpiryTest {
                 "conversations c {'scope':'team','large':false}; large-conversations c {}"
             })
     void keysThatOnlyHaveTheNamesOfAThreadStay(String lines) {
-        for (String line : lines.replace("#", "0000000000000000001").split("; ")) {
+        for (String line : lines.replace("#", "0000000000000000001").split("; ", -1)) {
             if (line.split(" ").length == 2) {
                 delete(line);
             } else {

@@ -108,8 +108,9 @@ class ApproverTest {
             ShopCaller root = caller(strict, "root", SecuredNode.grant(AccessRole.ACCESS_ROLE_ADMIN, "shop"));
             String digest = root.call("approval.request", "{'id':'a','action':'refund','arguments':{}}")
                     .replaceAll(".*'digest':'(\\w+)'.*", "$1");
-            String earlier = "{'id':'a','action':'refund','arguments':{},'digest':'%s','ttl_ms':3600000}";
-            root.put("@approvals", "request/a", earlier.formatted(digest), 0);
+            String earlier =
+                    "{'id':'a','action':'refund','arguments':{},'digest':'%s','ttl_ms':3600000}".formatted(digest);
+            root.put("@approvals", "request/a", earlier, 0);
 
             assertThatThrownBy(() -> root.approve("a", "Dana")).hasMessageContaining("does not name its requester");
             assertThat(root.call("approval.decide", "{'id':'a','decision':'refused'}"))

@@ -34,7 +34,10 @@ abstract class RestoreFixture extends RunFixture {
     static final String AT_ONCE = RECONCILES + ",'settle_after_ms':0";
 
     private Path directory;
+
+    @SuppressWarnings("NullAway.Init") // Set by open, which replaceNode calls.
     private SecuredNode node;
+
     private int generation;
 
     /** What the latest restore printed. */

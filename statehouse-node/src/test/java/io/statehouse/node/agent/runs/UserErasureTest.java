@@ -139,14 +139,18 @@ class UserErasureTest extends RunFixture {
         passDays(5);
         passDays(2);
         passDays(HORIZON_DAYS);
-        assertThat(view().find(agent("@events:second").key("session")).txnId().value())
+        assertThat(Objects.requireNonNull(view().find(agent("@events:second").key("session")))
+                        .txnId()
+                        .value())
                 .as("the horizon has dropped the name")
                 .isEmpty();
 
         Map<String, DocumentBuilder> found = sessionsOf(user, "keep");
 
         assertThat(found).containsOnlyKeys("first", "second", "deleted", "group");
-        assertThat(found.keySet()).filteredOn(id -> found.get(id).flag("kept")).containsExactly("group");
+        assertThat(found.keySet())
+                .filteredOn(id -> Objects.requireNonNull(found.get(id)).flag("kept"))
+                .containsExactly("group");
     }
 
     @Test
