@@ -138,7 +138,7 @@ class JsonFormTest {
     /** GET is for these alone, and pages that only look call no others. */
     @Test
     void whatReadersMayCallIsMarkedAsFreeOfSideEffects() {
-        Set<String> others = Set.of("Verify", "ExamineNode", "ListTokens", "GetArchiveStatus");
+        Set<String> others = Set.of("Verify", "ExamineNode", "ListTokens", "GetArchiveStatus", "PreviewIdleExpiry");
 
         assertThat(FILES.stream()
                         .flatMap(file -> file.getServices().stream())
