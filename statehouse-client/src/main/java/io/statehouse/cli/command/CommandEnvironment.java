@@ -35,6 +35,7 @@ public record CommandEnvironment(
     }
 
     /** Java 22 to 24 return a console even without a terminal, and have a method to tell, which Java 21 lacks. */
+    // Other versions return null without a terminal.
     @SuppressWarnings("SystemConsoleNull")
     private static boolean hasTerminal() {
         Console console = System.console();
