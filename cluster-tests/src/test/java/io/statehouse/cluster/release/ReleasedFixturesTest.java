@@ -1,13 +1,10 @@
 package io.statehouse.cluster.release;
 
-import io.statehouse.proto.agent.RunControlContract.RestoreBacklog;
-import io.statehouse.proto.agent.RunControlContract;
-import io.statehouse.proto.agent.AgentJson;
-import io.statehouse.client.AgentClient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.statehouse.client.Access;
+import io.statehouse.client.AgentClient;
 import io.statehouse.client.ClientOptions;
 import io.statehouse.client.Json;
 import io.statehouse.client.RefusalCode;
@@ -21,6 +18,9 @@ import io.statehouse.node.config.NodeConfig;
 import io.statehouse.node.config.Setting;
 import io.statehouse.node.config.Settings;
 import io.statehouse.node.erasure.ErasureList;
+import io.statehouse.proto.agent.AgentJson;
+import io.statehouse.proto.agent.RunControlContract;
+import io.statehouse.proto.agent.RunControlContract.RestoreBacklog;
 import io.statehouse.raft.backup.OfflineRebuild;
 import io.statehouse.raft.backup.Restore;
 import io.statehouse.raft.backup.RestorePoint;
