@@ -163,7 +163,8 @@ def test_oversized_server_wheel_builds_but_cannot_be_released(build_tools, tmp_p
 def test_server_wheel_stores_its_jars_uncompressed(packages):
     [wheel] = packages.glob("statehouse_server-*.whl")
     with zipfile.ZipFile(wheel) as files:
-        jars = [zipfile.ZipFile(io.BytesIO(files.read(name))) for name in files.namelist() if name.endswith(".jar")]
+        names = [name for name in files.namelist() if Path(name).match("server/lib/*.jar")]
+        jars = [zipfile.ZipFile(io.BytesIO(files.read(name))) for name in names]
     assert {entry.compress_type for jar in jars for entry in jar.infolist()} == {zipfile.ZIP_STORED}
 
 
