@@ -59,9 +59,10 @@ const execute = async (namespace, method, params) => parseResponse((await call("
  * @param {any} approval
  * @param {"approved" | "refused"} decision
  * @param {string} reason
+ * @param {string} [sameAs] the earlier call whose result a refused one gets
  */
-export const decide = (ns, { id, digest, status }, decision, reason) =>
-    execute(ns, "approval.decide", { id, digest, decision, by: by(), reason: reason || undefined, if_pending: status === "pending" });
+export const decide = (ns, { id, digest, status }, decision, reason, sameAs) =>
+    execute(ns, "approval.decide", { id, digest, decision, by: by(), reason: reason || undefined, if_pending: status === "pending", same_as: sameAs });
 
 /**
  * Records the outcome of the displayed attempt of a tool call.

@@ -19,7 +19,7 @@ import { Box, isShownWhole } from "./value.js";
 const LIVE_MS = 2_000;
 
 /** The class and label of each status. */
-const CHIPS = { pending: ["past", "needs approval"], approved: ["plus", "approved"], refused: ["minus", "rejected"], used: ["plus", "approved and used"], expired: ["", "expired"], withdrawn: ["", "withdrawn"] };
+const CHIPS = { pending: ["past", "needs approval"], approved: ["plus", "approved"], refused: ["minus", "rejected"], used: ["plus", "approved and used"], expired: ["", "expired"], withdrawn: ["", "withdrawn"], repeated: ["", "already done"] };
 
 /** @param {{ at: string }} props */
 const At = ({ at }) => html`<time datetime=${at}>at ${new Date(at).toISOString().slice(0, 16).replace("T", " ")} UTC</time>`;
@@ -29,17 +29,18 @@ const Withdrawal = ({ withdrawal: { at, reason, approved_by: approver } }) =>
     html`<p role="status">${approver ? html`Approved by <${Actor} name=${approver} />, then withdrawn` : "Withdrawn"} <${At} at=${at} />: ${printable(reason)}</p>`;
 
 /** @param {{ decision: any }} props */
-const Decision = ({ decision: { decision, by, token, at, reason } }) =>
-    html`<p role="status">${decision === "approved" ? "Approved" : "Rejected"} by <${Actor} name=${by} />${token && token !== by ? ` (token ${printable(token)})` : ""} <${At} at=${at} />${reason && `: ${printable(reason)}`}</p>`;
+const Decision = ({ decision: { decision, by, token, at, reason, same_as: sameAs } }) =>
+    html`<p role="status">${sameAs ? `Identified as ${printable(sameAs)}` : decision === "approved" ? "Approved" : "Rejected"} by <${Actor} name=${by} />${token && token !== by ? ` (token ${printable(token)})` : ""} <${At} at=${at} />${reason && `: ${printable(reason)}`}</p>`;
 
-/**
- * The commands that decide, for a read-only dashboard. The digest binds them to the arguments shown.
- *
- * @param {{ ns: string, approval: any }} props
- */
-function Commands({ ns, approval: { id, digest } }) {
+/** Returns the command that decides, for a read-only dashboard. The digest binds it to the arguments shown. */
+function command(/** @type {string} */ ns, /** @type {any} */ { id, digest }, /** @type {Record<string, string | true>} */ decision) {
     const by = caller.value?.asksForTokens === false ? ' --by "$USER"' : "";
-    const text = (/** @type {string} */ decision) => shellIn(ns, `approval decide${by}`, [id], { [decision]: true, digest });
+    return shellIn(ns, `approval decide${by}`, [id], { ...decision, digest });
+}
+
+/** @param {{ ns: string, approval: any }} props */
+function Commands({ ns, approval }) {
+    const text = (/** @type {string} */ decision) => command(ns, approval, { [decision]: true });
     return html`<div class="form"><${CopyButton} text=${text("approve")}>Copy approve command<//><${CopyButton} text=${text("refuse")}>Copy reject command<//></div>`;
 }
 
@@ -68,11 +69,12 @@ export function Approval({ ns, id, known, isListed = false, isInline = false, ma
         isFinal ? 0 : LIVE_MS,
     );
     const approval = fetched.data ?? known;
+    const cards = useRequest(approval?.earlier ? "module" : "", () => import("./earlier.js"));
     if (!approval) {
         return fetched.problem ? html`<${ErrorState} response=${fetched} />` : html`<${Loading} />`;
     }
-    const { requester, decision, withdrawal, timeline, session } = approval;
-    const status = withdrawal ? "withdrawn" : approval.status;
+    const { requester, decision, withdrawal, timeline, session, earlier = [] } = approval;
+    const status = withdrawal ? "withdrawn" : decision?.same_as ? "repeated" : approval.status;
     const { user, ...others } = approval.labels ?? {};
     const labels = Object.entries(others);
     // The page reads main, whose session of the same id may have other messages.
@@ -84,7 +86,11 @@ export function Approval({ ns, id, known, isListed = false, isInline = false, ma
     const isBusy = action.isBusy || (isFetched && fetched.isStale);
     const button = (/** @type {"approved" | "refused"} */ choice, /** @type {string} */ text) =>
         html`<button class=${`button ${choice === "approved" ? "first" : "danger"}`} disabled=${isBusy} onClick=${() => action.run(() => decide(ns, approval, choice, reason.trim()))}>${text}</button>`;
-    const buttons = status === "pending" ? [isAllShown && button("approved", "Approve"), button("refused", "Reject")] : status === "approved" && mayWithdraw && button("refused", "Withdraw approval");
+    const buttons = status === "pending" ? [isAllShown && button("approved", earlier.length > 0 ? "Execute again" : "Approve"), button("refused", "Reject")] : status === "approved" && mayWithdraw && button("refused", "Withdraw approval");
+    const sameAs = (/** @type {string} */ key) =>
+        mayAct("APPROVER", ns, approval.action)
+            ? html`<button class="button" disabled=${isBusy} onClick=${() => action.run(() => decide(ns, approval, "refused", reason.trim(), key))}>It is this one</button>`
+            : isReadOnly && hasRole("APPROVER", ns, approval.action) && html`<${CopyButton} text=${command(ns, approval, { "same-as": key })}>It is this one: copy command<//>`;
     return html`<article class=${`card request ${status}`} aria-label=${`Approval for ${printable(approval.action)}`}>
         <header><b class="mono">${printable(approval.action)}</b>${user && html`<span>for user <b>${printable(user)}</b></span>`}<span class=${`chip ${chip}`}>${label}</span>${timeline && timeline !== "main" && html`<span class="chip accent">on timeline ${printable(timeline)}</span>`}<span class="grow" />${status === "pending" && html`<span class="soft">${left > 0 ? `expires in ${duration(left)}` : "expiring"}</span>`}</header>
         <p class="soft">${requester ? printable(requester) : "An agent"}${approval.requested_by && ` (authenticated as ${printable(approval.requested_by)})`} asked <${Ago} ms=${Date.parse(approval.requested_at)} />${session && !isInline && html` in <a class="link" href=${href("conversation", { ns, id: session })}>${printable(session)}</a>`}${approval.reason && `: ${printable(approval.reason)}`}</p>
@@ -92,6 +98,8 @@ export function Approval({ ns, id, known, isListed = false, isInline = false, ma
         ${showsMessages && html`<${RecentMessages} ns=${ns} approval=${approval} />`}
         ${isShownWhole(approval.arguments) ? html`<${Arguments} text=${approval.arguments} />` : html`<${Box} text=${approval.arguments} name=${approval.action} isUnlimited=${true} isWhole=${isExpanded} />`}
         ${!isAllShown && html`<div class="form"><button class="button" onClick=${() => setExpanded(true)}>Show all arguments</button></div>`}
+        ${cards.problem && html`<${ErrorState} response=${cards} />`}
+        ${cards.data && earlier.map((/** @type {any} */ call) => html`<${cards.data?.EarlierCall} ns=${ns} call=${call} isLive=${status === "pending"}>${status === "pending" && sameAs(call.key)}<//>`)}
         ${withdrawal ? html`<${Withdrawal} withdrawal=${withdrawal} />` : decision && html`<${Decision} decision=${decision} />`}
         <${ActionError} error=${action.error} lostRace=${action.error?.kind === "FENCED" && decision ? `Your decision was not recorded, because this request was ${withdrawal ? "withdrawn" : "already decided"}.` : ""} />
         ${buttons && mayAct("APPROVER", ns, approval.action) && html`<p class="soft">${approval.run ? "If you reject, your reason is sent to the model, which may repeat it to the user." : "Your reason goes to the agent, and may be sent to the model."}</p>

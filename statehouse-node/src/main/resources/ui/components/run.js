@@ -24,7 +24,7 @@ const byAndReason = (/** @type {any} */ { by, reason }) => [by && [" by ", html`
 /** Explains a run's status. Only a stalled run has `since`. */
 function explain(/** @type {any} */ { status, agent, crashes, since, hold, cancellation, error }) {
     if (hold?.scope === RESTORE) {
-        return `Unfinished when the store was restored to ${hold.set_at}, and may have continued after that. Once released, its guarded calls are reconciled before they execute.`;
+        return `The store was restored to ${hold.set_at}, and this run may repeat what happened after that. Once released, its guarded calls are reconciled before they execute.`;
     }
     if (hold || cancellation) {
         return hold ? `Waits for the hold on ${printable(hold.scope)}.` : ["Cancelled", byAndReason(cancellation)];
@@ -60,14 +60,15 @@ export function Run({ ns, known, isListed }) {
     const run = cancelled?.run ?? ((isFetched && fetched.data) || known);
     const note = explain(run);
     const cancel = () => action.run(async () => setCancelled(await cancelRun(ns, run, reason?.trim() ?? "")));
+    const release = run.hold?.scope === RESTORE && mayAct("OPERATOR", ns) && html`<button class="button" disabled=${action.isBusy} onClick=${() => action.run(() => releaseRestored(ns, run))}>Release</button>`;
     return html`<article class="card request" aria-label=${`Run ${printable(id ?? session_id)}`}>
         <header><b class="mono">${printable(run.agent)}</b><span class=${`chip ${STATUS_CHIPS[run.status] ?? ""}`}>${run.status}</span></header>
-        <p class="soft"><span class="mono">${printable(id ?? "A paused call")}</span> in <a class="link" href=${href("conversation", { ns, id: session_id })}>${printable(session_id)}</a>, <${Ago} ms=${Date.parse(run.since ?? run.updated_at)} /></p>
+        <p class="soft">${id && "Run "}<span class="mono">${printable(id ?? "A paused call")}</span> in <a class="link" href=${href("conversation", { ns, id: session_id })}>${printable(session_id)}</a>, <${Ago} ms=${Date.parse(run.since ?? run.updated_at)} /></p>
         ${note && html`<p>${note}</p>`}${cancelled?.commit_ts && html`<${InFlight} ns=${ns} calls=${cancelled.in_flight} />`}
         <${ActionError} error=${action.error} />
-        ${run.hold?.scope === RESTORE && (id || isListed) && mayAct("OPERATOR", ns) && html`<div class="form"><button class="button" disabled=${action.isBusy} onClick=${() => action.run(() => releaseRestored(ns, run))}>Release</button></div>`}
+        ${!id && isListed && release && html`<div class="form">${release}</div>`}
         ${id && !ENDED.test(run.status) && mayAct("WRITER", ns) && (reason === null
-            ? html`<div class="form">${/parked|failed/.test(run.status) && html`<button class="button" disabled=${action.isBusy} onClick=${() => action.run(() => retryRun(ns, run))}>Retry</button>`}<button class="button" onClick=${() => setReason("")}>Cancel…</button></div>`
+            ? html`<div class="form">${release}${/parked|failed/.test(run.status) && html`<button class="button" disabled=${action.isBusy} onClick=${() => action.run(() => retryRun(ns, run))}>Retry</button>`}<button class="button" onClick=${() => setReason("")}>Cancel…</button></div>`
             : html`<div class="form"><${ReasonFields} value=${reason} onChange=${setReason} /><span class="buttons"><button class="button danger" disabled=${action.isBusy} onClick=${cancel}>Cancel run</button><button class="button" onClick=${() => setReason(null)}>Keep</button></span></div>`)}
     </article>`;
 }

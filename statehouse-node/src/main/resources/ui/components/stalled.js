@@ -15,6 +15,9 @@ const UnusedApproval = ({ ns, approval, isListed }) => html`<a class="card reque
 const Suspension = () => html`<section class="card request" aria-label="Deletion is suspended"><h2>Deletion is suspended</h2>
     <p class="soft">Idle expiry, retention and the horizon have been stopped since a restore. Correct any policy that deleted too much, then run <span class="mono">statehousectl retention resume</span>.</p></section>`;
 
+const NewRunsWait = () => html`<section class="card request" aria-label="New runs wait"><h2>New runs wait</h2>
+    <p class="soft">A restore may have lost commits, whose effects a redelivered message would repeat, so the guarded calls of new runs wait. Let the application redeliver its messages, then run <span class="mono">statehousectl runs release --all</span>.</p></section>`;
+
 /** @param {{ summaries: any[], Group: Function }} props summaries = the result of `runs.attention` for each `ns` */
 export function Stalled({ summaries, Group }) {
     /** @type {(itemsOf: (summary: any) => any[], count?: string) => { items: Entry[], more: string[] }} */
@@ -28,10 +31,11 @@ export function Stalled({ summaries, Group }) {
         more: summaries.filter(({ restore }) => restore?.waiting > restore?.runs.length).map(summary => summary.ns),
     };
     const isSuspended = summaries.some(summary => summary.restore?.is_deletion_suspended);
+    const isHoldingNewRuns = summaries.some(summary => summary.restore?.is_holding_new_runs);
     const runs = { restored, parked: ofStatus("parked"), abandoned: ofStatus("abandoned"), unserved: ofStatus("ready", "unserved") };
     const unused = group(summary => summary.approvals, "unused_approvals");
     const holds = group(summary => summary.holds);
-    return html`${isSuspended && html`<${Suspension} />`}${Object.entries(runs).map(([kind, found]) => html`<${Group} noun=${`${kind} run`} page="runs" found=${found} keyOf=${(/** @type {Entry} */ { ns, item }) => runKey(ns, item)}
+    return html`${isHoldingNewRuns && html`<${NewRunsWait} />`}${isSuspended && html`<${Suspension} />`}${Object.entries(runs).map(([kind, found]) => html`<${Group} noun=${`${kind} run`} page="runs" found=${found} keyOf=${(/** @type {Entry} */ { ns, item }) => runKey(ns, item)}
             render=${(/** @type {Entry} */ { ns, item }, /** @type {boolean} */ isListed, /** @type {string} */ key) => html`<${Run} key=${key} ns=${ns} known=${item} isListed=${isListed} />`} />`)}
         <${Group} noun="unused approval" page="approvals" found=${unused} keyOf=${(/** @type {Entry} */ { ns, item }) => `${ns}/${item.id}`}
             render=${(/** @type {Entry} */ { ns, item }, /** @type {boolean} */ isListed, /** @type {string} */ key) => html`<${UnusedApproval} key=${key} ns=${ns} approval=${item} isListed=${isListed} />`} />

@@ -8,6 +8,7 @@ import { parsePlain } from "../json.js";
 export const PARTS_BYTES_MAX = 32 << 20;
 
 const PAGE = 1_000;
+const THREAD_MARKERS = "0/statehouse-thread/";
 
 /**
  * Fetches the JSON text of a value that is stored in parts.
@@ -93,7 +94,8 @@ export class AgentStore {
      * @returns {Promise<number>}
      */
     async count() {
-        return (await read("keys", { namespace: this.namespace, agentId: this.agentId }, this.signal)).keys.length;
+        const { keys } = await read("keys", { namespace: this.namespace, agentId: this.agentId }, this.signal);
+        return keys.filter((/** @type {string} */ key) => !key.startsWith(THREAD_MARKERS)).length;
     }
 
     /**

@@ -135,7 +135,9 @@ const LAYOUTS = [
         id: agent => conversationOfLog(agent) ?? agent,
         async read(store, head, range) {
             if ("limit" in range) {
-                return sliceAt((await store.scan("", range)).flatMap(entry => (entry.value?.message ? [{ ...entry, value: unpack(entry.value.message) }] : [])), 0);
+                // The log's first key may be its thread marker.
+                const entries = (await store.scan("", { ...range, limit: range.limit + 1 })).filter(entry => entry.value?.message).slice(0, range.limit);
+                return sliceAt(entries.map(entry => ({ ...entry, value: unpack(entry.value.message) })), 0);
             }
             const record = "head_id" in head ? head : unpack((await store.of("large-conversations").get(this.id(store.agentId)))?.value);
             return ancestry(store, record?.head_id, range.firstOf);

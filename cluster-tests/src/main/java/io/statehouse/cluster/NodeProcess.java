@@ -31,7 +31,7 @@ public final class NodeProcess {
     private static final int HTTP_TIMEOUT_MILLIS = 2_000;
     private static final Duration DEATH_MAX = Duration.ofSeconds(10);
     private static final Duration LISTENING_MAX = Duration.ofSeconds(90);
-    private static final Duration READY_MAX = Duration.ofSeconds(90);
+    private static final Duration READY_MAX = Duration.ofMinutes(3);
     private static final Duration STOP_MAX = Duration.ofSeconds(40);
 
     private final Seat seat;

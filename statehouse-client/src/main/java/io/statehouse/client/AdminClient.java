@@ -12,6 +12,7 @@ import io.statehouse.proto.v1.GetDiskUsageRequest;
 import io.statehouse.proto.v1.GetDiskUsageResponse;
 import io.statehouse.proto.v1.GetHorizonRequest;
 import io.statehouse.proto.v1.HistoryServiceGrpc;
+import io.statehouse.proto.v1.ReleaseNewRunsRequest;
 import io.statehouse.proto.v1.RemoveMember;
 import io.statehouse.proto.v1.ReplaceMember;
 import io.statehouse.proto.v1.ResetLogTimeRequest;
@@ -159,6 +160,18 @@ public final class AdminClient {
         String id = ids.next();
         var request = ResumeDeletionRequest.newBuilder().setTxnId(id).build();
         caller.await(caller.write(ClusterServiceGrpc.getResumeDeletionMethod(), request, id), id);
+    }
+
+    /**
+     * Lets the runs that begin from now on execute guarded calls, after a restore that may have lost commits. Such a run can repeat a
+     * lost side effect. Runs that began earlier still need the agent method {@code runs.release_restored}.
+     *
+     * @throws StatehouseException.OutcomeUnknown if the request was sent and no node reported its outcome
+     */
+    public void releaseNewRuns() {
+        String id = ids.next();
+        var request = ReleaseNewRunsRequest.newBuilder().setTxnId(id).build();
+        caller.await(caller.write(ClusterServiceGrpc.getReleaseNewRunsMethod(), request, id), id);
     }
 
     /**

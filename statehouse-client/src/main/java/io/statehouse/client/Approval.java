@@ -1,9 +1,11 @@
 package io.statehouse.client;
 
+import io.statehouse.proto.agent.ApprovalContract;
 import io.statehouse.proto.agent.ApprovalContract.ApprovalInfo;
 import io.statehouse.proto.agent.ApprovalContract.DecisionInfo;
 import io.statehouse.proto.agent.ReservedKeys;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeline the timeline on which it was requested, or empty if an earlier release stored the request
  * @param session the session that the requester named, or empty
  * @param requestedBy the token or verified person that requested it; empty without authentication, or if an earlier release stored it
+ * @param earlier the ledger keys of the calls that this one may repeat
  */
 public record Approval(
         String id,
@@ -30,7 +33,8 @@ public record Approval(
         @Nullable Decision decision,
         String timeline,
         String session,
-        String requestedBy) {
+        String requestedBy,
+        List<String> earlier) {
     /**
      * Creates an approval without an authenticated requester.
      *
@@ -54,7 +58,7 @@ public record Approval(
             @Nullable Decision decision,
             String timeline,
             String session) {
-        this(id, status, action, arguments, digest, expiresAt, decision, timeline, session, "");
+        this(id, status, action, arguments, digest, expiresAt, decision, timeline, session, "", List.of());
     }
 
     /**
@@ -121,7 +125,12 @@ public record Approval(
                                 Instant.parse(decision.at())),
                 orEmpty(info.timeline()),
                 orEmpty(info.session()),
-                orEmpty(info.requestedBy()));
+                orEmpty(info.requestedBy()),
+                info.earlier() == null
+                        ? List.of()
+                        : info.earlier().stream()
+                                .map(ApprovalContract.EarlierCall::key)
+                                .toList());
     }
 
     private static String orEmpty(@Nullable String text) {

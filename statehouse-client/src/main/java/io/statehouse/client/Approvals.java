@@ -127,7 +127,8 @@ public final class Approvals {
 
     private Approval decide(Approval shown, Verdict verdict, String by, String reason) {
         return Approval.of(agents.call(
-                ApprovalContract.DECIDE, new DecideApproval(shown.id(), verdict, by, reason, shown.digest(), null)));
+                ApprovalContract.DECIDE,
+                new DecideApproval(shown.id(), verdict, by, reason, shown.digest(), null, null)));
     }
 
     /**

@@ -1,7 +1,7 @@
 package io.statehouse.client;
 
 /**
- * What an idle time would delete now.
+ * The conversations that an idle time would delete now.
  *
  * @param conversations the number of sessions and adapter threads
  * @param partial whether the count ran out of time, and is a lower bound

@@ -75,7 +75,7 @@ final class ArchiveWork {
     }
 
     private void restore(ArchiveSource source, ArchiveCommand.Restore command) {
-        var agents = new AgentRestore();
+        var agents = new AgentRestore(command.acceptsIncompleteErasures());
         var request = new ArchiveRestore.Request(
                 command.dataDirectory(),
                 command.nodeId(),
@@ -87,11 +87,11 @@ final class ArchiveWork {
                 : ArchiveRestore.run(source, request, this::report);
         say("Restored " + command.nodeId() + " in " + command.dataDirectory() + " " + upTo(restored.holds()));
         if (restored.erasures() > 0) {
-            say("Later erasures that found data: " + restored.erasures() + "; the commits after "
-                    + restored.point().at() + " record them");
+            say("Later erasures that found data: " + restored.erasures());
         }
-        agents.report().forEach(this::say);
+        agents.report(restored.point().at(), restored.holds().commitTs()).forEach(this::say);
         say("Restore the other founding members with --point " + restored.point()
+                + (command.acceptsIncompleteErasures() ? " --accept-incomplete-erasures" : "")
                 + (command.erasures() == null ? "" : " and the same --erasures") + ", then start them all.");
     }
 

@@ -3,17 +3,15 @@ package io.statehouse.node;
 import io.statehouse.node.config.NodeConfig;
 import io.statehouse.node.config.Setting;
 import io.statehouse.node.config.Settings;
+import io.statehouse.node.local.LocalPorts;
 import io.statehouse.raft.ClusterView;
 import io.statehouse.raft.disk.StoredMembers;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
@@ -102,19 +100,7 @@ public final class EmbeddedStatehouse implements AutoCloseable {
 
     /** Returns ports that are free now. If another process takes one first, the start fails with an error. */
     static List<Integer> freePorts(int count) {
-        List<ServerSocket> held = new ArrayList<>();
-        try {
-            for (int i = 0; i < count; i++) {
-                held.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            }
-            List<Integer> ports = held.stream().map(ServerSocket::getLocalPort).toList();
-            for (ServerSocket socket : held) {
-                socket.close();
-            }
-            return ports;
-        } catch (IOException e) {
-            throw new IllegalStateException("no port is free", e);
-        }
+        return LocalPorts.free(count, new Random());
     }
 
     boolean isLeader() {

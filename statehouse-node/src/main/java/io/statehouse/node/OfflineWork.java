@@ -44,7 +44,7 @@ final class OfflineWork {
     }
 
     private ExitCode restore(OfflineCommand.Restore wish) {
-        var agents = new AgentRestore();
+        var agents = new AgentRestore(wish.acceptsIncompleteErasures());
         Restore.Restored restored = Restore.run(
                 wish.backup(), wish.dataDirectory(), wish.nodeId(), wish.point(), erasures(wish.erasures()), agents);
         Applied holds = restored.holds();
@@ -54,7 +54,7 @@ final class OfflineWork {
         if (wish.erasures() != null) {
             print("Later erasures that found data in the backup: " + restored.erasures());
         }
-        agents.report().forEach(this::print);
+        agents.report(restored.point(), restored.at()).forEach(this::print);
         print("Restore every founding member like this, then start them all.");
         return ExitCode.OK;
     }

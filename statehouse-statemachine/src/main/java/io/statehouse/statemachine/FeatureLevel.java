@@ -107,6 +107,9 @@ public final class FeatureLevel {
     /** The mark that a restore leaves in a store, which suspends deletion and makes runs wait for a release. */
     public static final int RESTORE_MARKS = 15;
 
+    /** Erasure receipts that say how much the horizon had removed. */
+    public static final int HORIZON_IN_RECEIPTS = 15;
+
     /** The highest level that this release supports. */
     public static final int LATEST = 15;
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.statehouse.cli.agent.ScriptedRun;
 import io.statehouse.client.Access;
 import io.statehouse.client.Approval;
 import io.statehouse.client.ClientOptions;
@@ -74,6 +75,22 @@ class DashboardActionsCase extends BrowserCase {
             browser.await("Your decision was not recorded");
             assertThat(textOf(".request")).contains("Approved by dana", "looks right");
             assertThat(approval(client, "order")).contains("\"status\":\"approved\"");
+        }
+    }
+
+    @Test
+    void possibleRepetitionIsShownBesideTheEarlierCall() {
+        try (var connection = connect()) {
+            var client = connection.inNamespace("repeated");
+            String id = new ScriptedRun(client.agentLayer(), "chat", "r1").askAboutRepetition();
+            open("approvals?ns=repeated&id=" + id);
+            browser.await("receipt 7");
+            assertThat(textOf(".request")).contains("memo\tthe order A", "memo\torder A", "Execute again");
+
+            browser.click("button", "It is this one");
+
+            browser.await("Identified as refund@r1");
+            assertThat(approval(client, id)).contains("\"same_as\":\"refund@r1\"");
         }
     }
 

@@ -56,14 +56,18 @@ class ReturnToServiceCase {
             assertThat(offered(agents)).isEmpty();
             Runbook.assertExcerpt(
                     "return-inspect", runbook.run("return-inspect").output());
-            var unused = runbook.shows("return-release");
-            unused = runbook.shows("return-resume");
+            var unused = runbook.shows("return-cancel");
+            assertThat(begin(agents, "redelivered", "first")).containsEntry("kind", "hold");
+            unused = runbook.shows("return-release");
 
             assertThat(offered(agents)).hasSize(2);
+            assertThat(guard(agents, "redelivered", "first")).containsEntry("kind", "outcome_unknown");
+            assertThat(begin(agents, "new", "first")).containsEntry("verdict", "execute");
             assertThat(begin(agents, "ticket-6", "third")).containsEntry("verdict", "reuse");
             assertThat(begin(agents, "ticket-9", "third")).containsEntry("kind", "outcome_unknown");
             unused = runbook.shows("return-reconcile");
             assertThat(guard(agents, "ticket-9", "third")).containsEntry("verdict", "execute");
+            unused = runbook.shows("return-resume");
             assertThat(client.history().retention("default").suspended()).isFalse();
         }
     }

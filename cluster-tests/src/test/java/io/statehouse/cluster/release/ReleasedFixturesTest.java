@@ -219,6 +219,7 @@ class ReleasedFixturesTest {
             RestoreBacklog backlog =
                     AgentJson.result(RunControlContract.ATTENTION, summary).restore();
             if (backlog != null) {
+                client.admin().releaseNewRuns();
                 backlog.runs()
                         .forEach(run -> agents.execute("runs.release_restored", Map.of("session_id", run.sessionId())));
             }

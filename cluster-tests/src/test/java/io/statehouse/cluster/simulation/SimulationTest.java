@@ -24,7 +24,8 @@ class SimulationTest {
     @Test
     void replicasAgreeWithTheModelWhateverHappensToThem() {
         Map<String, Integer> events = new TreeMap<>();
-        for (long seed = firstSeed; seed < firstSeed + SEEDS_IN_MEMORY; seed++) {
+        // With fewer seeds, the rarest event sometimes misses its minimum by chance.
+        for (long seed = firstSeed; seed < firstSeed + 3L * SEEDS_IN_MEMORY; seed++) {
             Simulation.runInMemory(seed).forEach((event, times) -> events.merge(event, times, Integer::sum));
         }
 

@@ -65,7 +65,8 @@ public final class ApprovalContract {
 
     /**
      * Decides a request. Without {@code if_pending}, a refusal also withdraws an unused approval. {@code by} defaults to
-     * the name of the caller's token.
+     * the name of the caller's token. A refusal with {@code same_as}, the key of one of the request's {@code earlier} calls,
+     * gives the agent that call's result.
      */
     public record DecideApproval(
             @NotEmpty String id,
@@ -73,7 +74,8 @@ public final class ApprovalContract {
             @NotEmpty @Nullable String by,
             @Nullable String reason,
             @Nullable String digest,
-            @Nullable Boolean ifPending) {}
+            @Nullable Boolean ifPending,
+            @NotEmpty @Nullable String sameAs) {}
 
     /** Names an approval together with the action and the arguments that it must be for. */
     public record UseApproval(@NotEmpty String id, @NotEmpty String action, RawJson arguments) {}
@@ -93,6 +95,7 @@ public final class ApprovalContract {
      * An approval. {@code digest} is a hash of the action and its arguments. One that a guard requested names its
      * {@code run} and has that run's {@code labels}. One with a {@code withdrawal} has the status {@code refused}.
      * {@code requester} is the name that the caller chose, and {@code requested_by} is its token or verified person.
+     * {@code earlier} lists the calls that this one may repeat.
      */
     public record ApprovalInfo(
             String id,
@@ -111,7 +114,8 @@ public final class ApprovalContract {
             @Omitted @Nullable String run,
             @Omitted @Nullable Map<String, String> labels,
             @Omitted @Nullable WithdrawalInfo withdrawal,
-            @Omitted @Nullable String requestedBy) {
+            @Omitted @Nullable String requestedBy,
+            @Omitted @Nullable List<EarlierCall> earlier) {
         /** Creates an approval that belongs to no run. */
         public ApprovalInfo(
                 String id,
@@ -144,6 +148,7 @@ public final class ApprovalContract {
                     null,
                     null,
                     null,
+                    null,
                     null);
         }
     }
@@ -158,7 +163,11 @@ public final class ApprovalContract {
             String by,
             @Nullable String token,
             @Nullable String reason,
-            String at) {}
+            String at,
+            @Omitted @Nullable String sameAs) {}
+
+    /** A call that has or may have taken effect. {@code key} is its ledger key. {@code arguments} are null above 4 KiB. */
+    public record EarlierCall(String key, String tool, RawJson arguments) {}
 
     /** The response to a request. */
     public record RequestedApproval(

@@ -21,6 +21,8 @@ public final class GuardContract {
             AgentMethod.of("guard.begin", Access.WRITER, BeginGuard.class, GuardDecision.class);
     public static final AgentMethod<FinishGuard, GuardFinished> FINISH =
             AgentMethod.of("guard.finish", Access.WRITER, FinishGuard.class, GuardFinished.class);
+    public static final AgentMethod<GetGuardResult, GuardResult> RESULT =
+            AgentMethod.of("guard.result", Access.READER, GetGuardResult.class, GuardResult.class);
 
     private GuardContract() {}
 
@@ -102,8 +104,20 @@ public final class GuardContract {
             boolean canReconcile) {}
 
     /**
-     * Decides a guarded call. {@code plan} is the event key of the response that planned it, and {@code displaced} has the
-     * run's steps whose plans were replaced. With {@code check_only}, it never claims, waits or asks for a reconciliation.
+     * The tool calls inside which a guarded function is called. {@code steps} are the guarded ones, innermost first, and
+     * {@code plan} is that of the nearest. {@code token} is random, and tells a second call of the function from a retry.
+     */
+    @Closed
+    public record EnclosingSteps(
+            List<String> steps,
+            @Nullable String plan,
+            @NotEmpty String token) {}
+
+    /**
+     * Decides a guarded call. {@code plan} is the event key of the response that planned it. {@code has_result} says that
+     * the caller has the step's recorded result, for which {@code reuse} then stands. Clients of release 0.3 list the steps of
+     * replaced plans in {@code displaced}. With {@code check_only}, it never claims, waits or asks for a reconciliation.
+     * The first {@code idempotency_key} of an effect is stored with its claim.
      */
     public record BeginGuard(
             @Inline GuardedStep call,
@@ -117,7 +131,10 @@ public final class GuardContract {
             @Inline GuardPolicy policy,
             @Nullable GuardFinding finding,
             @Nullable String reason,
+            @Nullable EnclosingSteps within,
+            @NotEmpty @Nullable String idempotencyKey,
             @Nullable Boolean checkOnly,
+            @Nullable Boolean hasResult,
             @Max(LeaseContract.DURATION_MAX_MS) @Nullable Long waitMs,
             @Nullable RecordEvents record) {}
 
@@ -132,14 +149,23 @@ public final class GuardContract {
             @Nullable Boolean isErrorResult,
             @Nullable RecordEvents record) {}
 
+    /** Reads what a later turn's model is told about a tool call whose run recorded no result. */
+    public record GetGuardResult(
+            @NotEmpty String sessionId, @NotEmpty String step) {}
+
+    /** {@code output} is the call's result if it is known to have succeeded, and otherwise a text that says what is known. */
+    public record GuardResult(boolean succeeded, RawJson output) {}
+
     /** An event that the server added to the session. */
     public record AddedEvent(String type, RawJson payload, long sequence) {}
 
     /**
      * The response to {@code guard.begin}, with the call's ledger {@code key}. The verdict {@code execute} has a
-     * {@code claim}; {@code reuse} an {@code output}; {@code refuse} a {@code status} and a {@code text}; {@code pause} a
+     * {@code claim}, unless an enclosing call holds it; {@code reuse} an {@code output}; {@code refuse} a {@code status} and a {@code text}; {@code pause} a
      * {@code kind} and an {@code id}; {@code reconcile} a {@code claim} and {@code asked_at_ms}; and {@code revise} the
-     * {@code defaults} to use or a {@code reason} to mask.
+     * {@code defaults} to use or a {@code reason} to mask. {@code execute} and {@code reconcile} have the stored
+     * {@code idempotency_key}. {@code execute} has {@code is_identified}, except from a node of release 0.3, which relies on
+     * {@code displaced} and so must not decide a call without a key.
      */
     public record GuardDecision(
             GuardVerdict verdict,
@@ -153,6 +179,8 @@ public final class GuardContract {
             @Omitted @Nullable Long askedAtMs,
             @Omitted @Nullable List<DefaultArgument> defaults,
             @Omitted @Nullable String reason,
+            @Omitted @Nullable String idempotencyKey,
+            @Omitted @Nullable Boolean isIdentified,
             @Omitted @Nullable Recorded recorded,
             @Omitted @Nullable List<AddedEvent> events) {}
 

@@ -39,9 +39,18 @@ public final class RunControlContract {
     public record RunRef(
             @NotEmpty String sessionId, @NotEmpty String id) {}
 
-    /** Waits for ready and abandoned runs of an agent; with {@code version}, only for those that it started. */
+    /** The runs that began at one entry point of an agent, or without any. */
+    @Closed
+    public record ServedEntry(
+            @NotEmpty String agent, @NotEmpty @Nullable String entry) {}
+
+    /**
+     * Waits for the ready and abandoned runs of {@code entries}; without them, for those of {@code agent} that have neither an
+     * entry point nor settings. With {@code version}, it waits only for runs that this version started.
+     */
     public record PollRuns(
             @NotEmpty String agent,
+            @Nullable List<ServedEntry> entries,
             @Nullable String version,
             @Nullable List<RunRef> exclude,
             @Max(1_000) @Nullable Long limit,
@@ -102,11 +111,19 @@ public final class RunControlContract {
     /** The response to {@code runs.release_restored}. {@code released} is false if nothing in the session was waiting. */
     public record ReleasedRestored(boolean released) {}
 
-    /** A run that was unfinished at a restore and waits for its release. The pause of a client without runs has no {@code id}. */
+    /** A run that waits for its release after a restore. The pause of a client without runs has no {@code id}. */
     public record RestoredRun(String sessionId, @Nullable String id, String agent, RunStatus status, String since) {}
 
-    /** What a restore to the time {@code point} has left for a person. {@code runs} has up to {@code limit} of the {@code waiting} runs. */
-    public record RestoreBacklog(String point, long waiting, List<RestoredRun> runs, boolean isDeletionSuspended) {}
+    /**
+     * The work that a restore to the time {@code point} has left for an operator. {@code runs} has up to {@code limit} of the
+     * {@code waiting} runs. With {@code is_holding_new_runs}, commits may be lost, and every run that begins now also waits.
+     */
+    public record RestoreBacklog(
+            String point,
+            long waiting,
+            List<RestoredRun> runs,
+            boolean isDeletionSuspended,
+            boolean isHoldingNewRuns) {}
 
     /** The numbers of stalled runs and approvals. {@code unserved} counts the overdue ready runs. */
     public record AttentionCounts(long parked, long abandoned, long unserved, long held, long unusedApprovals) {}

@@ -26,6 +26,9 @@ public final class RunLifecycleContract {
     /** The limit on the JSON text of a run's context, and on that of its labels. */
     public static final int CONTEXT_BYTES_MAX = 64 << 10;
 
+    /** The limit on the JSON text of the settings with which a run starts. */
+    public static final int SETTINGS_BYTES_MAX = 256 << 10;
+
     public static final AgentMethod<AcquireRun, RunAcquisition> ACQUIRE =
             AgentMethod.of("runs.acquire", Access.WRITER, AcquireRun.class, RunAcquisition.class);
     public static final AgentMethod<ReleaseRun, RunRelease> RELEASE =
@@ -92,7 +95,9 @@ public final class RunLifecycleContract {
 
     /**
      * The description of an invocation. {@code input}, {@code history} and {@code instructions} are digests, by which a
-     * later invocation finds the run. {@code agent} is required, except in the mode {@code resume}.
+     * later invocation finds the run. {@code agent} is required, except in the mode {@code resume}. No other
+     * {@code entry} point may continue the run; one that {@code is_inferred} only restricts polling workers. {@code request} is
+     * the digest of the caller's input, to which the run's id is bound. {@code settings} are what the run starts with.
      */
     public record RunSpec(
             @NotEmpty @Nullable String agent,
@@ -103,7 +108,16 @@ public final class RunLifecycleContract {
             @Nullable String history,
             @Nullable String instructions,
             @Nullable SupersedeScope supersede,
-            @Nullable OnMessage onMessage) {}
+            @Nullable OnMessage onMessage,
+            @NotEmpty @Nullable String entry,
+            @Nullable Boolean isInferred,
+            @NotEmpty @Nullable String request,
+            @Nullable RawJson settings) {}
+
+    /** An answer to an interrupt. {@code question} identifies the interrupt in the framework's terms. */
+    @Closed
+    public record RunAnswer(
+            @NotEmpty String digest, @Nullable String question) {}
 
     /** One attempt of a run. */
     @Closed
@@ -132,7 +146,8 @@ public final class RunLifecycleContract {
 
     /**
      * Takes over the run that an invocation continues, or starts one. With {@code is_named}, only {@code id} selects it.
-     * With {@code if_ready}, a named run is skipped unless {@code runs.poll} would offer it.
+     * With {@code if_ready}, a named run is skipped unless {@code runs.poll} would offer it. With {@code answer}, an
+     * {@code id} that names no run identifies that answer, and selects the run that received it or waits for it.
      */
     public record AcquireRun(
             @NotEmpty String sessionId,
@@ -145,15 +160,25 @@ public final class RunLifecycleContract {
             @Max(LeaseContract.DURATION_MAX_MS) long leaseMs,
             @Nullable SessionSeed create,
             @Max(LeaseContract.DURATION_MAX_MS) @Nullable Long waitMs,
-            @Nullable Boolean ifReady) {}
+            @Nullable Boolean ifReady,
+            @Nullable RunAnswer answer) {}
 
-    /** Ends an attempt. {@code record} is written even if the attempt no longer owns the run. */
+    /** The pause of a guarded call in another session, as {@code guard.begin} reported it. */
+    @Closed
+    public record AwaitedCall(
+            GuardContract.GuardPauseKind kind, @NotEmpty String id) {}
+
+    /**
+     * Ends an attempt. {@code record} is written even if the attempt no longer owns the run. A paused run also {@code awaits} the
+     * calls that its threads have made as runs of their own.
+     */
     public record ReleaseRun(
             @NotEmpty String sessionId,
             @NotEmpty String id,
             @NotEmpty String invocation,
             ReleaseStatus status,
             @Nullable String error,
+            @Nullable List<AwaitedCall> awaits,
             @Nullable RecordEvents record) {}
 
     /** Renews the lease under which a worker owns all its runs. */
@@ -176,7 +201,10 @@ public final class RunLifecycleContract {
             @Max(1_000) @Nullable Long limit,
             @Nullable String after) {}
 
-    /** A run. {@code owner} is the worker of a running run. Only {@code runs.get} returns the user messages in {@code input}. */
+    /**
+     * A run. {@code owner} is the worker of a running run. Only {@code runs.get} returns the user messages in {@code input}, and
+     * the granted approvals whose calls the run has not reached. Only that method and {@code runs.acquire} return {@code settings}.
+     */
     public record RunInfo(
             String id,
             String sessionId,
@@ -193,18 +221,25 @@ public final class RunLifecycleContract {
             @Omitted @Nullable List<RawJson> input,
             long crashes,
             @Omitted @Nullable HoldInfo hold,
-            @Omitted @Nullable RunCancellation cancellation) {}
+            @Omitted @Nullable RunCancellation cancellation,
+            @Omitted @Nullable String entry,
+            @Omitted @Nullable RawJson settings,
+            @Omitted @Nullable List<String> unusedApprovals) {}
 
     /** The person who cancelled a run, and the reason. */
     public record RunCancellation(
             @Nullable String by, @Nullable String reason) {}
 
-    /** The response to {@code runs.acquire}. {@code previous} is the status that an acquired run had before. */
+    /**
+     * The response to {@code runs.acquire}. {@code previous} is the status that an acquired run had before. {@code answered} is
+     * present if the answer was delivered before, and has the {@code question} of that delivery.
+     */
     public record RunAcquisition(
             AcquireVerdict verdict,
             @Omitted @Nullable RunInfo run,
             @Omitted @Nullable RunStatus previous,
-            @Omitted @Nullable PausedCall pause) {}
+            @Omitted @Nullable PausedCall pause,
+            @Omitted @Nullable String answered) {}
 
     /** The tool call at which a run waits. {@code ref} is the id of the approval or the key of the tool call. */
     public record PausedCall(PauseKind kind, String ref, String tool, RawJson arguments) {}

@@ -55,6 +55,9 @@ public final class LayerKeys {
     /** The error of a successful call after an erasure. Clients of all releases report its result as unavailable. */
     public static final String RESULT_ERASED = ReservedKeys.RESULT_NOT_STORED + "it was erased";
 
+    /** The error of a successful call whose record a restore has carried without its result. */
+    public static final String RESULT_LOST = ReservedKeys.RESULT_NOT_STORED + "it was lost in a restore";
+
     /** The agent under which clients keep a paused framework's state, by session id. */
     public static final String RUN_STATES = "run-states";
 
@@ -74,6 +77,9 @@ public final class LayerKeys {
 
     /** The agent that records up to which commit a timeline has been merged. */
     public static final String MERGE_MARKS = ReservedKeys.TIMELINE_MARKS;
+
+    /** The key prefix of the markers with which adapters declare their threads. Some require every key to start with a number. */
+    public static final String THREAD_MARKERS = "0/statehouse-thread/";
 
     private LayerKeys() {}
 

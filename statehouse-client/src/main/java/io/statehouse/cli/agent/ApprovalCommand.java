@@ -8,6 +8,8 @@ import io.statehouse.cli.input.InputText;
 import io.statehouse.cli.input.OptionValues;
 import io.statehouse.cli.input.UsageError;
 import io.statehouse.client.Json;
+import io.statehouse.client.RefusalCode;
+import io.statehouse.client.StatehouseException;
 import io.statehouse.proto.agent.ApprovalContract;
 import io.statehouse.proto.agent.ApprovalContract.ApprovalFilter;
 import io.statehouse.proto.agent.ApprovalContract.ApprovalInfo;
@@ -21,9 +23,11 @@ import io.statehouse.proto.agent.ApprovalContract.RequestApproval;
 import io.statehouse.proto.agent.ApprovalContract.RequestedApproval;
 import io.statehouse.proto.agent.ApprovalContract.Verdict;
 import io.statehouse.proto.agent.ApprovalContract.WithdrawalInfo;
+import io.statehouse.proto.agent.ToolContract;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -160,7 +164,25 @@ public final class ApprovalCommand {
         public void run() {
             Duration timeout = wait.isEmpty() ? Duration.ZERO : OptionValues.age(wait, "--wait");
             Response<ApprovalInfo> approval = await(System.nanoTime() + timeout.toNanos());
-            session.output().lines(session.isJson() ? List.of(approval.json()) : lines(approval.value()));
+            session.output()
+                    .lines(session.isJson() ? List.of(approval.json()) : lines(approval.value(), this::outcome));
+        }
+
+        private String outcome(String key) {
+            try {
+                ToolContract.ToolInfo call = AgentCalls.of(session)
+                        .read(ToolContract.GET, new ToolContract.GetTool(key))
+                        .value();
+                return call.status().word()
+                        + (call.status() == ToolContract.ToolStatus.SUCCEEDED
+                                ? " with " + call.output().text()
+                                : "");
+            } catch (StatehouseException.Refused e) {
+                if (e.code() != RefusalCode.KEY_NOT_FOUND) {
+                    throw e;
+                }
+                return "no longer kept";
+            }
         }
 
         private Response<ApprovalInfo> await(long end) {
@@ -176,7 +198,7 @@ public final class ApprovalCommand {
         }
     }
 
-    private static List<String> lines(ApprovalInfo approval) {
+    private static List<String> lines(ApprovalInfo approval, UnaryOperator<String> outcomeOf) {
         DetailLines lines = new DetailLines()
                 .add("Approval", approval.id())
                 .add("Status", status(approval))
@@ -192,6 +214,16 @@ public final class ApprovalCommand {
                 .add("Run", approval.run())
                 .add("Labels", DetailLines.labels(approval.labels()))
                 .add("Expires", approval.expiresAt());
+        for (ApprovalContract.EarlierCall call :
+                requireNonNullElse(approval.earlier(), List.<ApprovalContract.EarlierCall>of())) {
+            lines.add(
+                    "Earlier call",
+                    call.key() + ": " + call.tool() + " " + call.arguments().text() + ", "
+                            + outcomeOf.apply(call.key()));
+        }
+        if (approval.earlier() != null && approval.status() == ApprovalStatus.PENDING) {
+            lines.add("Decide", "--same-as KEY if it is an earlier call, or --approve to execute again");
+        }
         WithdrawalInfo withdrawal = approval.withdrawal();
         DecisionInfo decision = approval.decision();
         if (withdrawal != null) {
@@ -205,11 +237,18 @@ public final class ApprovalCommand {
 
     /** A withdrawn approval is refused on the wire, for the clients that know no other status. */
     private static String status(ApprovalInfo approval) {
+        DecisionInfo decision = approval.decision();
+        if (decision != null && decision.sameAs() != null) {
+            return "the same as " + decision.sameAs();
+        }
         return approval.withdrawal() == null ? approval.status().word() : "withdrawn";
     }
 
     private static String statusWithReason(ApprovalInfo approval) {
         WithdrawalInfo withdrawal = approval.withdrawal();
+        if (approval.earlier() != null && approval.status() == ApprovalStatus.PENDING) {
+            return "pending (may repeat a call)";
+        }
         return status(approval) + (withdrawal == null ? "" : " (" + withdrawal.reason() + ")");
     }
 
@@ -241,6 +280,14 @@ public final class ApprovalCommand {
         boolean isRefused;
 
         @Option(
+                names = "--same-as",
+                paramLabel = "KEY",
+                description =
+                        "Do not run the action, and give the agent the result of this earlier call, which show lists.")
+        @Nullable
+        String sameAs;
+
+        @Option(
                 names = "--by",
                 paramLabel = "NAME",
                 description = "The name of the decider. Default: the name of the token.")
@@ -263,15 +310,18 @@ public final class ApprovalCommand {
 
         @Override
         public void run() {
-            if (isApproved == isRefused) {
-                throw new UsageError("specify --approve or --refuse");
+            if (isApproved == (isRefused || sameAs != null)) {
+                throw new UsageError(
+                        sameAs == null ? "specify --approve or --refuse" : "specify --approve or --same-as, not both");
             }
             Verdict verdict = isApproved ? Verdict.APPROVED : Verdict.REFUSED;
             Response<ApprovalInfo> approval = write.execute(
-                    session, ApprovalContract.DECIDE, new DecideApproval(id, verdict, by, reason, digest, null));
+                    session,
+                    ApprovalContract.DECIDE,
+                    new DecideApproval(id, verdict, by, reason, digest, null, sameAs));
             printResult(
                     approval.json(),
-                    "Approval " + id + " is " + approval.value().status().word() + ": " + action(approval.value()));
+                    "Approval " + id + " is " + status(approval.value()) + ": " + action(approval.value()));
         }
     }
 }

@@ -5,6 +5,8 @@ import io.statehouse.cli.command.CommandExit;
 import io.statehouse.cli.input.UsageError;
 import io.statehouse.cli.output.JsonLine;
 import io.statehouse.cli.output.Plural;
+import io.statehouse.client.RefusalCode;
+import io.statehouse.client.StatehouseException;
 import io.statehouse.proto.agent.RunControlContract;
 import io.statehouse.proto.agent.RunControlContract.AttentionSummary;
 import io.statehouse.proto.agent.RunControlContract.GetAttention;
@@ -19,7 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The commands {@code runs restored} and {@code runs release}, for the runs that were unfinished at a restore. */
+/** The commands {@code runs restored} and {@code runs release}, for the runs that wait after a restore. */
 final class RestoredRunCommands {
     /** The most runs that one response lists. */
     private static final long LISTED_MAX = 1_000;
@@ -30,8 +32,10 @@ final class RestoredRunCommands {
 
     /** A command that visits all namespaces, or only the selected one on a timeline, which belongs to one. */
     abstract static class Everywhere extends CliCommand {
-        final Iterable<String> namespaces() {
-            return session.timelineMadeBy() == 0 ? session.client().namespaces() : List.of(session.namespace());
+        final List<String> namespaces() {
+            List<String> all = session.timelineMadeBy() == 0 ? session.client().namespaces() : List.of();
+            // Even an empty store may be holding new runs.
+            return all.isEmpty() ? List.of(session.namespace()) : all;
         }
 
         final AgentCalls in(String namespace) {
@@ -44,6 +48,10 @@ final class RestoredRunCommands {
                     .value();
         }
 
+        static boolean isHoldingNewRuns(AttentionSummary summary) {
+            return summary.restore() != null && summary.restore().isHoldingNewRuns();
+        }
+
         static List<RestoredRun> waiting(AttentionSummary summary) {
             return summary.restore() == null ? List.of() : summary.restore().runs();
         }
@@ -51,15 +59,16 @@ final class RestoredRunCommands {
 
     @Command(
             name = "restored",
-            description =
-                    "Lists the runs of all namespaces that were unfinished at a restore and wait for their release.",
+            description = "Lists the runs of all namespaces that wait for their release after a restore.",
             footer = {"", "Example:", "  statehousectl runs restored"})
     static final class ListAll extends Everywhere {
         @Override
         public void run() {
             List<Listed> all = new ArrayList<>();
+            boolean isHolding = false;
             for (String namespace : namespaces()) {
                 AttentionSummary summary = attention(namespace);
+                isHolding |= isHoldingNewRuns(summary);
                 waiting(summary).forEach(run -> all.add(new Listed(namespace, run)));
                 if (summary.restore() != null
                         && (summary.isPartial() || summary.restore().waiting() > LISTED_MAX)) {
@@ -72,6 +81,11 @@ final class RestoredRunCommands {
                     "No restored runs are waiting",
                     List.of("NAMESPACE", "SESSION", "RUN", "AGENT", "STATUS", "SINCE"),
                     ListAll::row);
+            if (isHolding) {
+                session.output()
+                        .remark(
+                                "New runs also wait, because the restore may have lost commits; runs release --all ends that");
+            }
         }
 
         private static JsonLine json(Listed listed) {
@@ -105,7 +119,9 @@ final class RestoredRunCommands {
         @Nullable
         String sessionId;
 
-        @Option(names = "--all", description = "Release the restored runs of all namespaces.")
+        @Option(
+                names = "--all",
+                description = "Release the restored runs of all namespaces, and stop holding new runs.")
         boolean isAll;
 
         @Override
@@ -113,15 +129,41 @@ final class RestoredRunCommands {
             if (isAll == (sessionId != null)) {
                 throw new UsageError("specify either a session or --all");
             }
+            // This comes first, so that no run begins to wait after its namespace was visited.
+            boolean hasReleasedNew = isAll && releaseNewRuns();
             long sessions = sessionId == null ? releaseAll() : release(session.namespace(), Stream.of(sessionId));
             printResult(
-                    new JsonLine().number("released_sessions", sessions),
-                    sessions > 0
-                            ? "Released the restored runs of " + Plural.of(sessions, "session")
-                            : sessionId == null
-                                    ? "No restored runs are waiting"
-                                    : "No restored run is waiting in session " + sessionId + " of namespace "
-                                            + session.namespace());
+                    new JsonLine().number("released_sessions", sessions).truth("released_new_runs", hasReleasedNew),
+                    describe(sessions) + (hasReleasedNew ? "; new runs no longer wait" : ""));
+        }
+
+        private String describe(long sessions) {
+            if (sessions > 0) {
+                return "Released the restored runs of " + Plural.of(sessions, "session");
+            }
+            return sessionId == null
+                    ? "No restored runs are waiting"
+                    : "No restored run is waiting in session " + sessionId + " of namespace " + session.namespace();
+        }
+
+        /** Returns whether new runs were held and no longer are. That concerns the whole cluster, so a timeline's release leaves it. */
+        private boolean releaseNewRuns() {
+            if (session.timelineMadeBy() != 0
+                    || !isHoldingNewRuns(attention(namespaces().get(0)))) {
+                return false;
+            }
+            try {
+                session.client().admin().releaseNewRuns();
+                return true;
+            } catch (StatehouseException.Refused e) {
+                if (e.code() != RefusalCode.PERMISSION_DENIED) {
+                    throw e;
+                }
+                session.output()
+                        .failure("New runs still wait; releasing them needs the operator role in all namespaces");
+                exit = CommandExit.ERROR;
+                return false;
+            }
         }
 
         private long releaseAll() {

@@ -41,7 +41,10 @@ final class RunChecks {
         List<DoctorFinding> findings = new ArrayList<>();
         int checked = 0;
         boolean isSuspended = false;
-        for (String namespace : client.namespaces()) {
+        boolean isHoldingNewRuns = false;
+        List<String> namespaces = client.namespaces();
+        // Even an empty store may have been restored.
+        for (String namespace : namespaces.isEmpty() ? List.of("default") : namespaces) {
             var checks = new RunChecks(namespace, findings);
             if (checked++ == NAMESPACES_MAX) {
                 checks.add(
@@ -60,7 +63,17 @@ final class RunChecks {
             if (restore != null) {
                 checks.report(restore);
                 isSuspended |= restore.isDeletionSuspended();
+                isHoldingNewRuns |= restore.isHoldingNewRuns();
             }
+        }
+        if (isHoldingNewRuns) {
+            findings.add(new DoctorFinding(
+                    Severity.WARNING,
+                    "cluster",
+                    Check.RESTORE,
+                    "guarded calls of new runs wait, because a restore may have lost commits, whose effects a"
+                            + " redelivered message would repeat",
+                    "let the application redeliver its messages, then use statehousectl runs release --all"));
         }
         if (isSuspended) {
             findings.add(new DoctorFinding(

@@ -35,6 +35,9 @@ final class ActiveRerun implements RunHooks.Scope {
     private final Forks forks = new Forks();
     private @Nullable DivergedError difference;
 
+    /** The keys of the live tools that are running, each with the {@link System#nanoTime} of its start. */
+    private final Map<String, Long> executing = new HashMap<>();
+
     ActiveRerun(Recording recording, Set<String> liveTools, boolean usesCurrentState) {
         this.recording = recording;
         this.liveTools = liveTools;
@@ -152,12 +155,11 @@ final class ActiveRerun implements RunHooks.Scope {
                         .equals(canonical);
     }
 
-    synchronized Optional<Json> missingResult(Lane lane, String callId, String tool) {
+    synchronized Optional<Json> missingResult(Lane lane, String callId) {
         return pending.stream()
                 .filter(one -> one.lane().equals(lane))
                 .findFirst()
-                .filter(next -> next.run() != null)
-                .map(next -> DanglingCalls.of(log, callId, tool));
+                .map(next -> DanglingCalls.shownIn(log, next, callId));
     }
 
     /** Returns the key under which a tool call was recorded. */
@@ -177,14 +179,50 @@ final class ActiveRerun implements RunHooks.Scope {
         throw diverge(0, "the tool call differs", JsonNull.INSTANCE, call);
     }
 
+    /** Returns the key under which the call of a guarded function was recorded inside the same tool call. */
+    synchronized String functionKey(String digest, Lane lane, JsonObject call) {
+        requireNoDifference();
+        return log.ofType(RunEvent.TOOL_CALLED).stream()
+                .filter(event -> event.key().startsWith("tool/" + digest + "/")
+                        && event.lane().equals(lane))
+                .map(RunEvent::step)
+                .findFirst()
+                .orElseThrow(() -> diverge(0, "the call of a guarded function differs", JsonNull.INSTANCE, call));
+    }
+
     /** Returns whether a call runs live. A tool that was guarded has side effects, even if today's agent has no guard. */
     synchronized boolean enterLive(String key, String tool) {
         RunEvent result = log.get(key + "/result");
-        if (!liveTools.contains(tool) || lastPause(key) != null || (result != null && result.payload.has("ledger"))) {
+        if (!liveTools.contains(tool)
+                || lastPause(event -> event.step().equals(key)) != null
+                || (result != null && result.payload.has("ledger"))) {
             return false;
         }
         enteredTools.add(key);
+        executing.put(key, System.nanoTime());
         return true;
+    }
+
+    synchronized void leaveLive(String key) {
+        executing.remove(key);
+    }
+
+    /** Returns whether a run that began at a time may have been started by a live tool that is still running. */
+    synchronized boolean isLiveSince(long nanos) {
+        return executing.values().stream().anyMatch(start -> nanos - start >= 0);
+    }
+
+    /** Returns whether the recording has a call with these masked arguments. */
+    synchronized boolean hasRecorded(String tool, JsonElement arguments) {
+        return log.ofType(RunEvent.TOOL_CALLED).stream()
+                .anyMatch(call -> call.text("name").equals(tool) && arguments.equals(call.payload.get("arguments")));
+    }
+
+    /** Fails the rerun if a live tool may have made a guarded call on another thread, whatever it does with the refusal. */
+    synchronized void noteStray(String function) {
+        if (!executing.isEmpty()) {
+            var unused = diverge(0, "a guarded call is made on another thread", JsonNull.INSTANCE, Trees.of(function));
+        }
     }
 
     /** Returns the recorded result of a call, or throws its recorded pause or error. */
@@ -193,7 +231,8 @@ final class ActiveRerun implements RunHooks.Scope {
         if (result != null) {
             return result.result();
         }
-        RunEvent pause = lastPause(key);
+        RunEvent pause = lastPause(
+                event -> event.step().equals(key) || key.equals(event.lane().parent()));
         if (pause == null) {
             throw recordedError(key);
         }
@@ -262,9 +301,9 @@ final class ActiveRerun implements RunHooks.Scope {
         }
     }
 
-    private @Nullable RunEvent lastPause(String key) {
+    private @Nullable RunEvent lastPause(Predicate<RunEvent> isWanted) {
         return log.ofType(RunEvent.APPROVAL_REQUESTED, RunEvent.OUTCOME_UNKNOWN).stream()
-                .filter(event -> event.step().equals(key))
+                .filter(isWanted)
                 .reduce((earlier, later) -> later)
                 .orElse(null);
     }

@@ -8,6 +8,7 @@ import io.statehouse.client.StatehouseClient;
 import io.statehouse.client.StatehouseException;
 import io.statehouse.client.Timeline;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,17 @@ record AgentCalls(StatehouseClient client) {
 
     JsonObject query(String method, JsonObject params) {
         return object(client.agentLayer().query(method, members(params)));
+    }
+
+    /** Returns all pages of {@code runs.list}. */
+    List<JsonObject> listRuns(JsonObject request) {
+        List<JsonObject> runs = new ArrayList<>();
+        do {
+            JsonObject page = query("runs.list", request);
+            runs.addAll(Trees.objects(page, "runs"));
+            request.add("after", page.get("next"));
+        } while (Trees.has(request, "after"));
+        return runs;
     }
 
     /** Passes the events after {@code sequence} that runs recorded to {@code receiver}; returns the last sequence number. */

@@ -1,23 +1,21 @@
 package io.statehouse.client.runs;
 
+import com.google.gson.JsonObject;
 import io.statehouse.client.Json;
+import io.statehouse.client.RunHooks;
+import io.statehouse.client.StatehouseException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Supplies the results of tool calls that a pause or a crash left in a conversation without one. */
 final class DanglingCalls {
-    private static final String WAITED =
-            "Not executed: the user sent another message while this call waited for approval."
-                    + " Call the tool again if it is still needed.";
     private static final String UNKNOWN = "The outcome of this call is unknown. It may have taken effect.";
     private static final String INTERRUPTED = "Not executed: the run was interrupted.";
-    private static final String CANCELLED = "Not executed: its run was cancelled.";
-
-    /** The reason with which the server withdraws the approvals of a cancelled run. */
-    private static final String CANCEL_REASON = "its run was cancelled";
 
     private DanglingCalls() {}
 
-    static Json of(Log log, String callId, String tool) {
+    static Json of(Journals journals, Settings settings, Journal journal, String callId, String tool) {
+        Log log = journal.log();
         List<String> steps = log.ofType(RunEvent.TOOL_CALLED).stream()
                 .filter(called -> called.text("call_id").equals(callId)
                         && called.text("name").equals(tool))
@@ -36,27 +34,23 @@ final class DanglingCalls {
                 .findFirst()
                 .orElse(steps.get(0));
         RunEvent result = log.get(step + "/result");
-        return result == null
-                ? Json.of(explanation(log, step))
-                : result.result().content();
+        if (result != null || journals.isDown()) {
+            return result == null ? Json.of(UNKNOWN) : result.result().content();
+        }
+        try {
+            JsonObject known =
+                    settings.calls().query("guard.result", Trees.object("session_id", journal.sessionId, "step", step));
+            return RunHooks.wholeResult(settings.calls().client(), Trees.json(known.get("output")));
+        } catch (StatehouseException.Unavailable outage) {
+            return Json.of(UNKNOWN);
+        }
     }
 
-    /** Says that a call was not executed only if it has requested an approval and was never claimed. */
-    private static String explanation(Log log, String step) {
-        List<RunEvent> events =
-                log.ofType(RunEvent.APPROVAL_REQUESTED, RunEvent.APPROVAL_DECIDED, RunEvent.OUTCOME_UNKNOWN).stream()
-                        .filter(event -> event.step().equals(step))
-                        .toList();
-        if (events.isEmpty() || events.stream().anyMatch(event -> event.type.equals(RunEvent.OUTCOME_UNKNOWN))) {
-            return UNKNOWN;
-        }
-        if (events.stream().anyMatch(DanglingCalls::isCancellation)) {
-            return CANCELLED;
-        }
-        return events.stream().anyMatch(event -> event.text("status").equals("approved")) ? UNKNOWN : WAITED;
-    }
-
-    private static boolean isCancellation(RunEvent event) {
-        return event.text("status").equals("withdrawn") && event.text("reason").equals(CANCEL_REASON);
+    /** Returns the result that a recorded request gave a call. If IDs are reused, an explanation marks it. */
+    static @Nullable Json shownIn(Log log, RunEvent request, String callId) {
+        return log.shownResults(request, callId)
+                .reduce((one, later) ->
+                        one.equals(Json.of(UNKNOWN)) || one.text().startsWith("\"Not executed: ") ? one : later)
+                .orElse(null);
     }
 }

@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import io.statehouse.proto.file.Checksums;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The identity of one guarded call in the tool ledger and among the approvals. */
@@ -28,6 +29,15 @@ final class Effect {
         this.step = step;
     }
 
+    /** Applies a guard's key function. */
+    static String keyOf(Guard guard, String tool, ToolArguments arguments, RunInfo run) {
+        String key = Objects.requireNonNull(guard.key).apply(arguments, run);
+        if (key == null || key.isEmpty()) {
+            throw new GuardException("the key of " + tool + " is null or empty; its guard must return a non-empty key");
+        }
+        return key;
+    }
+
     Guard guard() {
         return guard;
     }
@@ -41,10 +51,14 @@ final class Effect {
         RunInfo info = run.ownership().info();
         var values = new ToolArguments(arguments.json());
         JsonObject fields = Trees.with(arguments.fields(), "id", tool + "@" + Digests.ofList(info.sessionId(), step));
+        String requested = Trees.text(fields, "id");
         if (guard.key != null) {
-            realKey = guard.key.apply(values, info);
-            fields.add("key", businessKey(realKey));
+            realKey = keyOf(guard, tool, values, info);
+            JsonObject key = businessKey(realKey);
+            fields.add("key", key);
+            requested = Trees.text(key, "name");
         }
+        fields.addProperty("idempotency_key", idempotencyKey(requested));
         Trees.with(fields, "approval", needsApproval(values));
         Trees.with(fields, "approval_ttl_ms", guard.approvalTimeToLive.toMillis());
         Trees.with(fields, "claim_ms", guard.claim.toMillis(), "keep_ms", guard.keep.toMillis());
@@ -53,7 +67,7 @@ final class Effect {
     }
 
     /**
-     * Returns the key that the tool passes to providers. They remember it, so a release must not change it.
+     * Returns the key for providers, unless the ledger has one from an earlier claim. They remember it, so a release must not change it.
      *
      * @param ledgerKey the key under which the server has found the call, which may have been masked by another worker
      */
@@ -80,10 +94,7 @@ final class Effect {
     }
 
     /** Returns the key's masked name, and the hash by which it is found under any mask. */
-    private JsonObject businessKey(@Nullable String key) {
-        if (key == null || key.isEmpty()) {
-            throw new GuardException("the key of " + tool + " is null or empty; its guard must return a non-empty key");
-        }
+    private JsonObject businessKey(String key) {
         JsonElement masked = run.settings.mask().shallow(key);
         if (!Trees.isText(masked) || Placeholders.occurIn(masked)) {
             throw new GuardException("the mask failed on the key of " + tool + ", so the tool was not run: " + masked);

@@ -4,6 +4,7 @@ import io.statehouse.proto.agent.GuardContract;
 import io.statehouse.proto.agent.LeaseContract;
 import io.statehouse.proto.agent.ToolContract;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
@@ -15,10 +16,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The rules under which a tool runs at most once. Immutable: each method returns a changed copy. */
 public final class Guard {
+    private static final Predicate<ToolArguments> NO_APPROVAL = arguments -> false;
+    private static final BiFunction<ToolArguments, RunInfo, String> ONCE_PER_RUN =
+            (arguments, run) -> Digests.ofList(run.sessionId(), run.id(), arguments.json());
+
     @Nullable
     BiFunction<ToolArguments, RunInfo, String> key;
 
-    Predicate<ToolArguments> approval = arguments -> false;
+    Predicate<ToolArguments> approval = NO_APPROVAL;
 
     @Nullable
     Function<ToolArguments, Finding> reconcile;
@@ -56,6 +61,11 @@ public final class Guard {
      */
     public static Guard perKey(BiFunction<ToolArguments, RunInfo, String> key) {
         return perCall().copy(guard -> guard.key = Objects.requireNonNull(key));
+    }
+
+    /** {@return a guard that runs the tool at most once per run for the same arguments} It cannot be used outside a run. */
+    public static Guard oncePerRun() {
+        return perKey(ONCE_PER_RUN);
     }
 
     /**
@@ -128,6 +138,41 @@ public final class Guard {
      */
     public Guard keep(Duration time) {
         return copy(guard -> guard.keep = within("keep", time, ToolContract.KEEP_MAX_MS));
+    }
+
+    boolean isOncePerRun() {
+        return ONCE_PER_RUN.equals(key);
+    }
+
+    boolean isSafe(Exception error) {
+        return safeErrors.stream().anyMatch(type -> type.isInstance(error));
+    }
+
+    /** Returns a guard whose claim also serves another guard of the same call. */
+    Guard withClaimOf(Guard other) {
+        return copy(guard -> {
+            guard.key = key == null ? other.key : key;
+            guard.reconcile = reconcile == null ? other.reconcile : reconcile;
+            guard.settleAfter = Collections.max(List.of(settleAfter, other.settleAfter));
+            guard.keep = Collections.max(List.of(keep, other.keep));
+        });
+    }
+
+    /** Returns a guard that needs an approval if either of the two does. */
+    Guard withApprovalOf(Guard other) {
+        if (NO_APPROVAL.equals(other.approval)) {
+            return this;
+        }
+        return copy(guard -> {
+            guard.approval = approval.or(other.approval);
+            guard.approvalTimeToLive = NO_APPROVAL.equals(approval)
+                    ? other.approvalTimeToLive
+                    : Collections.min(List.of(approvalTimeToLive, other.approvalTimeToLive));
+        });
+    }
+
+    Guard withoutApproval() {
+        return approval(NO_APPROVAL);
     }
 
     static Duration positive(String name, Duration time) {

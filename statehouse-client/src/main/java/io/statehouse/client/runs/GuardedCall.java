@@ -6,19 +6,34 @@ import com.google.gson.JsonObject;
 import io.statehouse.client.Json;
 import io.statehouse.client.RunHooks;
 import io.statehouse.client.StatehouseException;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Asks the server what to do with a guarded tool call, does it, and reports the outcome. */
 final class GuardedCall {
+    /** The namespaces and keys that this process has claimed for tools, whose other threads might wait for them. */
+    private static final Set<List<String>> CLAIMED_BY_TOOLS = ConcurrentHashMap.newKeySet();
+
+    private static final String OLD_NODE =
+            "a guard without a key needs nodes of release 0.4; upgrade the nodes before the clients";
+
     private final ToolCall call;
     private final Effect effect;
     private final Guard guard;
     private final Settings settings;
     private final JsonObject request;
+    private final List<OwnedGuard> further;
+    private final long beganNanos = System.nanoTime();
 
-    GuardedCall(ToolCall call, Effect effect) {
+    /** @param further the guards with other keys, which are claimed inside this call */
+    GuardedCall(ToolCall call, Effect effect, List<OwnedGuard> further) {
+        this.further = further;
         this.call = call;
         this.effect = effect;
         this.guard = effect.guard();
@@ -26,9 +41,15 @@ final class GuardedCall {
         this.request = Trees.merge(Trees.merge(call.fields(), call.position()), effect.fields());
         request.addProperty(
                 "holder", settings.agent() + "@" + ProcessHandle.current().pid());
+        request.add("within", call.within());
     }
 
-    ToolResult run(ValidatingTool tool) {
+    /** Returns the beginning of the text that stands for a result that could not be uploaded. */
+    static String unstored(String tool) {
+        return tool + " succeeded, but its result could not be stored: ";
+    }
+
+    ToolResult run(ValidatingTool tool) throws Exception {
         while (true) {
             JsonObject verdict = begin();
             switch (Trees.text(verdict, "verdict")) {
@@ -36,7 +57,7 @@ final class GuardedCall {
                     return execute(verdict, tool);
                 }
                 case "reuse" -> {
-                    return reuse(verdict);
+                    return call.recordedResult == null ? reuse(verdict) : call.recordedResult;
                 }
                 case "refuse" -> {
                     var status = ToolResult.Status.valueOf(
@@ -74,15 +95,21 @@ final class GuardedCall {
             verdict = call.commit("guard.begin", request);
         }
         String key = Trees.text(verdict, "key");
-        call.identify(key, effect.idempotencyKey(key));
+        String first = Trees.textOrNull(verdict, "idempotency_key");
+        call.identify(key, first == null ? effect.idempotencyKey(key) : first);
         return verdict;
     }
 
     private void awaitOtherWorker(String key) {
-        for (RunningTool outer = call.run.enclosing; outer != null; outer = outer.run().enclosing) {
-            if (key.equals(outer.ledgerKey())) {
-                throw new GuardException(key + " was called from inside itself; rename the inner tool");
-            }
+        if (holders(RunningTool.outward(call.run.enclosing), key).findAny().isPresent()) {
+            throw new GuardException(key + " was called from inside itself in another session; rename the inner tool");
+        }
+        if (call.isFunction
+                && call.run.enclosing == null
+                && CLAIMED_BY_TOOLS.contains(inNamespace(key))
+                && System.nanoTime() - beganNanos > guard.claim.toNanos()) {
+            throw new GuardException(key + " is claimed by a tool of this process, which may be waiting for this call;"
+                    + " pass the function to other threads with inCurrentRun");
         }
         if (call.run.mustHandBack()) {
             throw call.run.ownership().handBack();
@@ -94,7 +121,7 @@ final class GuardedCall {
     }
 
     private ToolResult reuse(JsonObject verdict) {
-        ToolResult recorded = call.concurrentResult();
+        ToolResult recorded = call.isFunction ? null : call.concurrentResult();
         if (recorded != null) {
             return recorded;
         }
@@ -103,50 +130,130 @@ final class GuardedCall {
         return call.done(new ToolResult(content, ToolResult.Status.REUSED), finish(verdict));
     }
 
-    /** Runs the tool under a claim. Its outcome is buffered if necessary: until it is stored, the ledger says unknown. */
-    private ToolResult execute(JsonObject verdict, ValidatingTool tool) {
+    /**
+     * Runs the tool under a claim, which is an enclosing call's if the verdict has none. Its outcome is buffered if necessary:
+     * until it is stored, the ledger says unknown.
+     */
+    private ToolResult execute(JsonObject verdict, ValidatingTool tool) throws Exception {
+        String key = Trees.text(verdict, "key");
         JsonObject finish = Trees.with(finish(verdict), "claim", verdict.get("claim"));
-        var heartbeat = Heartbeat.start(
-                settings.calls(), Trees.text(verdict, "key"), Trees.number(verdict, "claim"), guard.claim);
+        if (!Trees.has(request, "key") && !Trees.isTrue(verdict, "is_identified")) {
+            call.append(Trees.with(finish, "outcome", "failed", "error", OLD_NODE));
+            throw new GuardException(OLD_NODE);
+        }
+        Heartbeat heartbeat = hasClaim(finish)
+                ? Heartbeat.start(settings.calls(), key, Trees.number(verdict, "claim"), guard.claim)
+                : null;
+        boolean isListed = !call.isFunction && CLAIMED_BY_TOOLS.add(inNamespace(key));
+        boolean isInterrupted = false;
         try {
+            countSharedEffect(finish, 1);
+            call.mayHaveUnrecordedEffect = true;
             call.restartTimer();
             Json content;
+            // An interrupt is held back until the outcome is stored.
             try {
-                content = call.execute(() -> tool.execute(effect.arguments().json()));
-            } catch (InterruptedException error) {
-                Thread.currentThread().interrupt();
-                return failed(finish, error);
+                content = call.execute(() -> underFurtherGuards(tool));
             } catch (Exception error) {
+                isInterrupted = Thread.interrupted() || error instanceof InterruptedException;
                 return failed(finish, error);
             }
-            return call.done(new ToolResult(content, ToolResult.Status.OK), succeeded(finish, content));
+            isInterrupted = Thread.interrupted();
+            return call.done(new ToolResult(content, ToolResult.Status.OK), settled(finish, content));
         } finally {
-            heartbeat.stop();
+            if (heartbeat != null) {
+                heartbeat.stop();
+            }
+            if (isListed) {
+                CLAIMED_BY_TOOLS.remove(inNamespace(key));
+            }
+            if (isInterrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 
-    private ToolResult failed(JsonObject finish, Exception error) {
+    private Json underFurtherGuards(ValidatingTool tool) throws Exception {
+        Json arguments = effect.arguments().json();
+        return further.isEmpty()
+                ? tool.execute(arguments)
+                : new FunctionCall(call.tool, arguments, further, Map::of)
+                        .run(() -> {}, () -> tool.execute(arguments), content -> content);
+    }
+
+    private ToolResult failed(JsonObject finish, Exception error) throws Exception {
         String text = settings.maskedText(RunEvent.errorText(error));
-        call.stageError(error);
-        if (guard.safeErrors.stream().anyMatch(type -> type.isInstance(error))) {
-            Json content = error instanceof ErrorResultException result
-                    ? result.content()
-                    : Json.of(RunEvent.errorText(error));
-            return call.done(
-                    new ToolResult(content, ToolResult.Status.ERROR),
-                    Trees.with(finish, "outcome", "failed", "error", text));
+        if (!call.inner.mayHaveSharedEffect() && (guard.isSafe(error) || call.inner.isHarmless(error))) {
+            countSharedEffect(finish, -1);
+            call.mayHaveUnrecordedEffect = false;
+            return withoutEffect(
+                    hasClaim(finish) ? Trees.with(finish, "outcome", "failed", "error", text) : finish, error);
         }
+        call.stageError(error);
         // NOT_DONE is not trusted here, because the request that just failed may still be in flight.
         Json found = lookUp().result;
         if (found != null) {
-            return call.done(new ToolResult(found, ToolResult.Status.REUSED), succeeded(finish, found));
+            return call.done(new ToolResult(found, ToolResult.Status.REUSED), settled(finish, found));
+        }
+        if (!hasClaim(finish)) {
+            call.append(null);
+            throw error;
         }
         Trees.with(
                 finish, "outcome", "unknown", "error", text, "is_error_result", error instanceof ErrorResultException);
         call.append(finish);
+        call.mayHaveUnrecordedEffect = false;
         RunPausedException pause = call.pause("outcome_unknown", Trees.text(finish, "key"));
         pause.initCause(error);
         throw pause;
+    }
+
+    /** Releases the claim of a tool whose exception proves that nothing happened. */
+    private ToolResult withoutEffect(JsonObject finish, Exception error) throws Exception {
+        CallRefusedException refusal = CallRefusedException.in(error);
+        if (refusal != null) {
+            return call.done(refusal.result(), finish);
+        }
+        // An inner guard's pause or failure is no result for the model.
+        boolean isStop = error instanceof RunPausedException pause
+                ? pause.stopsAgent || !guard.isSafe(error)
+                : !guard.isSafe(error)
+                        && (error instanceof StatehouseException
+                                || error instanceof RunLostException
+                                || error instanceof GuardException);
+        if (!isStop) {
+            call.stageError(error);
+        }
+        if (isStop || call.isFunction) {
+            call.append(hasClaim(finish) ? finish : null);
+            throw error instanceof RunPausedException pause ? call.notePause(pause) : error;
+        }
+        Json content =
+                error instanceof ErrorResultException result ? result.content() : Json.of(RunEvent.errorText(error));
+        return call.done(new ToolResult(content, ToolResult.Status.ERROR), finish);
+    }
+
+    private void countSharedEffect(JsonObject finish, int change) {
+        if (!hasClaim(finish)) {
+            holders(call.enclosing(), Trees.text(finish, "key"))
+                    .forEach(holder -> holder.inner().countSharedEffect(change));
+        }
+    }
+
+    private static Stream<RunningTool> holders(List<RunningTool> tools, String key) {
+        return tools.stream().filter(one -> one.isClaiming() && key.equals(one.ledgerKey()));
+    }
+
+    private List<String> inNamespace(String key) {
+        return List.of(settings.calls().client().options().namespace(), key);
+    }
+
+    private static boolean hasClaim(JsonObject finish) {
+        return Trees.has(finish, "claim");
+    }
+
+    private JsonObject settled(JsonObject finish, Json content) {
+        return hasClaim(finish) ? succeeded(finish, content) : finish;
     }
 
     private JsonObject finding(JsonObject verdict) {
@@ -183,7 +290,7 @@ final class GuardedCall {
         try {
             output = RunHooks.ledgerForm(settings.calls().client(), Trees.json(call.shownResult(content)), guard.keep);
         } catch (StatehouseException failure) {
-            output = Json.of(call.tool + " succeeded, but its result could not be stored: " + failure.getMessage());
+            output = Json.of(unstored(call.tool) + failure.getMessage());
         }
         return Trees.with(params, "outcome", "succeeded", "output", output);
     }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The events of one session, indexed for recording, resuming and rerunning. Not thread-safe. */
@@ -213,19 +214,19 @@ final class Log {
             if (later.type.equals(RunEvent.REQUEST)
                     && later.lane().equals(error.lane())
                     && Objects.equals(later.run(), error.run())) {
-                return shownResult(later, error.text("call_id"));
+                return shownResults(later, error.text("call_id"))
+                        .reduce((one, next) -> next)
+                        .orElse(null);
             }
         }
         return null;
     }
 
-    private @Nullable Json shownResult(RunEvent request, String callId) {
+    Stream<Json> shownResults(RunEvent request, String callId) {
         return Trees.objects(request(request), "messages").stream()
                 .flatMap(message -> Trees.objects(message, "parts").stream())
                 .filter(part -> part.has("response") && Trees.text(part, "id").equals(callId))
-                .reduce((earlier, later) -> later)
-                .map(part -> Trees.json(part.get("response")))
-                .orElse(null);
+                .map(part -> Trees.json(part.get("response")));
     }
 
     /** Returns whether a request's last messages have the given digests. */

@@ -41,6 +41,7 @@ public final class ModelCall {
 
     private List<String> replaces = List.of();
     private long beganNanos;
+    private volatile boolean isTruncated;
 
     ModelCall(Run run, ModelRequest request) {
         this.run = run;
@@ -79,6 +80,14 @@ public final class ModelCall {
         }
         run.endStep(recorded.callDigests().isEmpty(), null);
         return recorded.nativeForm();
+    }
+
+    /**
+     * Notes that the response ended at the token limit. Its guarded calls are then refused, since their arguments may be cut
+     * off. Call this before {@link #finish}.
+     */
+    public void markTruncated() {
+        isTruncated = true;
     }
 
     /**
@@ -227,8 +236,7 @@ public final class ModelCall {
     /** Starts and pauses the run with the user's message alone, because a hold keeps it from reaching its first request. */
     private void holdRun() {
         if (!ownership.prompt.isEmpty()) {
-            JsonObject message = Trees.object(
-                    "role", "user", "parts", List.of(Trees.object("type", "text", "content", ownership.prompt)));
+            JsonObject message = ownership.promptMessage();
             var first = new ModelCall(
                     run.outermost(),
                     new ModelRequest("", null, List.of(Trees.json(message)), List.of(), Json.EMPTY_OBJECT));
@@ -271,6 +279,9 @@ public final class ModelCall {
         RunEvent event = run.event(RunEvent.RESPONSE, key + "/response", responseFields(reply))
                 .describedBy(Trees.object("duration_ms", ToolCall.millisSince(beganNanos)))
                 .after(key);
+        if (isTruncated) {
+            event.metadata.addProperty("finish_reason", "length");
+        }
         append(event, charge);
         return event;
     }

@@ -9,6 +9,7 @@ import io.statehouse.client.StatehouseException.Unavailable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -33,20 +34,30 @@ final class Ownership {
     final RunPath path;
     final OpenPauses pauses = new OpenPauses();
 
+    /** The sessions of the reruns whose threads may have started this attempt. */
+    final Set<String> reruns = Rerun.suspects();
+
+    final long createdNanos = System.nanoTime();
+
     /** The user's own text; empty if the binding does not know it. */
     volatile String prompt = "";
 
     private final String invocation = UUID.randomUUID().toString();
     private final Worker worker;
 
-    /** The digests that identify the run's input: {@code input}, {@code history} and {@code instructions}. */
+    /** The members that identify the run: the digests {@code input}, {@code history} and {@code instructions}, or {@code entry}. */
     private JsonObject input = new JsonObject();
 
     private volatile RunInfo info;
     private volatile BooleanSupplier isDropped = () -> false;
     private volatile boolean isStarted;
     private volatile boolean isReleased;
+    private volatile boolean isCompleted;
     private volatile boolean isHandedBack;
+
+    /** Whether the invocation's text is the recorded form of the run's input, which the mask has changed. */
+    private volatile boolean hasRecordedInput;
+
     private volatile boolean isServed;
 
     Ownership(Settings settings, Journal journal, RunOptions options) {
@@ -85,6 +96,10 @@ final class Ownership {
         return isReleased;
     }
 
+    boolean isCompleted() {
+        return isCompleted;
+    }
+
     /** Returns whether a {@link RunServer} ends this attempt, instead of the binding. */
     boolean isServed() {
         return isServed;
@@ -103,6 +118,11 @@ final class Ownership {
 
     void identifyBy(JsonObject digests) {
         input = digests;
+    }
+
+    /** Returns the user's own text as a message. */
+    JsonObject promptMessage() {
+        return Trees.object("role", "user", "parts", List.of(Trees.object("type", "text", "content", prompt)));
     }
 
     /** Sets the condition under which the worker releases a run that its binding did not. */
@@ -147,11 +167,7 @@ final class Ownership {
             return;
         }
         try {
-            accept(
-                    mode,
-                    options.runId == null && known != null
-                            ? awaitKnown(mode, known)
-                            : awaitVerdict(mode, options.runId));
+            accept(mode, options.runId == null && known != null ? awaitKnown(mode, known) : awaitOwn(mode));
         } catch (Unavailable | OutcomeUnknown failure) {
             if (failure instanceof OutcomeUnknown) {
                 worker.retire();
@@ -208,6 +224,34 @@ final class Ownership {
                 throw refusal;
             }
             return awaitVerdict(mode, null);
+        }
+    }
+
+    private JsonObject awaitOwn(String mode) {
+        try {
+            return awaitVerdict(mode, options.runId);
+        } catch (Refused refusal) {
+            hasRecordedInput = hasReason(refusal, "other_input") && prompt.equals(recordedInput());
+            if (!hasRecordedInput) {
+                throw refusal;
+            }
+            return awaitVerdict(mode, options.runId);
+        }
+    }
+
+    /** Returns the run's input as {@link Recorder#lastInput} returned it. */
+    private @Nullable String recordedInput() {
+        synchronized (journal) {
+            journal.catchUp(true);
+            List<RunEvent> messages = journal.log().ofType(RunEvent.USER_MESSAGE).stream()
+                    .filter(event ->
+                            info.id().equals(event.run()) && event.lane().parent() == null)
+                    .toList();
+            return messages.stream()
+                    .filter(event -> event.step().equals(messages.get(0).step()))
+                    .reduce((earlier, later) -> later)
+                    .map(RunEvent::input)
+                    .orElse(null);
         }
     }
 
@@ -370,6 +414,9 @@ final class Ownership {
     private JsonObject spec() {
         JsonObject spec = Trees.object("agent", settings.agent(), "labels", info.labels(), "version", info.version());
         Trees.with(spec, "context", settings.masked(info.context()), "on_message", settings.onMessage());
+        if (options.runId != null && !options.isResuming && !prompt.isEmpty() && !hasRecordedInput) {
+            spec.addProperty("request", Digests.of(promptMessage()));
+        }
         return Trees.merge(Trees.merge(spec, input), worker.fields());
     }
 
@@ -397,6 +444,7 @@ final class Ownership {
             } else if (isOwned && (isHandedBack || isServedOutage(error))) {
                 sendRelease("ready", null);
             } else if (isOwned) {
+                isCompleted = error == null;
                 sendRelease(error == null ? "completed" : "failed", error);
             }
         }
@@ -410,6 +458,10 @@ final class Ownership {
     private void sendRelease(String status, @Nullable Throwable error) {
         try {
             JsonObject request = Trees.with(fence(), "session_id", journal.sessionId, "status", status);
+            List<JsonObject> awaited = pauses.awaited(journal.sessionId);
+            if (!awaited.isEmpty()) {
+                request.add("awaits", Trees.of(awaited));
+            }
             if (error != null) {
                 String text = settings.maskedText(RunEvent.errorText(error));
                 request.addProperty("error", text.substring(0, Math.min(text.length(), ERROR_CHARACTERS_MAX)));

@@ -8,7 +8,6 @@ import io.statehouse.client.StatehouseClient;
 import io.statehouse.client.StatehouseException;
 import java.math.BigDecimal;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -70,6 +69,23 @@ public final class Recorder implements AutoCloseable {
         return new Builder(client, agent);
     }
 
+    /**
+     * {@return a function whose every call passes a guard} The guards that this recorder and the calling agents have for the
+     * same name apply too.
+     *
+     * @param <A> the type of the arguments: a record, a map or {@link Json}
+     * @param <R> the type of the result
+     * @param name the tool's name in keys, approvals and holds
+     * @param guard the rules, from {@link Guard#perKey} or {@link Guard#oncePerRun}
+     * @param resultType the class as which a repeated call reads the stored result; not a generic one
+     * @param function the code with the side effect
+     * @throws IllegalArgumentException if the guard has no key, or the result's class is generic, like that of a future
+     */
+    public <A, R> GuardedFunction<A, R> guard(
+            String name, Guard guard, Class<R> resultType, GuardedFunction.Body<A, R> function) {
+        return new GuardedFunction<>(new OwnedGuard(settings, journals, guard), name, resultType, function);
+    }
+
     /** {@return the sessions that can be resumed because their pause is over or their run was handed back} */
     public List<String> ready() {
         Set<String> sessions = new TreeSet<>();
@@ -80,6 +96,7 @@ public final class Recorder implements AutoCloseable {
             request.add("after", page.get("next"));
         } while (Trees.has(request, "after"));
         runs(RunInfo.Status.READY).forEach(run -> sessions.add(run.sessionId()));
+        sessions.removeIf(session -> session.startsWith(FunctionCall.SESSION_PREFIX));
         return List.copyOf(sessions);
     }
 
@@ -184,13 +201,7 @@ public final class Recorder implements AutoCloseable {
     }
 
     private List<RunInfo> list(JsonObject request) {
-        List<RunInfo> runs = new ArrayList<>();
-        do {
-            JsonObject page = settings.calls().query("runs.list", request);
-            Trees.objects(page, "runs").forEach(run -> runs.add(RunInfo.of(run)));
-            request.add("after", page.get("next"));
-        } while (Trees.has(request, "after"));
-        return List.copyOf(runs);
+        return settings.calls().listRuns(request).stream().map(RunInfo::of).toList();
     }
 
     /**

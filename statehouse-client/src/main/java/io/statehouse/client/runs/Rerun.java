@@ -1,11 +1,13 @@
 package io.statehouse.client.runs;
 
+import com.google.gson.JsonElement;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +19,8 @@ public final class Rerun {
 
     /** Catches a body that uses another session ID, which would otherwise run with real side effects. */
     private static final ThreadLocal<@Nullable ActiveRerun> ON_THREAD = new ThreadLocal<>();
+
+    private static final ThreadLocal<@Nullable Boolean> IS_REAL = new ThreadLocal<>();
 
     private final Recording recording;
     private final Set<String> liveTools;
@@ -76,6 +80,69 @@ public final class Rerun {
             rerun.deleteForks();
         }
         rerun.requireComplete();
+    }
+
+    /**
+     * Declares that the guarded calls on this thread, and in the runs that it starts, are real. Otherwise
+     * they can be refused while the process is running a rerun, since they may come from one of its threads.
+     *
+     * @param <T> the type of the result
+     * @param body the real work
+     * @return the result of {@code body}
+     */
+    public static <T> T outside(Supplier<T> body) {
+        Boolean outer = IS_REAL.get();
+        IS_REAL.set(true);
+        try {
+            return body.get();
+        } finally {
+            IS_REAL.set(outer);
+        }
+    }
+
+    static @Nullable ActiveRerun onThread() {
+        return ON_THREAD.get();
+    }
+
+    /** Returns the sessions of the reruns that may have started the calling thread. */
+    static Set<String> suspects() {
+        return IS_REAL.get() != null ? Set.of() : Set.copyOf(BY_SESSION.keySet());
+    }
+
+    /** Refuses the call of a guarded function that is in no rerun, but may have been started by one. */
+    static void requireReal(String function, @Nullable RunningTool tool) {
+        if (tool == null
+                ? onThread() != null
+                : tool.run().rerun != null || tool.ownership().isServed()) {
+            return;
+        }
+        for (String session : tool == null ? suspects() : tool.ownership().reruns) {
+            ActiveRerun rerun = BY_SESSION.get(session);
+            if (rerun != null) {
+                rerun.noteStray(function);
+                throw new GuardException(function + " is guarded, and may have been called by a thread of a rerun;"
+                        + " pass it to such threads with inCurrentRun, or put real work inside Rerun.outside");
+            }
+        }
+    }
+
+    /**
+     * Refuses the call of a tool that is guarded by name and is in no rerun, but may have been started by one. Released programs run
+     * such tools beside a rerun, so it is refused only if a live tool may have started its run, or the recording has the same call.
+     */
+    static void requireRealTool(String tool, JsonElement maskedArguments, Ownership attempt) {
+        if (attempt.isServed()) {
+            return;
+        }
+        for (String session : attempt.reruns) {
+            ActiveRerun rerun = BY_SESSION.get(session);
+            if (rerun != null
+                    && (rerun.isLiveSince(attempt.createdNanos) || rerun.hasRecorded(tool, maskedArguments))) {
+                rerun.noteStray(tool);
+                throw new GuardException(tool + " is guarded, and may have been called by a thread of a rerun;"
+                        + " use the script's session ID on such threads, or put real work inside Rerun.outside");
+            }
+        }
     }
 
     /** Returns the rerun that a call in a session belongs to, if any. */

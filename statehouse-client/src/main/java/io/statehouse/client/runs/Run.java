@@ -5,6 +5,7 @@ import io.statehouse.client.Json;
 import io.statehouse.client.StatehouseException;
 import java.lang.ref.WeakReference;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -13,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,7 +70,7 @@ public final class Run {
         RunningTool tool = RunningTool.current();
         this.enclosing = tool;
         this.rerun = tool != null && tool.run().rerun != null ? tool.run().rerun : Rerun.active(sessionId);
-        if (tool != null && tool.info().sessionId().equals(sessionId) && isSameStore(tool.run())) {
+        if (tool != null && tool.info().sessionId().equals(sessionId) && settings.isSameStore(tool.run().settings)) {
             this.lane = new Lane(settings.agent(), tool.key());
             this.ownership = tool.ownership();
         } else {
@@ -134,6 +136,7 @@ public final class Run {
 
     /**
      * Notes the user's own text. If the framework adds to it, as retrieval does, resuming and rerunning send this text.
+     * A {@linkplain RunOptions#runId run ID} is bound to it.
      *
      * @param text the message as the application passed it
      */
@@ -235,7 +238,7 @@ public final class Run {
         Run step = step(false);
         step.beginStep();
         try {
-            return new ToolCall(step, callId, tool, arguments).run(body);
+            return new ToolCall(step, callId, tool, arguments, step.guards(tool), false).run(body);
         } finally {
             step.endStep(false, null);
         }
@@ -254,27 +257,27 @@ public final class Run {
         Run step = step(false);
         step.beginStep();
         try {
-            new ToolCall(step, callId, tool, arguments).requestApproval(validator);
+            new ToolCall(step, callId, tool, arguments, step.guards(tool), false).requestApproval(validator);
         } finally {
             step.endStep(false, null);
         }
     }
 
     /**
-     * {@return the result to insert for an earlier tool call that the conversation's history holds without one} It is the same
-     * on every later turn. Empty in a rerun of a recording that has no runs, whose requests had no such results.
+     * {@return the result to insert for an earlier tool call that the conversation's history holds without one} It changes once
+     * the outcome is known. Empty in a rerun of a recording that has no runs, whose requests had no such results.
      *
      * @param callId the ID that the model gave the call
      * @param tool the tool's name
      */
     public Optional<Json> missingResult(String callId, String tool) {
         if (rerun != null) {
-            return rerun.missingResult(lane, callId, tool);
+            return rerun.missingResult(lane, callId);
         }
         Journal journal = ownership == null ? journals.get(sessionId) : ownership.journal;
         synchronized (journal) {
             journal.catchUp(false);
-            return Optional.of(DanglingCalls.of(journal.log(), callId, tool));
+            return Optional.of(DanglingCalls.of(journals, settings, journal, callId, tool));
         }
     }
 
@@ -328,19 +331,21 @@ public final class Run {
         return ownership().equals(other.ownership()) && lane.equals(other.lane) && branch.equals(other.branch);
     }
 
-    /** Returns the recorder's guard for a tool, or else that of the nearest enclosing recorder unless the call is inside it. */
-    @Nullable
-    Guard guard(String tool) {
-        Guard own = settings.guards().get(tool);
-        if (own != null || enclosing == null || enclosing.isGuardedCallOf(tool)) {
-            return own;
-        }
-        Guard inherited = enclosing.run().guard(tool);
-        if (inherited != null && !isSameStore(enclosing.run())) {
+    /** Returns the guards that this recorder and the enclosing ones have for a tool, nearest first. */
+    List<OwnedGuard> guards(String tool) {
+        Optional<OwnedGuard> own = ownGuard(tool);
+        List<OwnedGuard> guards = Stream.concat(own.stream(), RunningTool.guardsAround(enclosing, tool).stream())
+                .distinct()
+                .toList();
+        if (!guards.isEmpty() && !settings.isSameStore(guards.get(0).settings())) {
             throw new GuardException(tool + " is guarded by an enclosing run in another namespace or cluster;"
                     + " give the recorder of " + settings.agent() + " its own guard");
         }
-        return inherited;
+        return guards;
+    }
+
+    Optional<OwnedGuard> ownGuard(String tool) {
+        return Optional.ofNullable(settings.guards().get(tool)).map(guard -> new OwnedGuard(settings, journals, guard));
     }
 
     boolean hasReturnedDirectly(Log log, RunEvent response) {
@@ -380,11 +385,5 @@ public final class Run {
         }
         RunOptions options = isResuming.getAndSet(false) ? RunOptions.DEFAULT.resuming() : RunOptions.DEFAULT;
         return new Run(this, branch, inferredRuns.next(this, sessionId, options, startsTurn));
-    }
-
-    private boolean isSameStore(Run other) {
-        var mine = settings.calls().client().options();
-        var theirs = other.settings.calls().client().options();
-        return mine.namespace().equals(theirs.namespace()) && mine.endpoints().equals(theirs.endpoints());
     }
 }

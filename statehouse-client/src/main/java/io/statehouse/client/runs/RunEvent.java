@@ -17,7 +17,6 @@ final class RunEvent {
     static final String RESPONSE = "llm_response";
     static final String TOOL_CALLED = "tool_called";
     static final String APPROVAL_REQUESTED = "approval_requested";
-    static final String APPROVAL_DECIDED = "approval_decided";
     static final String OUTCOME_UNKNOWN = "tool_outcome_unknown";
     static final String TOOL_RESULT = "tool_result";
 

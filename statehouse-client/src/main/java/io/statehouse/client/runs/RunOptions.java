@@ -34,6 +34,8 @@ public final class RunOptions {
 
     /**
      * {@return options that name the run} An invocation with the ID of an earlier run of the session continues that run.
+     * Unless it is {@linkplain #resuming resuming}, it is refused with the reason {@code other_input} if its
+     * {@linkplain Run#startsWith text} differs.
      *
      * @param id an idempotency key, such as the ID of an HTTP request or a task
      */

@@ -40,9 +40,6 @@ final class RunPath {
     private final Set<String> inFlight = new HashSet<>();
     private final Set<String> unusable = new HashSet<>();
 
-    /** The responses that followed another answer to the request of a restored plan. */
-    private final Set<String> rivals = new HashSet<>();
-
     private boolean isExplicit;
 
     RunPath(Journal journal) {
@@ -138,20 +135,7 @@ final class RunPath {
     }
 
     void noteStarted(@Nullable String plan) {
-        if (plan != null && reached.add(plan) && !replayed.contains(plan)) {
-            earlier.stream().filter(one -> one.key().equals(plan)).forEach(this::noteRivals);
-        }
-    }
-
-    /** An overtaken worker can still store its plan, after its successor has asked again and run the tools. */
-    private void noteRivals(RunEvent plan) {
-        Log log = journal.log();
-        List<String> messages = log.digests(plan.step());
-        earlier.subList(earlier.indexOf(plan) + 1, earlier.size()).stream()
-                .filter(one -> one.lane().equals(plan.lane()) && one.branch().equals(plan.branch()))
-                .filter(one -> !log.isReplaced(one.key()))
-                .dropWhile(one -> !log.digests(one.step()).equals(messages))
-                .forEach(one -> rivals.add(one.key()));
+        reached.add(plan);
     }
 
     /** Returns whether the calls of a response get their recorded outcomes, because it is being replayed. */
@@ -189,25 +173,5 @@ final class RunPath {
             }
         }
         return keys;
-    }
-
-    /** Returns the keys of the tool calls whose plan, or an enclosing call's plan, was replaced or left for a restored one. */
-    List<String> displaced() {
-        Log log = journal.log();
-        List<String> steps = new ArrayList<>();
-        // A subagent's responses follow the plan of its enclosing call.
-        for (RunEvent response : earlier) {
-            boolean isLeft = rivals.contains(response.key()) && !reached.contains(response.key());
-            if (log.isReplaced(response.key())
-                    || isLeft
-                    || steps.contains(response.lane().parent())) {
-                response.callDigests().stream()
-                        .map(call -> log.callKey(call, response.key()))
-                        .filter(step -> log.has(step + "/called"))
-                        .distinct()
-                        .forEach(steps::add);
-            }
-        }
-        return steps;
     }
 }

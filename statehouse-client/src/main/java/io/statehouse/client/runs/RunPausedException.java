@@ -23,6 +23,9 @@ public final class RunPausedException extends RuntimeException {
     /** The paused session. */
     private final String sessionId;
 
+    /** Whether a guarded function threw this, so that the agent of its tool must not go on to its model. */
+    volatile boolean stopsAgent;
+
     RunPausedException(Kind kind, String id, String sessionId, String tool) {
         super("session " + sessionId + " is paused: "
                 + switch (kind) {

@@ -25,6 +25,12 @@ record Settings(
         Duration lease,
         String onMessage,
         @Nullable String version) {
+    boolean isSameStore(Settings other) {
+        var mine = calls.client().options();
+        var theirs = other.calls.client().options();
+        return mine.namespace().equals(theirs.namespace()) && mine.endpoints().equals(theirs.endpoints());
+    }
+
     JsonElement masked(@Nullable Object value) {
         return mask.value(value);
     }

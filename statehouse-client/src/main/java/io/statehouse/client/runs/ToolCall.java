@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -17,8 +18,21 @@ import org.jspecify.annotations.Nullable;
 
 /** Records one tool call, and hands it to {@link GuardedCall} if the tool has a guard. */
 final class ToolCall {
+    private static final int PLACE_DIGITS = 12;
+
     final Run run;
     final String tool;
+
+    /** Whether this is the call of a function, which no response has planned and whose errors go to its caller. */
+    final boolean isFunction;
+
+    final InnerCalls inner = new InnerCalls();
+
+    /** Whether the tool has started, and the ledger has neither its failure nor its unknown outcome. */
+    boolean mayHaveUnrecordedEffect;
+
+    @Nullable
+    ToolResult recordedResult;
 
     private final Settings settings;
     private final Ownership ownership;
@@ -27,7 +41,8 @@ final class ToolCall {
     private final Json arguments;
     private final JsonElement shownArguments;
 
-    private final @Nullable Guard guard;
+    private final List<OwnedGuard> guards;
+    private final boolean isGuarded;
     private final StepReads reads = new StepReads();
 
     /** The events that go into the next commit. */
@@ -44,7 +59,7 @@ final class ToolCall {
     private @Nullable String guardedIdempotencyKey;
     private long beganNanos = System.nanoTime();
 
-    ToolCall(Run run, String callId, String tool, Json arguments) {
+    ToolCall(Run run, String callId, String tool, Json arguments, List<OwnedGuard> guards, boolean isFunction) {
         this.run = run;
         this.settings = run.settings;
         this.ownership = run.ownership();
@@ -54,7 +69,9 @@ final class ToolCall {
         this.arguments = arguments;
         this.shownArguments = settings.masked(arguments);
         this.digest = Digests.ofList(callId, tool, shownArguments);
-        this.guard = run.guard(tool);
+        this.guards = guards;
+        this.isGuarded = !guards.isEmpty();
+        this.isFunction = isFunction;
     }
 
     static long millisSince(long nanos) {
@@ -72,7 +89,7 @@ final class ToolCall {
         if (run.mustHandBack()) {
             throw ownership.handBack();
         }
-        if (guard == null) {
+        if (!isGuarded) {
             return runUnguarded(() -> body.execute(arguments));
         }
         Arguments validated;
@@ -80,13 +97,13 @@ final class ToolCall {
             validated = validate(body::validate);
         } catch (IllegalArgumentException invalid) {
             Json text = Json.of("Not executed: invalid arguments: " + invalid.getMessage());
-            return done(new ToolResult(text, ToolResult.Status.ERROR), null);
+            return recordedResult != null ? recordedResult : done(new ToolResult(text, ToolResult.Status.ERROR), null);
         }
-        return new GuardedCall(this, new Effect(run, guard, tool, validated, key)).run(body);
+        return guarded(validated).run(body);
     }
 
     void requestApproval(UnaryOperator<Json> validator) {
-        if (guard == null || run.rerun != null) {
+        if (!isGuarded || run.rerun != null) {
             return;
         }
         Arguments validated;
@@ -96,8 +113,25 @@ final class ToolCall {
             // The model learns of this when the call is made.
             return;
         }
-        if (open() == null) {
-            new GuardedCall(this, new Effect(run, guard, tool, validated, key)).requestApproval();
+        if (open() == null && recordedResult == null) {
+            guarded(validated).requestApproval();
+        }
+    }
+
+    private GuardedCall guarded(Arguments validated) {
+        var combined = OwnedGuard.combine(guards, new ToolArguments(validated.json()), ownership.info());
+        Guard guard = InnerReconcilers.complete(combined.first(), this, validated);
+        return new GuardedCall(this, new Effect(run, guard, tool, validated, key), combined.further());
+    }
+
+    /** Returns whether an attempt of this call has called an agent's guarded function of the same name with these arguments. */
+    boolean hasCalledFunction(String agent, Json given) {
+        String functionCallId = Digests.of(Trees.of(given));
+        synchronized (journal) {
+            return journal.log().ofType(RunEvent.TOOL_CALLED).stream()
+                    .anyMatch(event -> event.text("call_id").equals(functionCallId)
+                            && event.text("name").equals(tool)
+                            && event.lane().equals(new Lane(agent, key)));
         }
     }
 
@@ -110,23 +144,44 @@ final class ToolCall {
     }
 
     private ToolResult replay(ActiveRerun rerun, Callable<Json> execute) throws Exception {
+        JsonObject summary = Trees.object("call_id", callId, "name", tool, "arguments", shownArguments);
+        if (isFunction) {
+            key = rerun.functionKey(digest, run.lane, summary);
+            try {
+                return rerun.recordedOutcome(key, tool);
+            } catch (RunPausedException pause) {
+                throw notePause(pause);
+            }
+        }
         identifyAsPlanned(rerun::isPlanned);
-        key = rerun.callKey(digest, Trees.object("call_id", callId, "name", tool, "arguments", shownArguments));
-        if (guard != null || !rerun.enterLive(key, tool)) {
+        key = rerun.callKey(digest, summary);
+        if (isGuarded || !rerun.enterLive(key, tool)) {
             return rerun.recordedOutcome(key, tool);
         }
-        ToolResult result = resultOf(execute);
+        ToolResult result;
+        try {
+            result = resultOf(execute);
+        } finally {
+            rerun.leaveLive(key);
+        }
         rerun.compareResult(key, tool, shownResult(result.content()), settings.mask());
         return result;
     }
 
-    /** Identifies the call. Returns its recorded result or error if the tool must not run again. */
+    /** Identifies the call. Returns its recorded result or error if an unguarded tool must not run again. */
     private @Nullable ToolResult open() {
         ownership.requireOpen();
+        if (isGuarded && !isFunction) {
+            Rerun.requireRealTool(tool, shownArguments, ownership);
+        }
         if (run.lane.parent() == null) {
-            ownership.acquireForTool(guard != null);
-        } else if (guard != null && !ownership.isStarted()) {
+            ownership.acquireForTool(isGuarded);
+        } else if (isGuarded && !ownership.isStarted()) {
             throw new GuardException(tool + " is guarded, so it cannot run before the agent's first model request");
+        }
+        if (isFunction) {
+            openFunction();
+            return null;
         }
         synchronized (journal) {
             identifyAsPlanned(call -> journal.log().plan(call) != null);
@@ -134,20 +189,26 @@ final class ToolCall {
             if (!journal.isLoaded()
                     || given == null
                     || journal.log().has(journal.log().callKey(digest, given) + "/called")) {
-                journal.catchUp(guard != null);
+                journal.catchUp(isGuarded);
             }
             Log log = journal.log();
             plan = given == null ? log.plan(digest) : given;
             key = log.callKey(digest, plan);
+            RunEvent called = log.get(key + "/called");
+            if (plan == null && called != null && !Objects.equals(called.lane().parent(), run.lane.parent())) {
+                // The provider reuses call IDs, and no recorded response has planned this call.
+                key = keyAt(Digests.ofList(run.lane.parent()));
+            }
             ownership.path.noteStarted(plan);
             ownership.pauses.close(run, key);
             RunEvent recorded = log.get(key + "/result");
             // A different outcome would change the next request, and the run would leave its recorded path.
             boolean isReplay = ownership.path.isReplayed(plan);
-            if (recorded != null && (guard != null || (isReplay && !recorded.isMasked()))) {
-                return recorded.result();
+            recordedResult = recorded == null ? null : recorded.result();
+            if (recorded != null && !isGuarded && isReplay && !recorded.isMasked()) {
+                return recordedResult;
             }
-            Json seen = recorded == null && guard == null && isReplay ? log.seenError(key) : null;
+            Json seen = recorded == null && !isGuarded && isReplay ? log.seenError(key) : null;
             if (seen != null) {
                 return new ToolResult(seen, ToolResult.Status.ERROR);
             }
@@ -155,6 +216,24 @@ final class ToolCall {
                     .after(plan);
             return null;
         }
+    }
+
+    /** Leaves every repetition to the ledger, which knows whether the result is still kept. */
+    private void openFunction() {
+        RunInfo info = ownership.info();
+        String businessKey = Effect.keyOf(guards.get(0).guard(), tool, new ToolArguments(arguments), info);
+        key = keyAt(Digests.ofList(info.id(), run.lane.parent(), businessKey));
+        ownership.pauses.close(run, key);
+        synchronized (journal) {
+            if (!journal.isLoaded()) {
+                journal.catchUp(true);
+            }
+            stage(RunEvent.TOOL_CALLED, "called", Trees.object("name", tool, "arguments", shownArguments));
+        }
+    }
+
+    private String keyAt(String place) {
+        return "tool/" + digest + "/" + Long.parseLong(place.substring(0, PLACE_DIGITS), 16);
     }
 
     /** A call that release 0.2 planned keeps its key, and so its approval and its record in the ledger. */
@@ -172,7 +251,7 @@ final class ToolCall {
         try {
             result = resultOf(execute);
         } catch (RunPausedException nested) {
-            throw OpenPauses.note(run, key, nested);
+            throw notePause(nested);
         } catch (RunLostException lost) {
             throw lost;
         } catch (Exception | Error error) {
@@ -188,6 +267,12 @@ final class ToolCall {
             return new ToolResult(execute(execute), ToolResult.Status.OK);
         } catch (ErrorResultException error) {
             return new ToolResult(error.content(), ToolResult.Status.ERROR);
+        } catch (Exception error) {
+            CallRefusedException refusal = CallRefusedException.in(error);
+            if (refusal == null) {
+                throw error;
+            }
+            return refusal.result();
         }
     }
 
@@ -195,7 +280,13 @@ final class ToolCall {
     Json execute(Callable<Json> body) throws Exception {
         Json content;
         try {
-            content = inside(body);
+            content = inside(() -> {
+                try {
+                    return body.call();
+                } finally {
+                    inner.close();
+                }
+            });
         } catch (Exception error) {
             ownership.pauses.requireNoneInside(run, key);
             throw RunPausedException.causeOf(error);
@@ -210,7 +301,16 @@ final class ToolCall {
         String unique = Objects.requireNonNullElseGet(
                 guardedIdempotencyKey, () -> Digests.ofList(namespace, journal.sessionId, unmaskedKey()));
         var info = new CallInfo(journal.sessionId, callId, tool, unique);
-        return RunHooks.within(new RunningTool(run, key, info, ledgerKey, reads), body);
+        String nearestPlan =
+                plan == null && !enclosing().isEmpty() ? enclosing().get(0).plan() : plan;
+        return RunHooks.within(new RunningTool(run, key, info, ledgerKey, reads, nearestPlan, guards, inner), body);
+    }
+
+    /** Returns the calls of this attempt inside which this one is made, innermost first. */
+    List<RunningTool> enclosing() {
+        return RunningTool.outward(run.enclosing).stream()
+                .filter(one -> one.ownership().equals(ownership))
+                .toList();
     }
 
     /** Returns the key that the call would have if the mask had not changed its arguments. */
@@ -232,13 +332,35 @@ final class ToolCall {
 
     /** Returns the members from which the server recognizes a call that an earlier attempt made. */
     JsonObject position() {
-        synchronized (journal) {
-            return Trees.object("tool", tool, "plan", plan, "displaced", ownership.path.displaced());
+        return Trees.object("tool", tool, "plan", plan, "has_result", recordedResult != null);
+    }
+
+    /** Returns the member {@code within}, which names the calls whose claims and approvals this one shares. */
+    @Nullable
+    JsonObject within() {
+        List<RunningTool> enclosing = enclosing();
+        if (enclosing.isEmpty()) {
+            return null;
         }
+        List<String> steps = enclosing.stream()
+                .filter(RunningTool::isClaiming)
+                .map(RunningTool::key)
+                .toList();
+        return Trees.object(
+                "steps",
+                steps,
+                "plan",
+                enclosing.get(0).plan(),
+                "token",
+                UUID.randomUUID().toString());
     }
 
     RunPausedException pause(String kind, String id) {
-        return OpenPauses.note(run, key, RunPausedException.of(kind, id, journal.sessionId, tool));
+        return notePause(RunPausedException.of(kind, id, journal.sessionId, tool));
+    }
+
+    RunPausedException notePause(RunPausedException pause) {
+        return OpenPauses.note(run, key, pause);
     }
 
     void restartTimer() {

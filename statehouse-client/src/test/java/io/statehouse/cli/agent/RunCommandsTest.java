@@ -59,6 +59,21 @@ class RunCommandsTest {
     }
 
     @Test
+    void questionShowsTheEarlierCallAndTakesItAsTheAnswer() {
+        String id = run.askAboutRepetition();
+
+        assertThat(shell.run("approval", "list").out()).contains("pending (may repeat a call)");
+        assertThat(shell.run("approval", "show", id).out())
+                .contains("Earlier call: refund@r1: refund {\"memo\":\"order A\"}, succeeded with \"receipt 7\"");
+        assertThat(shell.run("approval", "decide", id, "--approve", "--same-as", "refund@r1")
+                        .err())
+                .contains("not both");
+        assertThat(shell.run("approval", "decide", id, "--same-as", "refund@r1", "--by", "dana")
+                        .out())
+                .contains("is the same as refund@r1");
+    }
+
+    @Test
     void statusFindsPausedAndFailedConversations() {
         pause();
         recordModelEvent("error", "llm/d/0/error/0", Map.of());

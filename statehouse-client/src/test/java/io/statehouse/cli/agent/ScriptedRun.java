@@ -65,6 +65,25 @@ public record ScriptedRun(AgentClient agents, String session, String id) {
         agents.execute("guard.finish", params);
     }
 
+    /** Pays in this run, which fails, and makes another call in the next. Returns the id of the question that this raises. */
+    public String askAboutRepetition() {
+        start("ada", "Refund me");
+        finish(begin(recorded(STEP, "order A")), "succeeded", "receipt 7");
+        release("failed");
+        var next = new ScriptedRun(agents, session, id + "-next");
+        next.start("ada", "Try again");
+        return String.valueOf(
+                next.begin(next.recorded("tool/e/0", "the order A")).get("id"));
+    }
+
+    private Map<String, ?> recorded(String step, String memo) {
+        Map<String, ?> input = Map.of("memo", memo);
+        Map<String, ?> payload = Map.of("key", step + "/called", "run", id, "name", "refund", "arguments", input);
+        Map<String, ?> event = Map.of("key", step + "/called", "type", "tool_called", "payload", payload);
+        Map<String, ?> record = Map.of("session_id", session, "events", List.of(event));
+        return Map.of("step", step, "id", "refund@" + id, "input", input, "given", memo, "record", record);
+    }
+
     /** Lets the worker's lease expire, on a node whose clock advances with each commit. */
     public void crash() {
         agents.execute("runs.heartbeat", Map.of("worker", "worker of " + id, "lease_ms", 1));

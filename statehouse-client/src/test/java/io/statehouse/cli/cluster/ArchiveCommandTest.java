@@ -10,12 +10,12 @@ import io.statehouse.node.StatehouseNode;
 import io.statehouse.node.config.NodeConfig;
 import io.statehouse.node.config.Setting;
 import io.statehouse.node.config.Settings;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.statehouse.node.local.LocalPorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,10 +28,6 @@ class ArchiveCommandTest {
     @Test
     void aFailingArchiveIsReportedAndCatchesUp(@TempDir Path directory) throws Exception {
         Path mount = Files.createFile(directory.resolve("mount"));
-        int raftPort;
-        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            raftPort = free.getLocalPort();
-        }
         Map<Setting, String> settings = Map.of(
                 Setting.ADDR,
                 "127.0.0.1:0",
@@ -40,7 +36,7 @@ class ArchiveCommandTest {
                 Setting.INIT,
                 "true",
                 Setting.RAFT_ADDR,
-                "127.0.0.1:" + raftPort,
+                "127.0.0.1:" + LocalPorts.free(1, new Random()).get(0),
                 Setting.ELECTION_TIMEOUT_MIN_MS,
                 "100ms",
                 Setting.DATA_DIR,

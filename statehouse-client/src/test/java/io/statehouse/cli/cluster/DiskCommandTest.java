@@ -15,10 +15,9 @@ import io.statehouse.node.StatehouseNode;
 import io.statehouse.node.config.NodeConfig;
 import io.statehouse.node.config.Setting;
 import io.statehouse.node.config.Settings;
+import io.statehouse.node.local.LocalPorts;
 import io.statehouse.raft.disk.DiskGuard;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,14 +47,11 @@ class DiskCommandTest {
     static void start(@TempDir Path directory) throws Exception {
         Path data = Files.createDirectory(directory.resolve("data"));
         writeSizes(data);
-        int raftPort;
-        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            raftPort = free.getLocalPort();
-        }
         Map<Setting, String> settings = Map.of(
                 Setting.ADDR, "127.0.0.1:0",
                 Setting.HTTP_ADDR, "127.0.0.1:0",
-                Setting.RAFT_ADDR, "127.0.0.1:" + raftPort,
+                Setting.RAFT_ADDR,
+                        "127.0.0.1:" + LocalPorts.free(1, new Random()).get(0),
                 Setting.INIT, "true",
                 Setting.AUTH, "true",
                 Setting.AUTH_BOOTSTRAP, BOOTSTRAP,

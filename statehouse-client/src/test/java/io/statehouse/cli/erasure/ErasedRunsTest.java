@@ -62,6 +62,18 @@ class ErasedRunsTest extends ErasureFixture {
     }
 
     @Test
+    void returningUsersCallIsNewAlthoughItHasTheIdOfAnErasedOne() {
+        for (int visit = 0; visit < 3; visit++) {
+            ScriptedRun run = start(SESSION, "ada");
+            Map<String, ?> claim = run.begin(Map.of("id", "refund@1", "plan", "user/" + run.id()));
+
+            assertThat(claim.get("verdict")).isEqualTo("execute");
+            run.finish(claim, "succeeded", SECRET);
+            forget();
+        }
+    }
+
+    @Test
     void forgettingErasesACancellationAndKeepsTheHold() {
         ScriptedRun run = start(SESSION, SECRET);
         ok("holds", "set", "tool:refund");

@@ -14,6 +14,7 @@ import io.statehouse.statemachine.Grant;
 import io.statehouse.statemachine.Role;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.command.ReleaseNewRuns;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.command.ResumeDeletion;
 import io.statehouse.statemachine.command.SetHorizon;
@@ -140,6 +141,16 @@ public final class NamespaceService {
                 caller,
                 Subject.of("deletion", "resumed"),
                 new ResumeDeletion(state.owners().owned(resume.txnId(), Grant.EVERYWHERE)));
+    }
+
+    /** Stops holding the runs that begin after a restore. Idempotent per transaction id. */
+    public CompletableFuture<Void> release(CallContext caller, ReleaseNewRuns release) {
+        policy.require(caller, Role.OPERATOR, Grant.EVERYWHERE);
+        guard.check(release.txnId());
+        return propose(
+                caller,
+                Subject.of("new_runs", "released"),
+                new ReleaseNewRuns(state.owners().owned(release.txnId(), Grant.EVERYWHERE)));
     }
 
     private CompletableFuture<Void> propose(CallContext caller, Subject subject, SettingCommand set) {

@@ -20,7 +20,9 @@ public sealed interface ArchiveCommand {
             String nodeId,
             RestorePoint point,
             @Nullable Path erasures,
-            boolean isPromotion) implements ArchiveCommand {}
+            boolean acceptsIncompleteErasures,
+            boolean isPromotion)
+            implements ArchiveCommand {}
 
     /** Keeps a standby up to date until the process is stopped. */
     record Follow(Path dataDirectory) implements ArchiveCommand {}

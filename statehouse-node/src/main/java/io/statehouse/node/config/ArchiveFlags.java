@@ -115,6 +115,7 @@ final class ArchiveFlags {
         for (String mode : List.of(LIST, FOLLOW)) {
             POINTS.forEach(point -> requireAtMostOne(result, List.of(mode, point)));
             requireAtMostOne(result, List.of(mode, OfflineFlags.ERASURES));
+            requireAtMostOne(result, List.of(mode, OfflineFlags.ACCEPT_INCOMPLETE));
         }
         if (result.hasMatchedOption(LIST)) {
             return new ArchiveCommand.ListRanges();
@@ -128,6 +129,7 @@ final class ArchiveFlags {
                 settings.text(Setting.NODE_ID),
                 point(result),
                 result.matchedOptionValue(OfflineFlags.ERASURES, null),
+                result.hasMatchedOption(OfflineFlags.ACCEPT_INCOMPLETE),
                 result.hasMatchedOption(PROMOTE));
     }
 

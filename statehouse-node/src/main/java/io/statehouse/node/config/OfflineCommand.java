@@ -12,7 +12,9 @@ public sealed interface OfflineCommand {
             Path dataDirectory,
             String nodeId,
             RestorePoint point,
-            @Nullable Path erasures) implements OfflineCommand {}
+            @Nullable Path erasures,
+            boolean acceptsIncompleteErasures)
+            implements OfflineCommand {}
 
     /**
      * Reads an archive.

@@ -32,6 +32,7 @@ final class OfflineFlags {
     static final String TO_COMMIT_TS = "--to-commit-ts";
     static final String TO_TIME = "--to-time";
     static final String ERASURES = "--erasures";
+    static final String ACCEPT_INCOMPLETE = "--accept-incomplete-erasures";
 
     /** The settings that locate a node's data. */
     private static final List<Setting> PLACE = List.of(Setting.DATA_DIR, Setting.NODE_ID);
@@ -81,6 +82,9 @@ final class OfflineFlags {
                         Path.class,
                         "FILE",
                         "Apply the later erasures in this file, which statehousectl erasure export wrote."))
+                .addOption(OptionSpec.builder(ACCEPT_INCOMPLETE)
+                        .description("Restore even if erased data may return, and list the erasures to repeat.")
+                        .build())
                 .addOption(option(TO_COMMIT_TS, Long.class, "COMMIT_TS", "Restore up to and including this commit."))
                 .addOption(
                         option(
@@ -171,7 +175,8 @@ final class OfflineFlags {
                         dataDirectory,
                         settings.text(Setting.NODE_ID),
                         point(result),
-                        result.matchedOptionValue(ERASURES, null));
+                        result.matchedOptionValue(ERASURES, null),
+                        result.hasMatchedOption(ACCEPT_INCOMPLETE));
         };
     }
 

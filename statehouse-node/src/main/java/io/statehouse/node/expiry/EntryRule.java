@@ -26,9 +26,12 @@ enum EntryRule {
         return prefix;
     }
 
-    /** Returns the next commit that deletes expired keys among these, or null if there are none. */
+    /** Returns the next commit that deletes expired keys among these of one agent, or null if there are none. */
     @Nullable
     Removal plan(IdleState state, List<Key> keys) {
+        if (Markers.of(state, keys.getFirst().agent()).isExempt()) {
+            return null;
+        }
         Removal removal = new Removal(state);
         for (Key key : keys) {
             if (removal.size() < SIZE_MAX && state.has(key) && state.isIdle(key)) {

@@ -49,6 +49,10 @@ final class NamespaceSweep {
     private final List<String> recording = new ArrayList<>();
 
     private UnsettledCalls unsettled = new UnsettledCalls();
+    private final Task readLedger = state -> {
+        state.unsettled().readPage(state);
+        return null;
+    };
     private long idleMillis;
     private long startedMillis;
     private @Nullable CommitTs cutoff;
@@ -128,7 +132,13 @@ final class NamespaceSweep {
         try {
             Removal removal =
                     task.plan(new IdleState(machine, machine.view(), namespace, cutoff, recording, ids, unsettled));
-            if (removal != null) {
+            if (unsettled.isReading()) {
+                // The task could not tell whether a session is in use, so it is repeated after the ledger's last page.
+                if (!task.equals(readLedger)) {
+                    tasks.push(task);
+                }
+                tasks.push(readLedger);
+            } else if (removal != null) {
                 if (isRepeated) {
                     tasks.push(task);
                 }

@@ -47,8 +47,13 @@ final class NumberedLogs {
         List<Key> heads = Stream.concat(Stream.of(own.agent().key(session)), state.keys(own.agent(), session + "/"))
                 .toList();
         Removal removal = new Removal(state);
+        List<String> ids = List.of(ThreadIds.ofSegment(session));
         if (!heads.stream().allMatch(state::isIdle)
-                || !IdleSessions.requireUnused(state, List.of(ThreadIds.ofSegment(session)), removal)) {
+                || Markers.of(state, own.agent()).isExempt()
+                || heads.stream()
+                        .anyMatch(head ->
+                                Markers.of(state, logOf(state, head, "")).keep(state, ids))
+                || !IdleSessions.requireUnused(state, ids, removal)) {
             return null;
         }
         heads.stream().filter(head -> isClaudeHead(state, head)).forEach(removal::deleteUnchanged);
@@ -59,8 +64,9 @@ final class NumberedLogs {
     /** A head is created together with the first entry of its log. */
     private static boolean isClaudeHead(IdleState state, Key key) {
         long log = claudeLog(state.value(key));
-        Agent agent = state.agent(key.agent().id() + "/" + key.name());
-        return log > 0 && Shapes.isList(state, agent.key(log + CLAUDE_LIST));
+        Agent agent = logOf(state, key, "");
+        return Markers.of(state, agent).declare(state, key, ThreadLayout.NUMBERED_LOG)
+                || (log > 0 && Shapes.isList(state, agent.key(log + CLAUDE_LIST)));
     }
 
     /** Returns the log number in the head of a Claude session, or -1 for any other value. */
@@ -79,9 +85,14 @@ final class NumberedLogs {
     /** Deletes an idle key if it is the head of an ADK session. The state of its user and its app stays. */
     static void planAdkHead(IdleState state, Key head, Removal removal) {
         String[] segments = head.name().split("/", -1);
-        if (segments.length == 3
-                && adkLog(state.value(head)) > 0
-                && IdleSessions.requireUnused(state, List.of(ThreadIds.ofSegment(segments[2])), removal)) {
+        if (segments.length != 3) {
+            return;
+        }
+        List<String> ids = List.of(ThreadIds.ofSegment(segments[2]));
+        Markers markers = Markers.of(state, logOf(state, head, ADK_HEADS));
+        if ((markers.declare(state, head, ThreadLayout.NUMBERED_LOG) || adkLog(state.value(head)) > 0)
+                && !markers.keep(state, ids)
+                && IdleSessions.requireUnused(state, ids, removal)) {
             removal.deleteUnchanged(head);
             removal.countConversation();
         }
@@ -149,6 +160,10 @@ final class NumberedLogs {
     private static boolean isClaudeEntry(IdleState state, Key item, long log) {
         DocumentBuilder entry = state.object(item);
         return entry.has("type") && Shapes.isTrue(state, item.agent().key(log + "/ids/" + entry.text("uuid")));
+    }
+
+    private static Agent logOf(IdleState state, Key head, String prefix) {
+        return state.agent(head.agent().id() + "/" + head.name().substring(prefix.length()));
     }
 
     private static Key head(IdleState state, Agent log, String prefix) {

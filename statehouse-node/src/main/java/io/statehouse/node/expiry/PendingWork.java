@@ -8,7 +8,6 @@ import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.view.PageRequest;
 import java.util.Collection;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,13 +55,14 @@ record PendingWork(CommitTs since, boolean isInterrupt) {
     }
 
     private static Stream<PendingWork> of(IdleState state, String id) {
-        Stream<@Nullable PendingWork> inAgents = ThreadIds.agentsOf(id).stream()
+        Stream<PendingWork> inAgents = ThreadIds.agentsOf(id).stream()
                 .map(state::agent)
                 .filter(agent -> state.hasKeys(agent, ""))
-                .flatMap(agent -> Stream.of(ThreadLayout.values())
-                        .filter(layout -> layout.isIn(state, agent))
-                        .map(layout -> layout.pendingWork(state, agent)));
-        return Stream.concat(inAgents.filter(Objects::nonNull), Stream.ofNullable(PydanticKeys.pendingWork(state, id)));
+                .flatMap(agent -> {
+                    Markers markers = Markers.of(state, agent);
+                    return StoredThread.pendingWork(state, StoredThread.allIn(state, agent, markers), markers);
+                });
+        return Stream.concat(inAgents, PydanticKeys.pendingWork(state, id));
     }
 
     private boolean isEndedBy(@Nullable EndedRun run) {

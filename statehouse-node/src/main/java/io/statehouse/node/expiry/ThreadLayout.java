@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The ways in which adapters store a thread in one agent.
  *
- * <p>Adapters do not mark their data, so a thread is recognized by the values of its head and its first items. A key of its agent is
- * deleted only if both its name and its value are those of the layout. The names of the constants are stored.
+ * <p>Adapters up to release 0.3 write no {@link ThreadMarker}, so their threads are recognized by the values of the head and the first
+ * items. A key of the agent is deleted only if both its name and its value are those of the layout. The names of the constants are
+ * stored.
  */
 enum ThreadLayout {
     LANGGRAPH(
@@ -53,7 +54,36 @@ enum ThreadLayout {
         this.prefixes = List.of(prefixes);
     }
 
-    /** Returns whether the agent holds a thread in this layout. */
+    /** Returns the layout of the adapter that names its marker so, or null. An adapter that changes its layout takes a new name. */
+    static @Nullable ThreadLayout ofAdapter(String name) {
+        return switch (name) {
+            case "langgraph" -> LANGGRAPH;
+            case "langgraph-js" -> LANGGRAPH_JS;
+            case "langgraph4j" -> LANGGRAPH4J;
+            case "chat-memory" -> CHAT_MEMORY;
+            case "openai-agents" -> OPENAI_AGENTS;
+            case "openai-agents-js" -> OPENAI_AGENTS_JS;
+            case "openclaw" -> OPENCLAW;
+            case "claude-agent", "google-adk" -> NUMBERED_LOG;
+            case "pydantic-ai" -> PYDANTIC_LOG;
+            default -> null;
+        };
+    }
+
+    /** Returns whether the head of a thread is in another agent. */
+    boolean isLog() {
+        return this == NUMBERED_LOG || this == PYDANTIC_LOG;
+    }
+
+    /** Returns whether the stored values always tell if work is pending. The items of OpenAI Agents may be encrypted. */
+    boolean showsPendingWork() {
+        return switch (this) {
+            case LANGGRAPH, LANGGRAPH_JS, LANGGRAPH4J, OPENCLAW, PYDANTIC_LOG -> true;
+            case CHAT_MEMORY, OPENAI_AGENTS, OPENAI_AGENTS_JS, NUMBERED_LOG -> false;
+        };
+    }
+
+    /** Returns whether the agent holds an unmarked thread in this layout. */
     boolean isIn(IdleState state, Agent agent) {
         return switch (this) {
             case LANGGRAPH -> LangGraphKeys.PYTHON.isThread(state, agent);
@@ -105,7 +135,8 @@ enum ThreadLayout {
                         .map(call -> PendingWork.interrupt(state, call))
                         .findAny()
                         .orElse(null);
-            case CHAT_MEMORY, OPENAI_AGENTS, OPENAI_AGENTS_JS, NUMBERED_LOG, PYDANTIC_LOG -> null;
+            case OPENAI_AGENTS, OPENAI_AGENTS_JS -> OpenAiKeys.openCall(state, agent);
+            case CHAT_MEMORY, NUMBERED_LOG, PYDANTIC_LOG -> null;
         };
     }
 
@@ -126,7 +157,7 @@ enum ThreadLayout {
             // Any new version of this key rejects the writes of runs that read the thread before it.
             removal.delete(deleted);
         }
-        if (this != NUMBERED_LOG && this != PYDANTIC_LOG) {
+        if (!isLog()) {
             removal.countConversation();
         }
     }
@@ -134,6 +165,20 @@ enum ThreadLayout {
     /** Returns the thread's keys in the order in which they are deleted. */
     Stream<Key> keys(IdleState state, Agent agent) {
         return this == PYDANTIC_LOG ? PydanticKeys.ofLog(state, agent) : keys(state, agent, prefixes);
+    }
+
+    /** Returns the keys that a marker names, without those whose values this layout never holds. */
+    Stream<Key> keys(IdleState state, ThreadMarker marker) {
+        Agent agent = marker.key().agent();
+        if (this == NUMBERED_LOG) {
+            // The marker names the log by its number, so the deleted head is not needed.
+            return marker.namedKeys(state).filter(key -> !key.name().contains("/ids/") || Shapes.isTrue(state, key));
+        }
+        if (this == PYDANTIC_LOG && PydanticKeys.isShared(state, agent)) {
+            return Stream.empty();
+        }
+        // Pydantic AI's entries are also listed in another agent.
+        return keys(state, agent).filter(key -> !key.agent().equals(agent) || marker.names(key));
     }
 
     private Stream<Key> keys(IdleState state, Agent agent, List<String> some) {

@@ -59,6 +59,7 @@ final class DashboardFiles {
             "components/period.js",
             "components/provenance.js",
             "components/readers.js",
+            "components/earlier.js",
             "components/recent.js",
             "components/run.js",
             "components/scores.js",

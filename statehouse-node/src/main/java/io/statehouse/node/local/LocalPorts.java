@@ -3,6 +3,7 @@ package io.statehouse.node.local;
 import io.statehouse.node.config.Setting;
 import io.statehouse.proto.address.HostPort;
 import io.statehouse.raft.Listening;
+import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
@@ -19,6 +20,20 @@ public record LocalPorts(int first) {
 
     public static LocalPorts random(RandomGenerator random) {
         return new LocalPorts(random.nextInt(MIN, MAX));
+    }
+
+    /** Returns distinct ports of the same range that are free now. */
+    public static List<Integer> free(int count, RandomGenerator random) {
+        List<Integer> ports = random.ints(MAX - MIN, MIN, MAX)
+                .distinct()
+                .filter(port -> Listening.at(new HostPort("127.0.0.1", port)) == Listening.POSSIBLE)
+                .limit(count)
+                .boxed()
+                .toList();
+        if (ports.size() < count) {
+            throw new IllegalStateException("too few ports from " + MIN + " to " + MAX + " are free on 127.0.0.1");
+        }
+        return ports;
     }
 
     static @Nullable LocalPorts parse(String text) {

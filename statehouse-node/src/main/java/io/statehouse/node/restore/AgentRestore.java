@@ -5,6 +5,8 @@ import io.statehouse.node.agent.run.CarriedStops;
 import io.statehouse.node.agent.run.RunAttention;
 import io.statehouse.proto.agent.RunControlContract.RestoreBacklog;
 import io.statehouse.proto.agent.RunControlContract.RestoredRun;
+import io.statehouse.raft.ExitCode;
+import io.statehouse.raft.StartRefusedException;
 import io.statehouse.raft.backup.RestoreHooks;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.TimelineId;
@@ -12,7 +14,9 @@ import io.statehouse.statemachine.apply.OfflineRestore;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.command.ErasureScope;
 import io.statehouse.statemachine.command.KeyOperation;
+import io.statehouse.statemachine.state.ErasureReceipt;
 import io.statehouse.statemachine.view.PageRequest;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,10 +28,26 @@ public final class AgentRestore implements RestoreHooks {
     private static final PageRequest ALL = new PageRequest("", null, PageRequest.ALL, Long.MAX_VALUE);
 
     private final List<String> report = new ArrayList<>();
+    private final boolean acceptsIncompleteErasures;
 
-    /** Returns the lines for the operator; none if the restore has left nothing to do. */
-    public List<String> report() {
-        return List.copyOf(report);
+    /** Prepares a restore, which is refused if it may bring back erased data, unless the operator has accepted that. */
+    public AgentRestore(boolean acceptsIncompleteErasures) {
+        this.acceptsIncompleteErasures = acceptsIncompleteErasures;
+    }
+
+    /**
+     * Returns the lines for the operator.
+     *
+     * @param point the commit that was requested
+     * @param last the last commit of the restored state
+     */
+    public List<String> report(CommitTs point, CommitTs last) {
+        List<String> lines = new ArrayList<>(report);
+        if (last.isAfter(point)) {
+            lines.addFirst("The restore point is commit_ts " + point
+                    + "; the restore added the later commits, which record erasures and what it carried forward");
+        }
+        return lines;
     }
 
     @Override
@@ -41,6 +61,29 @@ public final class AgentRestore implements RestoreHooks {
     }
 
     @Override
+    public void noteIncomplete(List<ErasureReceipt> erasures) {
+        if (erasures.isEmpty()) {
+            return;
+        }
+        if (!acceptsIncompleteErasures) {
+            throw new StartRefusedException(
+                    ExitCode.BAD_CONFIGURATION,
+                    "erased data could return, because the horizon had dropped key names before "
+                            + count(erasures.size(), "later erasure")
+                            + "; restore a point after " + describe(erasures.getLast())
+                            + ", or add --accept-incomplete-erasures and repeat the erasures that it lists;"
+                            + " nothing was written");
+        }
+        report.add(
+                "Warning: erased data may be back, because the restore cannot search for keys whose names the horizon"
+                        + " had dropped before their erasure. Repeat in the new cluster: "
+                        + count(erasures.size(), "erasure"));
+        erasures.forEach(receipt -> report.add(
+                "  " + describe(receipt) + ", namespace " + receipt.request().namespace() + ", reason: "
+                        + receipt.request().reason()));
+    }
+
+    @Override
     public void carry(StateMachine later, StateMachine restored) {
         CommitTs before = restored.progress().commitTs();
         long records = 0;
@@ -50,12 +93,15 @@ public final class AgentRestore implements RestoreHooks {
             var call = new Keyspace.Main(namespace, restored.logWallMillis());
             var stops = new CarriedStops(
                     call, later.view(), restored::view, writes -> OfflineRestore.commit(restored, writes));
-            records += new CarriedLedger(call, restored).carry(later.view());
+            var ledger = new CarriedLedger(call, restored);
+            records += ledger.carry(later.view());
+            // A cancellation would withdraw the approvals that still seem unused.
+            ledger.carryApprovalUses(later.view());
             cancellations += stops.carryCancellations();
             holds += stops.carryHolds();
         }
         if (restored.progress().commitTs().isAfter(before)) {
-            report.add("Carried forward from after the point, in the commits after " + before + ": "
+            report.add("Carried forward from after the point: "
                     + count(records, "tool record") + ", " + count(cancellations, "cancellation") + ", "
                     + count(holds, "hold"));
         }
@@ -83,9 +129,16 @@ public final class AgentRestore implements RestoreHooks {
         if (waiting > named.size()) {
             report.add("  and " + (waiting - named.size()) + " more; see statehousectl runs restored");
         }
+        report.add("Guarded calls of new runs wait for statehousectl runs release --all, because later commits may be"
+                + " lost and a redelivered message would repeat their effects");
         if (restored.restoreMark().isDeletionSuspended()) {
             report.add("Idle expiry, retention and the horizon are suspended until statehousectl retention resume");
         }
+    }
+
+    private static String describe(ErasureReceipt receipt) {
+        return "erasure " + receipt.number() + " of "
+                + Instant.ofEpochMilli(receipt.request().wallMillis());
     }
 
     private static String describe(String namespace, RestoredRun run) {

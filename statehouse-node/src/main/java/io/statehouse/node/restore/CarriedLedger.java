@@ -4,11 +4,14 @@ import io.statehouse.node.agent.guard.LostCalls;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.Keyspace;
+import io.statehouse.node.agent.method.ToolCallKey;
 import io.statehouse.node.agent.session.EventKeys;
 import io.statehouse.node.agent.session.StoredRun;
 import io.statehouse.node.agent.tool.ToolClaims;
 import io.statehouse.node.agent.tool.ToolRecord;
 import io.statehouse.node.erasure.ToolRecords;
+import io.statehouse.node.reserved.LayerKeys;
+import io.statehouse.node.reserved.StoredApproval;
 import io.statehouse.node.service.PastViews;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.proto.agent.ToolContract.ToolStatus;
@@ -33,11 +36,9 @@ import java.util.Objects;
  * Keeps the keys of tool calls used through a restore.
  *
  * <p>A record is carried whole only if an erasure can find it in the restored state, through its session and its run. Otherwise it is
- * carried as an erasure would leave it: it stops a second execution, and has no result.
+ * carried without the data that an erasure would remove: it stops a second execution, and has no result.
  */
 final class CarriedLedger {
-    private static final String RESULT_LOST = ReservedKeys.RESULT_NOT_STORED + "it was lost in a restore";
-
     private final Keyspace call;
     private final StateMachine restored;
     private int records;
@@ -78,6 +79,21 @@ final class CarriedLedger {
         return records;
     }
 
+    /** Uses up the granted approvals that are used in a later state. */
+    void carryApprovalUses(StateView later) {
+        Agent decisions = call.agent(ReservedKeys.DECISIONS);
+        List<Key> used = new ArrayList<>();
+        Keys.forEach(restored.view(), decisions, ReservedKeys.GRANT, named -> {
+            Key grant = decisions.key(named.name());
+            String id = StoredApproval.idOfGrant(grant);
+            StoredApproval then = id == null ? null : StoredApproval.find(later, call.namespace(), id);
+            if (then != null && then.status() == StoredApproval.Status.USED) {
+                used.add(grant);
+            }
+        });
+        used.forEach(grant -> OfflineRestore.commit(restored, List.of(new KeyOperation.Delete(grant))));
+    }
+
     private void carry(Key key, StoredEntry entry) {
         if (LostCalls.isCount(key)) {
             // An earlier restore has written it, and the later history can only have lowered it.
@@ -105,16 +121,24 @@ final class CarriedLedger {
 
     private JsonBytes carried(Key key, JsonBytes value, ToolRecord record) {
         boolean isWhole = isErasable(record);
-        JsonBytes kept = isWhole ? value : ToolRecords.blank(key, value);
+        JsonBytes kept = isWhole ? value : withoutData(key, value, record);
         // The pieces of a large result are ordinary keys, which are not carried.
         boolean isInPieces = record.output() instanceof JsonObject output
                 && output.members().containsKey(ReservedKeys.RESULT_REFERENCE);
         return record.status() == ToolStatus.SUCCEEDED && (!isWhole || isInPieces)
                 ? DocumentBuilder.parse(kept)
                         .with("output", DocumentBuilder.NULL)
-                        .with("error", RESULT_LOST)
+                        .with("error", LayerKeys.RESULT_LOST)
                         .toJson()
                 : kept;
+    }
+
+    private static JsonBytes withoutData(Key key, JsonBytes value, ToolRecord record) {
+        return DocumentBuilder.parse(ToolRecords.blank(key, value))
+                .with("key", ToolCallKey.carriedAlias(key.name()))
+                .with("holder", "(lost in a restore)")
+                .with("error", record.error().isEmpty() ? null : "the error was lost in a restore")
+                .toJson();
     }
 
     private boolean isErasable(ToolRecord record) {

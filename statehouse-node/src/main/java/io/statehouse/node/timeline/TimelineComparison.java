@@ -164,7 +164,11 @@ final class TimelineComparison {
     }
 
     private void add(MergeService.Difference change) {
-        changes.put(change.key(), change);
+        // A thread marker only describes other keys. The parent keeps its own, which is stale if the thread's head is
+        // merged.
+        if (!(change.isConflict() && change.key().name().startsWith(LayerKeys.THREAD_MARKERS))) {
+            changes.put(change.key(), change);
+        }
     }
 
     /** A key at the merge base, on the timeline now, and on the parent now, where it may have another name. */

@@ -2,17 +2,25 @@ package io.statehouse.node.expiry;
 
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
+import io.statehouse.node.reserved.LayerKeys;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.json.JsonWriter;
 import io.statehouse.statemachine.state.StoredEntry;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +84,29 @@ public enum SampleThread {
                 .replace("^", digits)
                 .lines()
                 .toList();
+    }
+
+    /** Returns the writes of one message and of the adapter's marker, with more members such as {@code 'pending':true}. */
+    public List<String> marked(String id, long number, String... members) {
+        String adapter = this == CLAUDE
+                ? "claude-agent"
+                : name().toLowerCase(Locale.ROOT).replace('_', '-');
+        DocumentBuilder marker = markerCases().object(adapter);
+        marker = marker.with("head", marker.text("head").replaceFirst("(^|/)t$", "$1" + id));
+        String value = marker.toText().replaceFirst("}$", "")
+                + Stream.of(members).map(member -> "," + member).collect(Collectors.joining()) + "}";
+        List<String> writes = new ArrayList<>(message(id, number));
+        writes.add(key(writes.get(1)).agent().id() + " " + LayerKeys.THREAD_MARKERS + adapter + " " + value);
+        return writes;
+    }
+
+    private static DocumentBuilder markerCases() {
+        try {
+            return DocumentBuilder.parse(
+                    JsonBytes.ofTrusted(Files.readAllBytes(Path.of("../clients/marker-cases.json"))));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Returns whether the adapter would find a conversation. */

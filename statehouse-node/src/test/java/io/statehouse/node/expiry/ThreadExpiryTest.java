@@ -5,6 +5,7 @@ import static io.statehouse.node.expiry.SampleThread.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.statehouse.node.agent.method.Keys;
+import io.statehouse.node.reserved.LayerKeys;
 import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.LogPosition;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +63,131 @@ class ThreadExpiryTest {
                 .containsExactlyInAnyOrderElementsOf(layout.message("recent", 1).stream()
                         .map(line -> line.substring(0, line.lastIndexOf(' ')))
                         .toList());
+        assertThat(pass(SMALL_COMMIT)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void markedThreadLeavesNoKey(SampleThread layout) {
+        IntStream.rangeClosed(1, 12).forEach(number -> write(layout.marked("t", number)));
+        now += IDLE;
+
+        assertThat(pass(SMALL_COMMIT).stream().mapToInt(Removal::conversations).sum())
+                .isOne();
+        assertThat(live()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void threadStaysWhileItsMarkerSaysThatWorkIsPending(SampleThread layout) {
+        write(layout.marked("step", 1, "'pending':true"));
+        write(layout.marked("asks", 1, "'waiting':true"));
+        now += IDLE;
+
+        assertThat(pass(SMALL_COMMIT)).isEmpty();
+
+        write(layout.marked("step", 2, "'pending':false"));
+        write(layout.marked("asks", 2));
+        now += IDLE;
+        pass(SMALL_COMMIT);
+
+        assertThat(live()).isEmpty();
+    }
+
+    /** A released adapter writes the head without the marker. */
+    @ParameterizedTest
+    @EnumSource
+    void threadThatAReleasedAdapterContinuedIsJudgedByItsValues(SampleThread layout) {
+        write(layout.marked("done", 1));
+        write(layout.marked("was-pending", 1, "'pending':true"));
+        write(layout.message("done", 2));
+        write(layout.message("was-pending", 2));
+        now += IDLE;
+
+        pass(SMALL_COMMIT);
+
+        boolean showsPendingWork = List.of("LANGGRAPH", "LANGGRAPH_JS", "LANGGRAPH4J", "OPENCLAW", "PYDANTIC_AI")
+                .contains(layout.name());
+        assertThat(live()).allMatch(key -> key.contains("was-pending"));
+        assertThat(live().isEmpty()).isEqualTo(showsPendingWork);
+    }
+
+    @Test
+    void staleMarkerDeletesNothingButItself() {
+        String interrupt = " w//0000000000000000002/task/-3 {'task':'task','channel':'__interrupt__','value':1}";
+        write(SampleThread.LANGGRAPH.marked("continued", 1));
+        write(SampleThread.LANGGRAPH.message("continued", 2));
+        // An import writes the old marker together with the newer keys.
+        write(SampleThread.LANGGRAPH.marked("imported", 2));
+        write(List.of("continued" + interrupt, "imported" + interrupt));
+        write(SampleThread.OPENAI_AGENTS.marked("reused", 1));
+        write(List.of("reused items 2", "reused items/0000000000000000001 {'sku':7}"));
+        List<String> kept = live();
+        write(SampleThread.CHAT_MEMORY.marked("deleted", 1, "'pending':true"));
+        SampleThread.CHAT_MEMORY.message("deleted", 1).forEach(this::delete);
+        now += IDLE;
+
+        pass(SMALL_COMMIT);
+
+        assertThat(live()).isEqualTo(kept);
+    }
+
+    /** The first lines are the thread, which no layout recognizes. The others stay. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "t ~own {'head':'h','keys':['log/*','n/%','d/**','x']}; t h 1; t log/a 1; t log/ 1; t n/# 1; t d/a/b 1; t x 1; t d/1 1; t d/2 1"
+                        + " | t log 1; t log/a/b 1; t n/1 1; t d 1; t xy 1; u h 1",
+                "t ~own {'agent':'all','head':'t','keys':['**']}; all t 1; t 1 1; t 2 1; t 3 1; t 4 1; t 5 1; t 6 1 | all u 1",
+                "t ~own {'head':'h','keys':['e/*'],'pending':true,'failed':'e/*','waiting':'q/*'}; t h 1; t e/1 1 | t q 1",
+                "t ~openai-agents {'head':'items','keys':['items','items/%']}; t items 1; t items/# {'type':'x'} | t profile {}; t popped 1",
+                "p/t ~claude-agent {'agent':'p','head':'t','keys':['1/entries/%']}; p t 'new'; p/t 1/entries/# 1 | p/t 2/entries/# 1",
+                "a/u/t ~google-adk {'agent':'a','head':'sessions/u/t','keys':['1/events']}; a sessions/u/t 'new'; a/u/t 1/events 1 | a state {}",
+                "log/t/x ~pydantic-ai {'agent':'conversations','head':'t','keys':['**']}; conversations t {'log':'t/x'}"
+                        + " | log/t/x state 'shared'; log/t/x m {'parent_id':null,'message':{}}"
+            })
+    void exactlyTheKeysThatAMarkerNamesAreDeleted(String thread, String others) {
+        write(lines(others));
+        List<String> kept = live();
+        write(lines(thread));
+        now += IDLE;
+
+        assertThat(pass(SMALL_COMMIT).stream().mapToInt(Removal::conversations).sum())
+                .isOne();
+        assertThat(live()).isEqualTo(kept);
+    }
+
+    /** Commits are separated by a bar. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "t ~own {'head':'h','keys':['h']} | t h 1",
+                "t h 1; t ~own {'head':'h','keys':['h'],'waiting':'q/*'} | t q/1 1",
+                "t h 1; t ~own {'head':'h','keys':['h'],'pending':true,'failed':'e/*'}",
+                "t h 1; t ~own {'head':'h','keys':['h'],'pending':'yes'}",
+                "t h 1; t ~own {'head':'h','keys':['h'],'of-a-later-release':1}",
+                "t h 1; t ~own {'head':'h','keys':['h']}; t ~other {'head':'h','keys':['g'],'pending':true}",
+                "@budgets b 1; t x 1; t ~own {'agent':'@budgets','head':'b','keys':['x']}",
+                "conversations t {'scope':null,'large':true}; large-conversations t {'$json':'{}'};"
+                        + " log/t/x ~pydantic-ai {'agent':'conversations','head':'t','keys':['**'],'waiting':true}"
+            })
+    void threadWithAStalePendingOrUnreadableMarkerStays(String commits) {
+        Stream.of(commits.split(" \\| ")).forEach(commit -> write(lines(commit)));
+        now += IDLE;
+
+        assertThat(pass(SMALL_COMMIT)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void exactCopyOfALayoutStaysInAnExemptAgent(SampleThread layout) {
+        List<String> copy = layout.message("t", 1);
+        write(copy);
+        write(lines(key(copy.getFirst()).agent().id() + " ~none false"));
+        now += IDLE;
+
         assertThat(pass(SMALL_COMMIT)).isEmpty();
     }
 
@@ -180,6 +307,12 @@ class ThreadExpiryTest {
         pass(SMALL_COMMIT);
 
         assertThat(live()).isEqualTo(own);
+
+        IntStream.rangeClosed(1, 4).forEach(number -> write(layout.marked("t", number)));
+        now += IDLE;
+        pass(SMALL_COMMIT);
+
+        assertThat(live()).as("beside a marked thread").isEqualTo(own);
     }
 
     /** Each case replaces or adds keys of a finished thread. */
@@ -213,6 +346,29 @@ class ThreadExpiryTest {
         pass(SMALL_COMMIT);
 
         assertThat(live()).isEqualTo(stays ? before : List.of());
+    }
+
+    /** A marker knows only the last write, which lacks the second call if a person has approved just the first. */
+    @ParameterizedTest
+    @CsvSource({"OPENAI_AGENTS, call_id, function_call_output", "OPENAI_AGENTS_JS, callId, function_call_result"})
+    void sessionStaysUntilEveryCallOfItsLastTurnHasAnOutput(SampleThread layout, String id, String output) {
+        List<String> types = List.of("function_call", "function_call", output, output);
+        write(layout.marked("t", 1));
+        for (int step = 0; step < types.size(); step++) {
+            now += IDLE;
+            if (step > 0) {
+                assertThat(pass(SMALL_COMMIT)).isEmpty();
+            }
+            String item = "{'type':'" + types.get(step) + "','" + id + "':'" + step % 2 + "'}";
+            write(layout.marked("t", step + 2).stream()
+                    .map(line -> line.replace("{'role':'user','content':'hi'}", item))
+                    .toList());
+        }
+        now += IDLE;
+
+        pass(SMALL_COMMIT);
+
+        assertThat(live()).isEmpty();
     }
 
     @Test
@@ -273,7 +429,7 @@ class ThreadExpiryTest {
         long writtenMillis;
     }
 
-    /** Writes land between a plan and its commit, and leaders change between any two commits. */
+    /** Writes land between a plan and its commit, from adapters with and without markers, and leaders change between any two commits. */
     @ParameterizedTest
     @EnumSource
     void threadIsWholeOrGoneAndGoesOnlyWhenIdle(SampleThread layout) {
@@ -294,7 +450,8 @@ class ThreadExpiryTest {
                     thread.messages.add(Keys.version(
                                     machine.view(), key(layout.message(id, 0).getFirst()))
                             + 1);
-                    write(layout.message(id, thread.messages.getLast()));
+                    long number = thread.messages.getLast();
+                    write(random.nextBoolean() ? layout.marked(id, number) : layout.message(id, number));
                 }
                 thread.writtenMillis = now;
             }
@@ -353,6 +510,14 @@ class ThreadExpiryTest {
             removals.add(removal);
         }
         return removals;
+    }
+
+    /** Splits lines at semicolons. {@code ~} begins a marker's name, {@code #} is the first item, and {@code %} any item. */
+    private static List<String> lines(String text) {
+        return List.of(text.replace("~", LayerKeys.THREAD_MARKERS)
+                .replace("#", "0000000000000000001")
+                .replace('%', '#')
+                .split("; "));
     }
 
     private List<String> live() {

@@ -44,7 +44,7 @@ class DashboardFilesTest {
     /** Over the wire, in bytes. */
     private static final int ALL_BYTES_MAX = 264 << 10;
 
-    private static final int FIRST_VIEW_BYTES_MAX = 124 << 10;
+    private static final int FIRST_VIEW_BYTES_MAX = 125 << 10;
 
     /** There for people and their tools. */
     private static final Set<String> NOT_SERVED = Set.of(

@@ -63,6 +63,7 @@ class JsonRpcMatrixTest {
             "list_sessions",
             "list_tool_executions",
             "holds.list",
+            "guard.result",
             "reruns.get",
             "reruns.list",
             "runs.attention",

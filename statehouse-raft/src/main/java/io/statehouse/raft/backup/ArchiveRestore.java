@@ -8,6 +8,7 @@ import io.statehouse.raft.archive.ClusterArchive;
 import io.statehouse.raft.archive.ErasureObjects;
 import io.statehouse.raft.disk.DiskGuard;
 import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.apply.OfflineErasure;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.state.Applied;
 import io.statehouse.statemachine.state.ErasureReceipt;
@@ -32,7 +33,7 @@ public final class ArchiveRestore {
     private final RestoreProgress progress;
 
     /**
-     * What to restore.
+     * The parameters of a restore.
      *
      * @param erasures further erasures to apply, such as those of a cluster that was restored from this archive
      */
@@ -123,7 +124,7 @@ public final class ArchiveRestore {
             progress.report("Warning: " + (recorded - count) + " erasures finished after this point was printed and"
                     + " are not applied; repeat them in the new cluster, or restore all founders with a new point");
         }
-        Path laterState = request.hooks().needsLaterState()
+        LaterState.Staged laterState = request.hooks().needsLaterState()
                 ? new LaterState(archive, listing, target, progress)
                         .stage(staging, reached, lastCommit(reached), request.point())
                 : null;
@@ -140,7 +141,11 @@ public final class ArchiveRestore {
      * @param laterState a staged state after the point, or null if there is none
      */
     Restored finish(
-            Path staging, @Nullable Path laterState, String clusterId, List<ErasureReceipt> later, long erasureCount)
+            Path staging,
+            LaterState.@Nullable Staged laterState,
+            String clusterId,
+            List<ErasureReceipt> later,
+            long erasureCount)
             throws IOException {
         List<ErasureReceipt> erasures = Stream.concat(
                         later.stream().sorted(Comparator.comparingLong(ErasureReceipt::number)),
@@ -153,6 +158,7 @@ public final class ArchiveRestore {
         }
         try (StateMachine state = RestoreTarget.open(staging)) {
             reached = state.progress();
+            request.hooks().noteIncomplete(OfflineErasure.incomplete(state, erasures));
             applied = RestoreTarget.erase(state, erasures, request.hooks());
         }
         CommitTs at = lastCommit(reached);
@@ -161,14 +167,14 @@ public final class ArchiveRestore {
             // The commit shares its log entry with later ones.
             RestoreTarget.rollBack(staging, at);
         }
-        long laterIndex = reached.position().index();
+        var point = RestorePoint.Exact.of(clusterId, reached.position().index(), at, erasureCount);
         if (laterState != null) {
-            try (StateMachine state = RestoreTarget.open(laterState)) {
-                laterIndex = state.applied().index();
+            try (StateMachine state = RestoreTarget.open(laterState.directory())) {
                 // Otherwise erased data would be carried.
                 int unused = RestoreTarget.erase(state, LaterState.applicable(erasures, state, at), request.hooks());
             }
-            RestoreTarget.carry(laterState, staging, request.hooks());
+            RestoreTarget.carry(laterState.directory(), staging, request.hooks());
+            point = point.withLaterState(laterState.index());
         }
         Applied holds = target.install(staging, request.hooks());
         DiskGuard.seed(
@@ -176,8 +182,7 @@ public final class ArchiveRestore {
                 request.nodeId(),
                 RestoreTarget.seedOf(clusterId + "@" + holds.position().index(), holds),
                 holds.position());
-        var point = RestorePoint.Exact.of(clusterId, reached.position().index(), at, erasureCount);
-        return new Restored(holds, point.withLaterIndex(laterIndex), applied);
+        return new Restored(holds, point, applied);
     }
 
     private CommitTs lastCommit(Applied reached) {

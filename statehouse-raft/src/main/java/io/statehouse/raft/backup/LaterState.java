@@ -34,21 +34,27 @@ final class LaterState {
     }
 
     /**
-     * Returns a new staging directory with the later state, or null if nothing follows the point.
+     * A later state in a staging directory.
+     *
+     * @param index its last log entry
+     */
+    record Staged(Path directory, long index) {}
+
+    /**
+     * Stages the later state, or returns null if nothing follows the point.
      *
      * @param restored holds the state {@code reached}
      * @param at the last commit of the point, which may share its log entry with later ones
      */
     @Nullable
-    Path stage(Path restored, Applied reached, CommitTs at, RestorePoint point) throws IOException {
+    Staged stage(Path restored, Applied reached, CommitTs at, RestorePoint point) throws IOException {
         long from = reached.position().index();
         long to = point instanceof RestorePoint.Exact exact ? exact.laterIndex() : listing.lastIndex();
         if (to > from) {
             progress.report("Reading what happened after the point");
             Path later = start(restored, from, to);
             try {
-                advance(later, to, point);
-                return later;
+                return new Staged(later, advance(later, to, point).position().index());
             } catch (LogReplay.DivergedException e) {
                 if (point instanceof RestorePoint.Exact) {
                     throw e;
@@ -57,10 +63,10 @@ final class LaterState {
                 progress.report("Warning: nothing after the point is carried forward, because " + e.getMessage());
             }
         }
-        return reached.commitTs().isAfter(at) ? target.copy(restored) : null;
+        return reached.commitTs().isAfter(at) ? new Staged(target.copy(restored), from) : null;
     }
 
-    private void advance(Path later, long to, RestorePoint point) throws IOException {
+    private Applied advance(Path later, long to, RestorePoint point) throws IOException {
         try (StateMachine state = RestoreTarget.open(later)) {
             String obstacle = replay(state, to);
             if (state.applied().index() < to && point instanceof RestorePoint.Exact) {
@@ -71,6 +77,7 @@ final class LaterState {
                 progress.report("Warning: nothing after " + RestoreProgress.describe(state.progress())
                         + " is carried forward, because " + obstacle);
             }
+            return state.progress();
         }
     }
 

@@ -4,6 +4,7 @@ import io.statehouse.raft.ExitCode;
 import io.statehouse.raft.StartRefusedException;
 import io.statehouse.raft.disk.DiskGuard;
 import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.apply.OfflineErasure;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.journal.Journal;
 import io.statehouse.statemachine.state.Applied;
@@ -36,10 +37,11 @@ public final class Restore {
      * The result of a restore.
      *
      * @param holds the applied position of the restored state
+     * @param point the commit that was requested; erasures and carried facts add commits after it
      * @param clusterId the cluster that the backup was taken from
      * @param erasures how many of the listed erasures found data in the backup
      */
-    public record Restored(Applied holds, String clusterId, int files, int erasures) {
+    public record Restored(Applied holds, CommitTs point, String clusterId, int files, int erasures) {
         /** Returns the last restored commit. */
         public CommitTs at() {
             return holds.commitTs();
@@ -93,6 +95,7 @@ public final class Restore {
         CommitTs at = findPoint(backup, staging);
         int appliedErasures;
         try (StateMachine whole = RestoreTarget.open(staging)) {
+            hooks.noteIncomplete(OfflineErasure.incomplete(whole, erasures));
             appliedErasures = RestoreTarget.erase(whole, erasures, hooks);
         }
         if (!(point instanceof RestorePoint.End)) {
@@ -104,7 +107,7 @@ public final class Restore {
         }
         Applied holds = target.install(staging, hooks);
         DiskGuard.seed(target.data(), nodeId, RestoreTarget.seedOf(backup.id(), holds), holds.position());
-        return new Restored(holds, backup.clusterId(), backup.sums().size(), appliedErasures);
+        return new Restored(holds, at, backup.clusterId(), backup.sums().size(), appliedErasures);
     }
 
     private CommitTs findPoint(BackupDirectory backup, Path staging) {

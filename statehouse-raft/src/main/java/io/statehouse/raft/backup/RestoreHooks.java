@@ -3,6 +3,7 @@ package io.statehouse.raft.backup;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.command.ErasureScope;
 import io.statehouse.statemachine.command.KeyOperation;
+import io.statehouse.statemachine.state.ErasureReceipt;
 import java.util.List;
 
 /**
@@ -23,6 +24,9 @@ public interface RestoreHooks {
         }
 
         @Override
+        public void noteIncomplete(List<ErasureReceipt> erasures) {}
+
+        @Override
         public void carry(StateMachine later, StateMachine restored) {}
 
         @Override
@@ -34,6 +38,9 @@ public interface RestoreHooks {
 
     /** Returns the writes that must follow erasures that are about to be applied. Each becomes a commit. */
     List<KeyOperation> replacements(StateMachine state, List<ErasureScope> scopes);
+
+    /** Receives the erasures that may leave some of their data in the restored state, and may refuse the restore. */
+    void noteIncomplete(List<ErasureReceipt> erasures);
 
     /** Commits to the restored state what it must know of a later state of the same history. */
     void carry(StateMachine later, StateMachine restored);

@@ -39,8 +39,8 @@ public sealed interface RestorePoint {
             return new Exact(clusterId.substring(0, CLUSTER_DIGITS), index, at, erasures, index);
         }
 
-        Exact withLaterIndex(long later) {
-            return new Exact(cluster, index, at, erasures, later);
+        Exact withLaterState(long lastIndex) {
+            return new Exact(cluster, index, at, erasures, lastIndex);
         }
 
         /** Parses the result of {@link #toString}, or returns null. */
@@ -58,7 +58,8 @@ public sealed interface RestorePoint {
 
         @Override
         public String toString() {
-            return cluster + "-" + index + "-" + at + "-" + erasures + (laterIndex == index ? "" : "-" + laterIndex);
+            String text = cluster + "-" + index + "-" + at + "-" + erasures;
+            return laterIndex == index ? text : text + "-" + laterIndex;
         }
     }
 }

@@ -1,13 +1,13 @@
 package io.statehouse.raft.disk;
 
 import io.statehouse.raft.FirstStart;
+import io.statehouse.raft.FreePorts;
 import io.statehouse.raft.Halt;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.settings.RaftOptions;
 import io.statehouse.raft.tls.MemberTls;
 import io.statehouse.statemachine.LogPosition;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -146,10 +146,8 @@ final class RatisMember implements AutoCloseable {
         return RaftOptions.of(self, List.of(self), directory, FirstStart.FOUND);
     }
 
-    static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
+    static int freePort() {
+        return FreePorts.of(1).getFirst();
     }
 
     private static int portOf(Member member) {

@@ -18,6 +18,7 @@ import io.statehouse.statemachine.command.Erase;
 import io.statehouse.statemachine.command.ExpireDue;
 import io.statehouse.statemachine.command.RaiseFeatureLevel;
 import io.statehouse.statemachine.command.RecordCleanup;
+import io.statehouse.statemachine.command.ReleaseNewRuns;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.command.ResetLogTime;
 import io.statehouse.statemachine.command.ResolveTransaction;
@@ -65,6 +66,7 @@ import io.statehouse.statemachine.view.Timelines;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** Executes the commands of one log entry in order, writing to one unit and tracking the progress after each. */
 final class Execution {
@@ -232,10 +234,11 @@ final class Execution {
         return new Reply.RetentionSet();
     }
 
-    private Reply resumeDeletion() {
-        RestoreMark mark = RestoreCodec.read(unit);
-        if (mark.isDeletionSuspended()) {
-            mark(mark.withDeletionSuspended(false));
+    private Reply changeMark(UnaryOperator<RestoreMark> change) {
+        RestoreMark before = RestoreCodec.read(unit);
+        RestoreMark after = change.apply(before);
+        if (!after.equals(before)) {
+            mark(after);
         }
         return new Reply.RetentionSet();
     }
@@ -326,7 +329,8 @@ final class Execution {
             case SetRetention set -> set(set);
             case SetQuota set -> set(set);
             case SetHorizon set -> set(set);
-            case ResumeDeletion resume -> resumeDeletion();
+            case ResumeDeletion resume -> changeMark(mark -> mark.withDeletionSuspended(false));
+            case ReleaseNewRuns release -> changeMark(RestoreMark::withNewRunsReleased);
             case Erase erase -> erase(erase);
             case CreateToken create ->
                 Tokens.create(create.token().madeAt(writer.applied().logWallMillis()), unit);

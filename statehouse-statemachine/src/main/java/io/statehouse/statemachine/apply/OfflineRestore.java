@@ -44,12 +44,16 @@ public final class OfflineRestore {
         });
     }
 
-    /** Marks all commits so far as restored. */
+    /** Marks all commits so far as restored, and holds new runs, because no source can prove that it has the last commit. */
     public static void mark(StateMachine state) {
         requireLevel(state);
         RestoreMark before = state.restoreMark();
         var mark = new RestoreMark(
-                before.number() + 1, state.progress().commitTs(), state.logWallMillis(), before.isDeletionSuspended());
+                before.number() + 1,
+                state.progress().commitTs(),
+                state.logWallMillis(),
+                before.isDeletionSuspended(),
+                true);
         step(state, execution -> execution.mark(mark));
     }
 

@@ -103,7 +103,8 @@ public final class ErasureCodec {
                 .setLastTs(tally.lastCommit().value())
                 .setFinishedTs(receipt.finished().commitTs().value())
                 .setFinishedMs(receipt.finished().wallMillis())
-                .setFeatureLevel(request.isExact() ? request.featureLevel() : 0);
+                .setFeatureLevel(request.isExact() ? request.featureLevel() : 0)
+                .setHorizonRemovals(request.horizonRemovals());
         tally.rewritten()
                 .ranges()
                 .forEach(range -> row.addRewrittenTs(range.first()).addRewrittenTs(range.last()));
@@ -132,7 +133,8 @@ public final class ErasureCodec {
                         row.getReason(),
                         row.getActor(),
                         row.getRequestedMs(),
-                        Math.max(FeatureLevel.ERASURE, row.getFeatureLevel())),
+                        Math.max(FeatureLevel.ERASURE, row.getFeatureLevel()),
+                        row.getHorizonRemovals()),
                 new ErasureReceipt.Tally(
                         row.getVersions(),
                         row.getCommits(),

@@ -15,6 +15,7 @@ import io.statehouse.proto.storage.v1.LoggedExpireDue;
 import io.statehouse.proto.storage.v1.LoggedOrigin;
 import io.statehouse.proto.storage.v1.LoggedPart;
 import io.statehouse.proto.storage.v1.LoggedRaiseFeatureLevel;
+import io.statehouse.proto.storage.v1.LoggedReleaseNewRuns;
 import io.statehouse.proto.storage.v1.LoggedResetLogTime;
 import io.statehouse.proto.storage.v1.LoggedResolve;
 import io.statehouse.proto.storage.v1.LoggedResumeDeletion;
@@ -41,6 +42,7 @@ import io.statehouse.statemachine.command.ExpireDue;
 import io.statehouse.statemachine.command.LoggedBatch;
 import io.statehouse.statemachine.command.RaiseFeatureLevel;
 import io.statehouse.statemachine.command.RecordCleanup;
+import io.statehouse.statemachine.command.ReleaseNewRuns;
 import io.statehouse.statemachine.command.ResetLogTime;
 import io.statehouse.statemachine.command.ResolveTransaction;
 import io.statehouse.statemachine.command.ResumeDeletion;
@@ -146,6 +148,7 @@ public final class LogCodec {
             case SetHorizon set ->
                 stored.setSetHorizon(LoggedSetHorizon.newBuilder().setAgeMs(set.ageMillis()));
             case ResumeDeletion resume -> stored.setResumeDeletion(LoggedResumeDeletion.getDefaultInstance());
+            case ReleaseNewRuns release -> stored.setReleaseNewRuns(LoggedReleaseNewRuns.getDefaultInstance());
             case RaiseFeatureLevel raise ->
                 stored.setRaiseFeatureLevel(LoggedRaiseFeatureLevel.newBuilder().setLevel(raise.level()));
             case Erase erase -> stored.setErase(ErasureCodec.toStored(erase));
@@ -227,6 +230,7 @@ public final class LogCodec {
                         stored.getSetQuota().getNamespace(),
                         QuotaCodec.toQuota(stored.getSetQuota().getRules()));
             case RESUME_DELETION -> new ResumeDeletion(id);
+            case RELEASE_NEW_RUNS -> new ReleaseNewRuns(id);
             case SET_HORIZON -> new SetHorizon(id, stored.getSetHorizon().getAgeMs());
             case RECORD_CLEANUP -> new RecordCleanup(CleanupCodec.toProgress(stored.getRecordCleanup()));
             case RAISE_FEATURE_LEVEL -> toRaise(stored.getRaiseFeatureLevel().getLevel());

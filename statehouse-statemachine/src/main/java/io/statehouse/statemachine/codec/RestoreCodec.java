@@ -13,6 +13,8 @@ import java.nio.charset.StandardCharsets;
 /** Encodes and decodes the meta row that holds the {@link RestoreMark}. A store that was never restored has none. */
 public final class RestoreCodec {
     private static final byte[] KEY = "restored".getBytes(StandardCharsets.UTF_8);
+    private static final long DELETION_SUSPENDED = 1;
+    private static final long HOLDING_NEW_RUNS = 2;
 
     private RestoreCodec() {}
 
@@ -26,8 +28,12 @@ public final class RestoreCodec {
             return RestoreMark.NONE;
         }
         ByteBuffer fields = ByteBuffer.wrap(row);
+        long number = fields.getLong();
+        var through = new CommitTs(fields.getLong());
+        long wallMillis = fields.getLong();
+        long flags = fields.getLong();
         return new RestoreMark(
-                fields.getLong(), new CommitTs(fields.getLong()), fields.getLong(), fields.getLong() != 0);
+                number, through, wallMillis, (flags & DELETION_SUSPENDED) != 0, (flags & HOLDING_NEW_RUNS) != 0);
     }
 
     public static void write(RestoreMark mark, WriteUnit unit) {
@@ -35,7 +41,8 @@ public final class RestoreCodec {
                 .putLong(mark.number())
                 .putLong(mark.through().value())
                 .putLong(mark.wallMillis())
-                .putLong(mark.isDeletionSuspended() ? 1 : 0);
+                .putLong((mark.isDeletionSuspended() ? DELETION_SUSPENDED : 0)
+                        | (mark.isHoldingNewRuns() ? HOLDING_NEW_RUNS : 0));
         unit.put(Table.META, KEY, row.toBytes());
     }
 }

@@ -6,6 +6,7 @@ public sealed interface SettingCommand extends ClientCommand
                 SetQuota,
                 SetHorizon,
                 ResumeDeletion,
+                ReleaseNewRuns,
                 CreateToken,
                 RevokeToken,
                 CreateTimeline,

@@ -2,10 +2,12 @@ package io.statehouse.statemachine.erasure;
 
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.codec.ErasureCodec;
+import io.statehouse.statemachine.codec.HorizonCodec;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.command.Erase;
 import io.statehouse.statemachine.command.ErasureScope;
@@ -46,6 +48,7 @@ public final class Eraser {
         }
         ErasureScope scope = erase.scope();
         long nowMillis = context.committer().nextPoint().wallMillis();
+        int level = context.heads().featureLevel();
         var request = new ErasureReceipt.Request(
                 erase.txnId().value(),
                 scope.namespace(),
@@ -53,7 +56,10 @@ public final class Eraser {
                 erase.reason(),
                 erase.actor(),
                 nowMillis,
-                context.heads().featureLevel());
+                level,
+                level < FeatureLevel.HORIZON_IN_RECEIPTS
+                        ? 0
+                        : HorizonCodec.read(unit).removals());
         long number = begin(request, scope, erase.txnId());
         return new Reply.Committed(context.lastCommit(), nowMillis, List.of(number), false);
     }

@@ -28,6 +28,7 @@ public record ErasureReceipt(long number, Request request, Tally tally, List<Anc
      *
      * @param id the transaction id of the request; with the time, it identifies the erasure across restores
      * @param featureLevel the level at which it began, whose rules it follows to its end and in every restore
+     * @param horizonRemovals {@link Horizon#removals} when it began; 0 below feature level 15
      */
     public record Request(
             String id,
@@ -36,7 +37,8 @@ public record ErasureReceipt(long number, Request request, Tally tally, List<Anc
             String reason,
             String actor,
             long wallMillis,
-            int featureLevel) {
+            int featureLevel,
+            long horizonRemovals) {
         public boolean isExact() {
             return featureLevel >= FeatureLevel.EXACT_ERASURE;
         }

@@ -18,6 +18,11 @@ public record Horizon(
         return ageMillis > 0;
     }
 
+    /** Returns a count that grows whenever the horizon removes a commit's contents or a name. */
+    public long removals() {
+        return hollowCommits + droppedNames;
+    }
+
     public Horizon withAge(long millis) {
         return new Horizon(millis, newestHollow, hollowCommits, droppedNames, idTimes);
     }

@@ -10,10 +10,12 @@ import org.jspecify.annotations.Nullable;
  * @param through the last commit that the restore produced
  * @param wallMillis the log time of the restore point
  * @param isDeletionSuspended whether idle expiry, retention and the horizon wait for an operator
+ * @param isHoldingNewRuns whether the runs that begin now count as restored
  */
-public record RestoreMark(long number, CommitTs through, long wallMillis, boolean isDeletionSuspended) {
+public record RestoreMark(
+        long number, CommitTs through, long wallMillis, boolean isDeletionSuspended, boolean isHoldingNewRuns) {
     /** The mark of a store that was never restored. */
-    public static final RestoreMark NONE = new RestoreMark(0, CommitTs.ZERO, 0, false);
+    public static final RestoreMark NONE = new RestoreMark(0, CommitTs.ZERO, 0, false, false);
 
     public boolean exists() {
         return number > 0;
@@ -25,6 +27,10 @@ public record RestoreMark(long number, CommitTs through, long wallMillis, boolea
     }
 
     public RestoreMark withDeletionSuspended(boolean isSuspended) {
-        return new RestoreMark(number, through, wallMillis, isSuspended);
+        return new RestoreMark(number, through, wallMillis, isSuspended, isHoldingNewRuns);
+    }
+
+    public RestoreMark withNewRunsReleased() {
+        return new RestoreMark(number, through, wallMillis, isDeletionSuspended, false);
     }
 }

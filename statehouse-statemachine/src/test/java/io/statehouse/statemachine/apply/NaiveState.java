@@ -21,6 +21,7 @@ import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.command.Lifetime;
 import io.statehouse.statemachine.command.LoggedBatch;
 import io.statehouse.statemachine.command.RaiseFeatureLevel;
+import io.statehouse.statemachine.command.ReleaseNewRuns;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.command.ResolveTransaction;
 import io.statehouse.statemachine.command.ResumeDeletion;
@@ -180,6 +181,7 @@ public final class NaiveState {
             case SystemCommand system -> new Reply.Done();
             case SetHorizon set -> valid(set, this::set);
             case ResumeDeletion resume -> new Reply.RetentionSet();
+            case ReleaseNewRuns release -> new Reply.RetentionSet();
             case SetRetention set -> valid(set, this::set);
             case SetQuota set -> valid(set, this::set);
             case CreateTimeline create -> valid(create, valid -> change(valid, timelines::create));

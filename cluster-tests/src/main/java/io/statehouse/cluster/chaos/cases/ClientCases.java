@@ -99,7 +99,8 @@ final class ClientCases {
                                         HOLD,
                                         REST,
                                         ProcessFaults.kill(Victim.LEADER),
-                                        NetworkFaults.lostAnswers(Victim.ANY),
+                                        // The callers have left the node that was just killed.
+                                        NetworkFaults.lostAnswers(Victim.LEADER),
                                         ProcessFaults.handover()))
                         .on(Shape.PLAIN.withClientProxies())
                         .under(SessionLoad::new, ToolLoad::new)

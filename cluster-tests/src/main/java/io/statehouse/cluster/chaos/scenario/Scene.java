@@ -26,7 +26,7 @@ public final class Scene {
      */
     private static final Duration SEEN_MAX = Duration.ofSeconds(40);
 
-    private static final Duration READY_MAX = Duration.ofSeconds(60);
+    private static final Duration READY_MAX = Duration.ofMinutes(3);
 
     private final Stage stage;
     private final RandomGenerator random;

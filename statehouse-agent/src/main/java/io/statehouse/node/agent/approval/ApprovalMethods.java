@@ -159,6 +159,13 @@ public final class ApprovalMethods {
                 .with("by", call.rights().author("by", request.by()))
                 .with("token", token.isEmpty() ? null : token)
                 .with("reason", request.reason());
+        String sameAs = request.sameAs();
+        if (sameAs != null) {
+            if (isApproved) {
+                throw Refusals.invalid(ApprovalRequests.SAME_AS, "set with an approval; the call must be refused");
+            }
+            decision.with(ApprovalRequests.SAME_AS, sameAs);
+        }
         String digest = request.digest();
         boolean mayWithdraw = !isApproved && !Defaults.isTrue(request.ifPending());
         return change(
@@ -166,7 +173,13 @@ public final class ApprovalMethods {
                 id,
                 (approval, view) -> {
                     call.rights().requireApprover(approval.action());
-                    Requesters.requireOther(call, approval, isApproved);
+                    Requesters.requireOther(call, approval, isApproved || sameAs != null);
+                    if (sameAs != null
+                            && !ApprovalRequests.earlierKeys(approval).contains(sameAs)) {
+                        throw Refusals.invalid(
+                                ApprovalRequests.SAME_AS,
+                                "not the key of an earlier call that approval " + id + " lists");
+                    }
                     // A request may have been put directly, with a digest that does not match the arguments it shows.
                     boolean isAsShown = ApprovedAction.of(approval).digest().equals(approval.digest());
                     if (!isAsShown || (digest != null && !digest.equals(approval.digest()))) {
@@ -300,12 +313,14 @@ public final class ApprovalMethods {
                 // Clients that do not know withdrawals expect a refused approval to have a refusal.
                 withdrawal == null
                         ? decided
-                        : new DecisionInfo(Verdict.REFUSED, WITHDRAWN_BY, null, withdrawal.reason(), withdrawal.at()),
+                        : new DecisionInfo(
+                                Verdict.REFUSED, WITHDRAWN_BY, null, withdrawal.reason(), withdrawal.at(), null),
                 approval.usedMillis() == 0 ? null : DocumentBuilder.time(approval.usedMillis()),
                 request.optionalText("run"),
                 request.has("labels") ? request.object("labels").texts() : null,
                 withdrawal,
-                request.optionalText(Requesters.NAME));
+                request.optionalText(Requesters.NAME),
+                request.has(ApprovalRequests.EARLIER) ? ApprovalRequests.earlier(approval) : null);
     }
 
     private static DecisionInfo describe(StoredApproval.Written decision) {
@@ -315,6 +330,7 @@ public final class ApprovalMethods {
                 stored.text("by"),
                 stored.optionalText("token"),
                 stored.optionalText("reason"),
-                DocumentBuilder.time(decision.atMillis()));
+                DocumentBuilder.time(decision.atMillis()),
+                stored.optionalText(ApprovalRequests.SAME_AS));
     }
 }

@@ -1,19 +1,28 @@
 package io.statehouse.node.agent.approval;
 
+import io.statehouse.node.agent.method.ContractCodec;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.session.StoredRun;
 import io.statehouse.node.caller.Authority;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.reserved.StoredApproval;
+import io.statehouse.proto.agent.ApprovalContract;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.KeyOperation;
+import io.statehouse.statemachine.json.JsonNode;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the stored form of a request for an approval, for {@code approval.request} and for guards. */
 public final class ApprovalRequests {
+    /** The member of a request that lists the calls which it may repeat. */
+    public static final String EARLIER = "earlier";
+
+    /** The member of a refusal that names one of those. */
+    public static final String SAME_AS = "same_as";
+
     /** Leaves room in the key of a grant. */
     private static final int ID_BYTES_MAX = 512;
 
@@ -54,6 +63,20 @@ public final class ApprovalRequests {
         DocumentBuilder labels = DocumentBuilder.empty();
         run.labels().forEach(labels::with);
         return request.with("run", run.id()).with("labels", labels);
+    }
+
+    /** Returns the ledger keys of the calls that a request may repeat. */
+    public static List<String> earlierKeys(StoredApproval approval) {
+        return earlier(approval).stream().map(ApprovalContract.EarlierCall::key).toList();
+    }
+
+    static List<ApprovalContract.EarlierCall> earlier(StoredApproval approval) {
+        return DocumentBuilder.of(approval.request().document()).items(EARLIER).stream()
+                .filter(JsonNode.JsonObject.class::isInstance)
+                .map(DocumentBuilder::of)
+                .map(one -> new ApprovalContract.EarlierCall(
+                        one.text("key"), one.text("tool"), ContractCodec.raw(one.node("arguments"))))
+                .toList();
     }
 
     /** Returns the writes that store a request and make it pending. */

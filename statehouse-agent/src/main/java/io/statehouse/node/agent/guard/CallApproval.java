@@ -55,8 +55,9 @@ final class CallApproval {
         return StoredApproval.find(change.view(), change.call().namespace(), id);
     }
 
-    boolean isRequired() {
-        return request.policy().approval() || stored != null || call.approval() != null;
+    /** Returns whether the call has had an approval of its own. */
+    boolean exists() {
+        return stored != null || call.approval() != null;
     }
 
     @Nullable
@@ -71,34 +72,55 @@ final class CallApproval {
         }
     }
 
-    /**
-     * Returns the verdict that keeps the call from being claimed, or null if it is approved.
-     *
-     * @param reason the explanation for the person who decides, if a new approval is requested
-     */
+    /** Returns the verdict that keeps the call from being claimed, or null if it is approved. */
     @Nullable
-    Verdict check(LedgerSlot slot, StoredRun run, @Nullable String reason) {
-        if (stored == null || stored.withdrawal() != null) {
-            return requestNew(slot, run, reason);
+    Verdict check(LedgerSlot slot, StoredRun run, RepeatQuestion question) {
+        if (stored == null || stored.withdrawal() != null || sameAs() != null) {
+            return requestNew(slot, run, question);
         }
-        if (stored.status() == StoredApproval.Status.REFUSED || stored.status() == StoredApproval.Status.EXPIRED) {
+        if (isDenied()) {
             return reject(slot, stored);
         }
         if (!coversArguments(stored)) {
             withdraw("the arguments of its call changed");
-            return requestNew(slot, run, reason);
+            return requestNew(slot, run, question);
+        }
+        if (request.key() == null && !question.isCoveredBy(stored)) {
+            withdraw("its call may repeat another");
+            return requestNew(slot, run, question);
         }
         // One approval covers all attempts with the same arguments, but not a claim that another call made in between.
         ToolRecord record = slot.record();
         if (stored.status() == StoredApproval.Status.USED
                 && (record == null || !record.approval().equals(stored.id()))) {
-            return requestNew(slot, run, reason);
+            return requestNew(slot, run, question);
         }
         call.setApproval(stored.id(), request.arguments().digest());
         events.approvalRequested(stored.id());
         return stored.status() == StoredApproval.Status.PENDING
                 ? new Verdict.Pause(slot.key(), GuardPauseKind.APPROVAL, stored.id())
                 : report(slot, stored, StoredApproval.Status.APPROVED);
+    }
+
+    /** Returns whether a person has refused the call's approval, or it has expired. */
+    boolean isDenied() {
+        return stored != null
+                && stored.withdrawal() == null
+                && sameAs() == null
+                && (stored.status() == StoredApproval.Status.REFUSED
+                        || stored.status() == StoredApproval.Status.EXPIRED);
+    }
+
+    /** Returns the ledger key of the earlier effect that a person has found this call to be, or null. */
+    @Nullable
+    String sameAs() {
+        return stored == null ? null : decision(stored).optionalText(ApprovalRequests.SAME_AS);
+    }
+
+    /** Records that answer. Returns a verdict if the client must mask its reason first. */
+    @Nullable
+    Verdict reportSameAs(LedgerSlot slot) {
+        return stored == null || sameAs() == null ? null : report(slot, stored, stored.status());
     }
 
     /** Uses the approval in the commit of the claim, unless an earlier claim has. */
@@ -129,15 +151,19 @@ final class CallApproval {
                 request.tool(), ContractCodec.node(request.arguments().input()));
     }
 
-    private Verdict requestNew(LedgerSlot slot, StoredRun run, @Nullable String reason) {
+    private Verdict requestNew(LedgerSlot slot, StoredRun run, RepeatQuestion question) {
         String id = freeId();
         var origin = new ApprovalRequests.Origin(
                 change.call().caller().authority(), request.call().agent(), withdrawals.timeline(), change.sessionId());
         DocumentBuilder document = ApprovalRequests.inRun(
                 ApprovalRequests.document(
-                        id, action(), origin, reason, request.policy().approvalTtlMs()),
+                        id,
+                        action(),
+                        origin,
+                        question.reason(),
+                        request.policy().approvalTtlMs()),
                 run);
-        ApprovalRequests.writes(change.call(), document).forEach(change::write);
+        ApprovalRequests.writes(change.call(), question.addTo(document)).forEach(change::write);
         change.require(ApprovalRequests.isNew(change.call(), document));
         call.setApproval(id, request.arguments().digest());
         events.approvalRequested(id);

@@ -9,9 +9,11 @@ import io.statehouse.node.agent.run.RunFences;
 import io.statehouse.node.agent.run.UndeliveredClaims;
 import io.statehouse.node.agent.session.HoldScopes;
 import io.statehouse.node.agent.session.RestoredSession;
+import io.statehouse.node.agent.session.RunEvents;
 import io.statehouse.node.agent.session.SessionChange;
 import io.statehouse.node.agent.session.StepEvents;
 import io.statehouse.node.agent.session.StoredRun;
+import io.statehouse.node.agent.session.ToolStep;
 import io.statehouse.node.agent.session.Withdrawals;
 import io.statehouse.node.agent.tool.ToolClaims;
 import io.statehouse.node.agent.tool.ToolRecord;
@@ -31,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 /** Decides one guarded call whose identity is known: by its ledger record, the session's other effects and its approval. */
 final class CallDecision {
     private static final String OTHER_OWNER = "Not executed: this action was already requested.";
+    private static final String NOT_KEPT =
+            "Not executed: this call was already attempted, and its outcome is no longer kept.";
 
     /** The digits of a record's name that distinguish the events of a call that waits for several others. */
     private static final int NAME_DIGITS = 8;
@@ -45,6 +49,10 @@ final class CallDecision {
     private final LedgerSlot slot;
     private final StepEvents events;
     private final CallApproval approval;
+    private final EnclosingCalls enclosing;
+
+    /** The enclosing call that has claimed the slot, or null. */
+    private final @Nullable GuardedCall holder;
 
     /**
      * The limits of the request's timeline.
@@ -69,16 +77,23 @@ final class CallDecision {
         this.effects = effects;
         this.call = call;
         this.slot = LedgerSlot.find(change, call, request.key());
-        this.events = new StepEvents(change, at.step(), at.agent(), at.parent(), run.id(), at.callId(), request.tool());
+        this.events = new StepEvents(
+                change, new ToolStep(at.step(), at.agent(), at.parent(), run.id(), at.callId(), request.tool()));
         this.approval = new CallApproval(request, call, events, permissions.withdrawals());
+        this.enclosing = new EnclosingCalls(change, request);
+        this.holder = enclosing.holderOf(slot.record());
     }
 
     /** Returns the verdict on a request, and adds all that it implies to the change. */
     static Verdict decide(SessionChange change, BeginGuard request, Permissions permissions) {
         StoredRun run = RunFences.require(change, request.call().run());
         CallOwner owner = CallOwner.of(request.call().agent(), run.user());
-        SessionEffects effects = new SessionEffects(change, request);
+        SessionEffects effects = new SessionEffects(change, request, run);
         String key = request.key() == null ? request.id() : request.key().name();
+        if (Defaults.isTrue(request.hasResult())
+                && change.hasEvent(request.call().step() + "/result")) {
+            return recorded(change, request, run, key);
+        }
         Verdict verdict = switch (new CallFinder(change, request, run, owner, effects).find()) {
             case CallFinder.Found.Busy busy -> waitFor(change, key, busy.record());
             case CallFinder.Found.Call(GuardedCall call) ->
@@ -90,7 +105,25 @@ final class CallDecision {
             change.discard();
         }
         boolean isDeferred = verdict instanceof Verdict.Wait || verdict instanceof Verdict.Reconcile;
-        return isDeferred && Defaults.isTrue(request.checkOnly()) ? new Verdict.Execute(verdict.key(), null) : verdict;
+        return isDeferred && Defaults.isTrue(request.checkOnly())
+                ? new Verdict.Execute(verdict.key(), null, null)
+                : verdict;
+    }
+
+    /** A step keeps its result, even a refusal or a safe error, because another would change the next model request. */
+    private static Verdict recorded(SessionChange change, BeginGuard request, StoredRun run, String key) {
+        CallOwner owner = CallOwner.of(request.call().agent(), run.user());
+        GuardedCall call = GuardedCall.find(change, request.call().step());
+        if (call != null && !call.run().equals(run.id()) && !owner.maySee(call.owner(), true)) {
+            return new Verdict.Refuse(key, RefusalStatus.CONFLICT, OTHER_OWNER);
+        }
+        if (call != null
+                && call.run().equals(run.id())
+                && call.step().equals(request.call().step())) {
+            call.pass(request.call().run(), run);
+            call.save();
+        }
+        return new Verdict.Reuse(key, ContractCodec.raw(DocumentBuilder.NULL));
     }
 
     private static Verdict waitFor(SessionChange change, String key, ToolRecord running) {
@@ -103,9 +136,14 @@ final class CallDecision {
         if (kept.hasShapeOf(sent) && !kept.hasValuesOf(sent)) {
             return new Verdict.Revise(requestedKey(), kept.defaults(), null);
         }
-        call.reach(request, owner);
-        effects.markPausesLeftBehind(call);
-        Verdict answered = byRecord();
+        boolean isFromOtherRun = !call.isNew() && !call.run().equals(run.id());
+        call.reach(request, owner, run);
+        if (isFromOtherRun) {
+            effects.earlier().noteEffect(call);
+        }
+        effects.markPausesLeftBehind(call, run);
+        Verdict answered = holder == null ? byRecord() : null;
+        answered = answered == null ? byEarlierEffect() : answered;
         Verdict verdict = answered == null ? claim() : answered;
         updatePause(verdict);
         call.save();
@@ -132,12 +170,7 @@ final class CallDecision {
     private @Nullable Verdict byRecord() {
         ToolRecord record = slot.record();
         if (record == null) {
-            return hasLostItsRecord()
-                    ? new Verdict.Refuse(
-                            slot.key(),
-                            RefusalStatus.ERROR,
-                            "Not executed: this call was already attempted, and its outcome is no longer kept.")
-                    : null;
+            return hasLostItsRecord() ? new Verdict.Refuse(slot.key(), RefusalStatus.ERROR, NOT_KEPT) : null;
         }
         if (slot.isPrivateTo(call) && !call.hasClaimed(record)) {
             call.setClaim(record, null);
@@ -158,6 +191,33 @@ final class CallDecision {
         return record.status() == ToolStatus.RUNNING
                 ? waitFor(change, slot.key(), record)
                 : new Verdict.Reuse(slot.key(), result(record));
+    }
+
+    /** Returns the verdict on a call that has turned out to be an earlier one, or null if it is not or that has failed. */
+    private @Nullable Verdict byEarlierEffect() {
+        if (approval.sameAs() != null) {
+            call.setSameAs(approval.sameAs());
+        } else if (call.sameAs() == null && request.key() == null) {
+            effects.earlier()
+                    .repeated()
+                    .filter(other -> !other.is(call) && other.hasEffect())
+                    .findFirst()
+                    .ifPresent(other -> other.lendTo(call));
+        }
+        if (call.sameAs() == null) {
+            return null;
+        }
+        ToolRecord record = call.effect();
+        Verdict revise = approval.reportSameAs(slot);
+        if (revise != null || record == null) {
+            return revise != null ? revise : new Verdict.Refuse(slot.key(), RefusalStatus.ERROR, NOT_KEPT);
+        }
+        if (record.status() == ToolStatus.FAILED) {
+            call.setSameAs(null);
+            return null;
+        }
+        effects.earlier().noteEffect(call);
+        return record.isSettled() ? new Verdict.Reuse(record.key(), result(record)) : behind(record);
     }
 
     private boolean hasLostItsRecord() {
@@ -187,7 +247,7 @@ final class CallDecision {
                         "Not executed: " + requestedKey() + " was already requested with different arguments.");
     }
 
-    private static RawJson result(ToolRecord record) {
+    static RawJson result(ToolRecord record) {
         if (record.lacksResult() && record.output().equals(DocumentBuilder.NULL)) {
             String why = record.error().substring(ReservedKeys.RESULT_NOT_STORED.length());
             return ContractCodec.raw(DocumentBuilder.string("Already executed, but the result is unavailable: " + why));
@@ -199,11 +259,28 @@ final class CallDecision {
         if (!permissions.mayHaveEffects()) {
             throw MethodCall.withoutEffects(request.tool());
         }
+        String plan = enclosing.plan();
         // A framework may pass the calls that a cancelled run left in its checkpoint to a later run.
         if (RunFences.isOfCancelledRun(
-                change,
-                Objects.requireNonNullElse(request.plan(), request.call().step() + "/called"))) {
+                change, Objects.requireNonNullElse(plan, request.call().step() + "/called"))) {
             return new Verdict.Refuse(slot.key(), RefusalStatus.REJECTED, "Not executed: its run was cancelled.");
+        }
+        // A framework completes the JSON of a call that was cut off, which can turn 2500 into 250.
+        if (plan != null && RunEvents.isTruncated(change.view(), change.keys(), plan)) {
+            return new Verdict.Refuse(
+                    slot.key(),
+                    RefusalStatus.ERROR,
+                    "Not executed: the response reached the token limit, so the call may be incomplete.");
+        }
+        if (holder != null && !enclosing.mayShare(holder)) {
+            return new Verdict.Refuse(
+                    slot.key(),
+                    RefusalStatus.CONFLICT,
+                    "Not executed: " + requestedKey() + " was already attempted inside this call.");
+        }
+        if (run.isRedelivered() && !approval.isDenied()) {
+            return new Verdict.Refuse(
+                    slot.key(), RefusalStatus.REJECTED, "Not executed: its run has already completed without it.");
         }
         HoldScopes scopes = HoldScopes.of(run).agent(request.call().agent()).tool(request.tool());
         change.watch(HoldScopes.gate(change.call()));
@@ -215,19 +292,31 @@ final class CallDecision {
             RunFences.markHeld(change, run, hold.scope());
             return new Verdict.Pause(slot.key(), GuardPauseKind.HOLD, hold.scope());
         }
-        boolean isFirst = call.ledgerKey() == null;
-        ToolRecord unresolved = isFirst ? effects.unresolvedBesides(call, slot.key()) : null;
+        boolean isFirst = call.ledgerKey() == null && holder == null && !approval.isDenied();
+        ToolRecord unresolved = isFirst ? effects.unresolvedBesides(call, slot.key(), isReplayedFunction()) : null;
         if (unresolved != null) {
             return behind(unresolved);
         }
-        String skipped = effects.skippedEffect(call);
-        boolean needsApproval = approval.isRequired() || skipped != null;
-        Verdict unapproved = needsApproval ? approval.check(slot, run, skipped) : null;
+        var question = new RepeatQuestion(change, effects.earlier().inQuestion(call));
+        ToolRecord failed = slot.record();
+        // The effects in question may have made up for this failure. With the same error, the model meets them again.
+        if (question.isNeeded() && failed != null && call.hasReportedFailureOf(failed)) {
+            return new Verdict.Refuse(slot.key(), RefusalStatus.ERROR, failed.error());
+        }
+        boolean needsApproval = approval.exists()
+                || ((request.policy().approval() || question.isNeeded()) && !enclosing.haveApproval());
+        Verdict unapproved = needsApproval ? approval.check(slot, run, question) : null;
         if (unapproved != null) {
             return unapproved;
         }
         if (Defaults.isTrue(request.checkOnly())) {
-            return new Verdict.Execute(slot.key(), null);
+            return new Verdict.Execute(slot.key(), null, null);
+        }
+        if (holder != null) {
+            ToolRecord shared = Objects.requireNonNull(slot.record());
+            approval.consume();
+            enclosing.share(holder, shared, call.approval());
+            return new Verdict.Execute(slot.key(), null, shared.idempotencyKey());
         }
         if (mayRepeatLostAttempt(mark)) {
             own(slot.suspect(request, owner, scopes, mark));
@@ -237,7 +326,16 @@ final class CallDecision {
         approval.consume();
         ToolRecord claimed = slot.claim(request, owner, scopes, call.approval());
         own(claimed);
-        return new Verdict.Execute(slot.key(), claimed.token());
+        return new Verdict.Execute(slot.key(), claimed.token(), claimed.idempotencyKey());
+    }
+
+    /**
+     * Returns whether the call is a function's, and no model can have planned it in place of another call of its run. Code that
+     * runs again from the start must get past it, in order to reach and reconcile the later call whose outcome is unknown.
+     */
+    private boolean isReplayedFunction() {
+        boolean isFunction = run.isDeclared() && request.key() != null && request.plan() == null;
+        return isFunction && (enclosing.plan() == null || approval.exists());
     }
 
     /** The caller must store an unknown outcome if this is true, because it may have used up a lost call. */
@@ -251,6 +349,7 @@ final class CallDecision {
 
     private void own(ToolRecord record) {
         call.setClaim(record, request.call().run());
+        effects.earlier().noteEffect(call);
         new UndeliveredClaims(change).add(record, call.firstStep());
     }
 

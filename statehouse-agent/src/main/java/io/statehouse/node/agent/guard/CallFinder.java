@@ -54,7 +54,12 @@ final class CallFinder {
         // A client without runs has begun this very step if the ledger or the approvals know its id.
         if (record(id) == null
                 && StoredApproval.find(change.view(), change.call().namespace(), id) == null) {
-            Optional<Found> adopted = inEarlierAttempt().or(this::undelivered);
+            Optional<Found> adopted = effects.earlier()
+                    .repeated()
+                    .findFirst()
+                    .<Found>map(Found.Call::new)
+                    .or(this::inEarlierAttempt)
+                    .or(this::undelivered);
             if (adopted.isPresent()) {
                 return adopted.get();
             }
@@ -64,26 +69,27 @@ final class CallFinder {
 
     /**
      * Steps are counted again after a purge, so a call that was planned since may have the id of an earlier one. It gets
-     * another, unless that one's outcome is unknown or was erased.
+     * another, unless that one's outcome is unknown.
      */
     private String id() {
         long first = SessionDocuments.firstSequence(change.view(), change.keys());
-        if (first == 1 || request.plan() == null || !change.hasEvent(request.plan())) {
+        ToolRecord record = record(request.id());
+        // An erasure also restarts the session's sequence numbers.
+        boolean isErased = record != null && record.isErased();
+        if ((first == 1 && !isErased) || request.plan() == null || !change.hasEvent(request.plan())) {
             return request.id();
         }
         long restart = Objects.requireNonNull(change.view().find(change.keys().session()))
                 .commitTs()
                 .value();
-        ToolRecord record = record(request.id());
         StoredEntry earlier = change.view()
                 .find(
                         record == null
                                 ? StoredApproval.requestKey(change.call().namespace(), request.id())
                                 : ToolRecord.ledgerKey(change.call(), request.id()));
-        boolean isOver = earlier != null
-                && earlier.commitTs().value() < restart
-                && (record == null || (record.isSettled() && !record.isErased()));
-        return isOver ? request.id() + "." + first : request.id();
+        boolean isOver =
+                earlier != null && earlier.commitTs().value() < restart && (record == null || record.isSettled());
+        return isOver ? request.id() + "." + (isErased ? "e" + restart : Long.toString(first)) : request.id();
     }
 
     private @Nullable ToolRecord record(String key) {
@@ -118,9 +124,13 @@ final class CallFinder {
         if (hasSamePlan(call)) {
             return hasSameCallId(call);
         }
-        return effects.isDisplaced(call)
-                || !call.isClosed()
-                || (request.plan() == null && (call.plan() == null || hasSameCallId(call)));
+        if (effects.earlier().isDisplaced(call)) {
+            return true;
+        }
+        boolean isKeyedFunction = request.key() != null && call.plan() == null;
+        // No model can know the result of a call that is still open.
+        return (!call.isClosed() || (request.plan() == null && (isKeyedFunction || hasSameCallId(call))))
+                && !effects.earlier().isDistinct(call);
     }
 
     private Optional<Found> undelivered() {
@@ -128,7 +138,10 @@ final class CallFinder {
         for (UndeliveredClaims.Claim claim : effects.undelivered()) {
             GuardedCall call = GuardedCall.find(change, claim.step());
             // Equal calls of one response are separate calls.
-            if (call == null || !isEqual(call) || (hasSamePlan(call) && !hasSameCallId(call))) {
+            if (call == null
+                    || !isEqual(call)
+                    || (hasSamePlan(call) && !hasSameCallId(call))
+                    || effects.earlier().isDistinct(call)) {
                 continue;
             }
             StoredRun claimant = effects.liveClaimant(call);

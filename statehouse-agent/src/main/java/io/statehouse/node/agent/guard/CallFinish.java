@@ -8,6 +8,7 @@ import io.statehouse.node.agent.session.Pauses;
 import io.statehouse.node.agent.session.SessionChange;
 import io.statehouse.node.agent.session.StepEvents;
 import io.statehouse.node.agent.session.StoredRun;
+import io.statehouse.node.agent.session.ToolStep;
 import io.statehouse.node.agent.session.Withdrawals;
 import io.statehouse.node.agent.tool.LedgerPointers;
 import io.statehouse.node.agent.tool.ToolRecord;
@@ -54,6 +55,9 @@ final class CallFinish {
             close(record);
         } else if (record != null && record.token() == request.claim()) {
             settle(record, outcome);
+        }
+        if (request.claim() != null && outcome == ToolOutcome.UNKNOWN) {
+            pause();
         }
         if (call != null) {
             call.save();
@@ -109,6 +113,10 @@ final class CallFinish {
             record.settlement(change.call()).forEach(change::write);
         }
         events(record.tool()).outcomeUnknown(Long.toString(record.attempt()), request.key(), record.error());
+    }
+
+    /** The worker pauses even if its lapsed claim was settled meanwhile. Without a pause, its run would never become ready. */
+    private void pause() {
         // A later attempt meets the outcome by itself, and a run that has ended must not be left with a pause.
         StoredRun run = run();
         if (call != null
@@ -163,6 +171,7 @@ final class CallFinish {
 
     private StepEvents events(String tool) {
         return new StepEvents(
-                change, at.step(), at.agent(), at.parent(), at.run().id(), at.callId(), tool);
+                change,
+                new ToolStep(at.step(), at.agent(), at.parent(), at.run().id(), at.callId(), tool));
     }
 }

@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GuardMethods {
     private static final int DISPLACED_MAX = 10_000;
+    private static final int ENCLOSING_MAX = 100;
     private static final Pattern SHA256 = Pattern.compile("[0-9a-f]{64}");
 
     private GuardMethods() {}
@@ -45,7 +46,8 @@ public final class GuardMethods {
     public static Map<String, Method> all() {
         return Map.ofEntries(
                 Method.of(GuardContract.BEGIN, GuardMethods::begin),
-                Method.of(GuardContract.FINISH, GuardMethods::finish));
+                Method.of(GuardContract.FINISH, GuardMethods::finish),
+                Method.of(GuardContract.RESULT, GuardMethods::result));
     }
 
     /** A request that waits may commit more than once. Each commit has a derived id, so a retry passes the same ones. */
@@ -86,6 +88,10 @@ public final class GuardMethods {
         if (displaced > DISPLACED_MAX) {
             throw Refusals.limitExceeded("displacedMax", DISPLACED_MAX, displaced);
         }
+        int enclosing = request.within() == null ? 0 : request.within().steps().size();
+        if (enclosing > ENCLOSING_MAX) {
+            throw Refusals.limitExceeded("enclosingStepsMax", ENCLOSING_MAX, enclosing);
+        }
     }
 
     /** Returns the claim that a commit granted, if it and its attempt still hold. Any other verdict is decided again. */
@@ -101,7 +107,7 @@ public final class GuardMethods {
                         && record != null
                         && entry.commitTs().equals(done.commitTs())
                         && record.current(call, present).status() == ToolStatus.RUNNING
-                ? Optional.of(new Verdict.Execute(record.key(), record.token()))
+                ? Optional.of(new Verdict.Execute(record.key(), record.token(), record.idempotencyKey()))
                 : Optional.empty();
     }
 
@@ -118,6 +124,12 @@ public final class GuardMethods {
         return verdict instanceof Verdict.Reuse reuse
                 ? new Verdict.Reuse(reuse.key(), LargeResults.resolve(call, reuse.output()))
                 : verdict;
+    }
+
+    private static GuardContract.GuardResult result(MethodCall call, GuardContract.GetGuardResult request) {
+        GuardContract.GuardResult found = call.read(
+                view -> InterruptedCall.resultOf(new SessionChange(call, view, request.sessionId()), request.step()));
+        return new GuardContract.GuardResult(found.succeeded(), LargeResults.resolve(call, found.output()));
     }
 
     private static GuardFinished finish(MethodCall call, FinishGuard request) {

@@ -6,6 +6,7 @@ import io.statehouse.node.agent.method.ToolCallKey;
 import io.statehouse.node.agent.session.EventKeys;
 import io.statehouse.node.agent.session.Pauses;
 import io.statehouse.node.agent.session.SessionChange;
+import io.statehouse.node.agent.session.StoredRun;
 import io.statehouse.node.agent.tool.ToolRecord;
 import io.statehouse.node.reserved.LayerKeys;
 import io.statehouse.proto.agent.GuardContract.BeginGuard;
@@ -13,6 +14,7 @@ import io.statehouse.proto.agent.GuardContract.GuardedStep;
 import io.statehouse.proto.agent.RunContract.NewPause;
 import io.statehouse.proto.agent.RunContract.PauseKind;
 import io.statehouse.proto.agent.RunLifecycleContract.RunFence;
+import io.statehouse.proto.agent.ToolContract.ToolStatus;
 import io.statehouse.statemachine.Key;
 import java.util.HexFormat;
 import java.util.Objects;
@@ -86,12 +88,73 @@ final class GuardedCall {
         return document.optionalText("plan");
     }
 
+    boolean is(GuardedCall other) {
+        return firstStep().equals(other.firstStep());
+    }
+
+    /** Returns when the latest attempt reached the call. */
+    Moment reached() {
+        return new Moment(run(), document.number("attempt"), document.number("sequence"));
+    }
+
+    /** Returns the ledger key of another call's effect that this one has turned out to be, or null. */
+    @Nullable
+    String sameAs() {
+        return document.optionalText("same_as");
+    }
+
+    void setSameAs(@Nullable String ledgerKey) {
+        document.with("same_as", ledgerKey);
+    }
+
+    /** Keeps a concurrent decision from giving the same effect to a second call. */
+    void lendTo(GuardedCall other) {
+        other.setSameAs(effectKey());
+        document.with("lent_to", other.firstStep());
+        save();
+    }
+
+    /** Returns the ledger key of the record that answers the call, or null if there is none. */
+    @Nullable
+    String effectKey() {
+        return sameAs() == null ? ledgerKey() : sameAs();
+    }
+
+    @Nullable
+    ToolRecord effect() {
+        String key = effectKey();
+        ToolRecord record =
+                key == null ? null : ToolRecord.of(change.view().find(ToolRecord.ledgerKey(change.call(), key)));
+        return record == null ? null : record.current(change.call(), change.view());
+    }
+
+    /** Returns whether the call has or may have taken effect, as far as the ledger knows. */
+    boolean hasEffect() {
+        ToolRecord record = effect();
+        return (sameAs() != null || mayHaveEffect()) && (record == null || record.status() != ToolStatus.FAILED);
+    }
+
+    /** Notes that no effect was unaccounted for when the current step was claimed. */
+    void markAccounting() {
+        document.with("accounting", true);
+    }
+
+    boolean isAccountingAt(String step) {
+        return document.flag("accounting") && step.equals(step());
+    }
+
     boolean isNew() {
         return !document.has("step");
     }
 
     boolean wasReachedBy(RunFence attempt) {
         return run().equals(attempt.id()) && document.text("invocation").equals(attempt.invocation());
+    }
+
+    /** Returns whether both calls have a business key, and it is the same. */
+    boolean hasKeyOf(GuardedCall other) {
+        String own = document.optionalText("key_sha256");
+        return own != null && own.equals(other.document.optionalText("key_sha256"));
     }
 
     CallOwner owner() {
@@ -108,7 +171,14 @@ final class GuardedCall {
     }
 
     void close() {
-        document.with("closed", true);
+        document.with("closed", true).with("closed_claim", document.number("claim"));
+    }
+
+    /** Returns whether the record's claim is this call's, and a model has been told that it failed. */
+    boolean hasReportedFailureOf(ToolRecord record) {
+        return record.status() == ToolStatus.FAILED
+                && hasClaimed(record)
+                && document.number("closed_claim") == record.token();
     }
 
     /** Returns the id of the call's latest approval, or null if it has none. */
@@ -161,6 +231,30 @@ final class GuardedCall {
                 .with("failed", false);
     }
 
+    /** An execution of a function under the claim of a call that encloses it. */
+    record Sharer(String step, String token) {}
+
+    /** Returns the latest execution under the call's current claim, or null if there was none. */
+    @Nullable
+    Sharer sharer() {
+        DocumentBuilder sharer = document.object("sharer");
+        return sharer.has("step")
+                        && sharer.text("key").equals(ledgerKey())
+                        && sharer.number("claim") == document.number("claim")
+                ? new Sharer(sharer.text("step"), sharer.text("token"))
+                : null;
+    }
+
+    void setSharer(Sharer sharer) {
+        document.with(
+                "sharer",
+                DocumentBuilder.empty()
+                        .with("key", ledgerKey())
+                        .with("claim", document.number("claim"))
+                        .with("step", sharer.step())
+                        .with("token", sharer.token()));
+    }
+
     /** Returns whether the call has a claim that is not known to have failed. */
     boolean mayHaveEffect() {
         return ledgerKey() != null && !document.flag("failed");
@@ -170,8 +264,21 @@ final class GuardedCall {
         document.with("failed", isFailed);
     }
 
+    /** Notes that another attempt of the call's run has been given its recorded result. */
+    void pass(RunFence attempt, StoredRun run) {
+        if (!wasReachedBy(attempt)) {
+            document.with("invocation", attempt.invocation());
+            noteMoment(run);
+        }
+    }
+
+    private void noteMoment(StoredRun run) {
+        document.with("attempt", run.attempt())
+                .with("sequence", Keys.version(change.view(), change.keys().events()) + 1);
+    }
+
     /** Makes the call that of a request's step and attempt, and stores the keys by which later requests find it. */
-    void reach(BeginGuard request, CallOwner owner) {
+    void reach(BeginGuard request, CallOwner owner, StoredRun run) {
         GuardedStep at = request.call();
         if (!at.step().equals(firstStep())) {
             change.watch(key(change, at.step()));
@@ -185,6 +292,10 @@ final class GuardedCall {
             String name = listPrefix(at.run().id(), request.tool(), given) + order + "/" + EventKeys.hash(firstStep());
             change.put(change.keys().agent().key(name), DocumentBuilder.string(firstStep()));
         }
+        if (!wasReachedBy(at.run()) || !at.step().equals(step())) {
+            document.with("accounting", isAccountingAt(at.step()));
+            noteMoment(run);
+        }
         document.with("closed", isClosed() && at.step().equals(step()))
                 .with("step", at.step())
                 .with("run", at.run().id())
@@ -192,6 +303,9 @@ final class GuardedCall {
                 .with("call_id", at.callId());
         if (request.plan() != null) {
             document.with("plan", request.plan());
+        }
+        if (request.key() != null) {
+            document.with("key_sha256", request.key().sha256());
         }
         owner.writeTo(document);
         StoredArguments.of(request.arguments()).writeTo(document);

@@ -160,6 +160,7 @@ final class LedgerSlot {
     private ToolRecord start(BeginGuard request, CallOwner owner, HoldScopes scopes) {
         MethodCall call = change.call();
         String inputHash = ToolClaims.inputHash(request.arguments().input());
+        String idempotencyKey = idempotencyKey(request);
         ToolRecord claimed = record;
         if (claimed == null || !(claimed.isErased() || claimed.inputHash().equals(inputHash))) {
             // Every earlier claim was a version of the key, and versions keep growing after the record expires.
@@ -174,7 +175,21 @@ final class LedgerSlot {
                 change.sessionId());
         claimed.setPointer(pointer);
         DocumentBuilder facts = CallsInFlight.attribution(request.call().run().id(), scopes);
+        if (idempotencyKey != null) {
+            facts.with(ToolRecord.IDEMPOTENCY_KEY, idempotencyKey);
+        }
         claimed.setGuard(StoredArguments.of(request.arguments()).writeTo(owner.writeTo(facts)));
         return claimed;
+    }
+
+    /** Keeps the key of the previous claim if that had the same arguments. */
+    private @Nullable String idempotencyKey(BeginGuard request) {
+        DocumentBuilder guard = record == null ? null : record.guard();
+        String first = guard != null && StoredArguments.read(guard).agreesWith(StoredArguments.of(request.arguments()))
+                ? guard.optionalText(ToolRecord.IDEMPOTENCY_KEY)
+                : null;
+        // The request's key is derived from its id. For a call that got another id, it may be an earlier call's.
+        boolean isAsRequested = request.key() != null || request.id().equals(key);
+        return first == null && isAsRequested ? request.idempotencyKey() : first;
     }
 }

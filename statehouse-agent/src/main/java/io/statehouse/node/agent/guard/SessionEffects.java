@@ -1,6 +1,5 @@
 package io.statehouse.node.agent.guard;
 
-import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.agent.method.ToolCallKey;
 import io.statehouse.node.agent.run.UndeliveredClaims;
 import io.statehouse.node.agent.session.Pauses;
@@ -10,11 +9,8 @@ import io.statehouse.node.agent.tool.ToolRecord;
 import io.statehouse.proto.agent.GuardContract.BeginGuard;
 import io.statehouse.proto.agent.RunLifecycleContract.RunFence;
 import io.statehouse.proto.agent.ToolContract.ToolStatus;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the other effects of a session that keep a call from claiming a new one. */
@@ -24,13 +20,13 @@ final class SessionEffects {
 
     private final SessionChange change;
     private final BeginGuard request;
-    private final Set<String> displaced;
+    private final EarlierCalls earlier;
     private @Nullable List<UndeliveredClaims.Claim> undelivered;
 
-    SessionEffects(SessionChange change, BeginGuard request) {
+    SessionEffects(SessionChange change, BeginGuard request, StoredRun run) {
         this.change = change;
         this.request = request;
-        this.displaced = new LinkedHashSet<>(Defaults.orEmpty(request.displaced()));
+        this.earlier = new EarlierCalls(change, request, run);
     }
 
     /** Returns the session's claims of the request's tool whose results no model has received. */
@@ -41,9 +37,8 @@ final class SessionEffects {
         return undelivered;
     }
 
-    /** Returns whether the call's latest plan was replaced. A call that was planned again is back on the run's path. */
-    boolean isDisplaced(GuardedCall call) {
-        return displaced.contains(call.step());
+    EarlierCalls earlier() {
+        return earlier;
     }
 
     /** Returns the run whose current attempt made the call's claim, or null if that attempt is over. */
@@ -59,13 +54,14 @@ final class SessionEffects {
      * Calls of the same response were planned without each other's results, and so do not count.
      */
     @Nullable
-    ToolRecord unresolvedBesides(GuardedCall call, String ledgerKey) {
+    ToolRecord unresolvedBesides(GuardedCall call, String ledgerKey, boolean ignoresOwnRun) {
         ToolRecord orphaned = null;
         for (UndeliveredClaims.Claim claim : undelivered()) {
             ToolRecord record = claim.record();
             GuardedCall other = GuardedCall.find(change, claim.step());
             if (record.isSettled()
                     || ToolCallKey.recordName(record.key()).equals(ToolCallKey.recordName(ledgerKey))
+                    || (other != null && ignoresOwnRun && other.run().equals(call.run()))
                     || (other != null && call.plan() != null && call.plan().equals(other.claimPlan()))) {
                 continue;
             }
@@ -79,41 +75,21 @@ final class SessionEffects {
         return orphaned;
     }
 
-    /** Returns the reason to ask a person if the attempt has skipped an earlier effect of its run, or else null. */
-    @Nullable
-    String skippedEffect(GuardedCall call) {
-        return leftBehind(call)
-                .filter(this::mayHaveEffect)
-                .findFirst()
-                .map(skipped -> "The run was resumed and did not repeat an earlier call that has or may have had its"
-                        + " effect (" + skipped.ledgerKey() + "). Check that this call does not duplicate it.")
-                .orElse(null);
-    }
-
     /** Marks the pauses of the calls that the attempt has left behind, so that its release removes them. */
-    void markPausesLeftBehind(GuardedCall call) {
-        leftBehind(call)
-                .filter(other -> !other.isClosed())
+    void markPausesLeftBehind(GuardedCall call, StoredRun run) {
+        if (run.attempt() == 1) {
+            return;
+        }
+        RunFence attempt = request.call().run();
+        Pauses.of(change.call(), change.view(), change.sessionId()).stream()
+                .filter(open -> attempt.id().equals(open.run()) && !open.isDisplaced())
+                .map(open -> GuardedCall.find(change, open.pause().id()))
+                .filter(Objects::nonNull)
+                .filter(other -> !other.is(call) && !other.wasReachedBy(attempt))
+                // A guarded function has no plan, and its step changes with its arguments and its caller. Its key
+                // stays.
+                .filter(other -> other.hasKeyOf(call) || earlier.leftBehind().anyMatch(other::is))
                 .limit(MARKED_MAX)
                 .forEach(other -> Pauses.markDisplaced(change, other.pauseId()));
-    }
-
-    private Stream<GuardedCall> leftBehind(GuardedCall call) {
-        RunFence attempt = request.call().run();
-        return displaced.stream()
-                .map(step -> GuardedCall.find(change, step))
-                .filter(Objects::nonNull)
-                .filter(other -> !other.firstStep().equals(call.firstStep()))
-                .filter(other ->
-                        other.run().equals(attempt.id()) && isDisplaced(other) && !other.wasReachedBy(attempt));
-    }
-
-    private boolean mayHaveEffect(GuardedCall call) {
-        String key = call.ledgerKey();
-        if (key == null || !call.mayHaveEffect()) {
-            return false;
-        }
-        ToolRecord record = ToolRecord.of(change.view().find(ToolRecord.ledgerKey(change.call(), key)));
-        return record == null || record.status() != ToolStatus.FAILED;
     }
 }

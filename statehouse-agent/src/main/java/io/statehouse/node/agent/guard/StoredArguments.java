@@ -50,6 +50,14 @@ record StoredArguments(String given, List<DefaultArgument> defaults) {
         return values().equals(other.values());
     }
 
+    /** Returns whether the two differ at most in which defaults they have, since a mask can hide some. */
+    boolean agreesWith(StoredArguments other) {
+        Map<String, String> others = other.values();
+        return given.equals(other.given)
+                && values().entrySet().stream()
+                        .allMatch(one -> one.getValue().equals(others.getOrDefault(one.getKey(), one.getValue())));
+    }
+
     /** Returns the canonical text of each default's value, by that of its path. */
     private Map<String, String> values() {
         Map<String, String> values = new HashMap<>();

@@ -68,7 +68,7 @@ final class UnknownOutcome {
 
     /** The log's time never exceeds the time of the request, so a finding cannot seem later than it is. */
     private Verdict reconcile() {
-        return new Verdict.Reconcile(slot.key(), record.token(), change.view().wallMillis());
+        return new Verdict.Reconcile(slot.key(), record.token(), change.view().wallMillis(), record.idempotencyKey());
     }
 
     /** A request that was in flight may take effect late, so an early finding is asked for again. */

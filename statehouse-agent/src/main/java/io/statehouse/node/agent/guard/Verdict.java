@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The answer to one round of {@code guard.begin}. */
 sealed interface Verdict {
-    /** The tool may run. There is no claim if the request only checks. */
-    record Execute(String key, @Nullable Long claim) implements Verdict {}
+    /** The tool may run. There is no claim if the request only checks, or if an enclosing call holds it. */
+    record Execute(
+            String key, @Nullable Long claim, @Nullable String idempotencyKey) implements Verdict {}
 
     record Reuse(String key, RawJson output) implements Verdict {}
 
@@ -27,7 +28,11 @@ sealed interface Verdict {
     /** The call is decided again once the key {@code until} is removed. */
     record Wait(String key, Key until) implements Verdict {}
 
-    record Reconcile(String key, long claim, long askedAtMillis) implements Verdict {}
+    record Reconcile(
+            String key,
+            long claim,
+            long askedAtMillis,
+            @Nullable String idempotencyKey) implements Verdict {}
 
     record Revise(
             String key,
@@ -49,6 +54,7 @@ sealed interface Verdict {
             case Revise revise -> GuardVerdict.REVISE;
         };
         Long granted = this instanceof Execute execute ? execute.claim() : null;
+        String claimedWith = this instanceof Execute execute ? execute.idempotencyKey() : null;
         return new GuardDecision(
                 verdict,
                 key(),
@@ -61,6 +67,8 @@ sealed interface Verdict {
                 this instanceof Reconcile reconcile ? Long.valueOf(reconcile.askedAtMillis()) : null,
                 this instanceof Revise revise ? revise.defaults() : null,
                 this instanceof Revise revise ? revise.reason() : null,
+                this instanceof Reconcile reconcile ? reconcile.idempotencyKey() : claimedWith,
+                this instanceof Execute ? Boolean.TRUE : null,
                 recorded,
                 events);
     }

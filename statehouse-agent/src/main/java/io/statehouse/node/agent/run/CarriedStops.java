@@ -63,8 +63,33 @@ public final class CarriedStops {
         return holds.size();
     }
 
-    /** Cancels the unfinished and the failed runs that are cancelled in the later state, and returns their number. */
+    /** Repeats the cancellations of the later state, and returns their number. */
     public int carryCancellations() {
+        return cancelRestoredRuns() + markLostRuns();
+    }
+
+    private int markLostRuns() {
+        StateView view = restored.get();
+        List<List<KeyOperation>> markers = new ArrayList<>();
+        String cancelled = IndexedRun.byTag(RunStatus.CANCELLED.word());
+        Keys.forEach(later, review(), cancelled, entry -> {
+            UnfinishedRuns.Indexed lost =
+                    indexedRun(later, entry.name().substring(cancelled.length()), RunStatus.CANCELLED);
+            if (lost != null
+                    && StoredRun.byHash(
+                                    view,
+                                    EventKeys.of(call, lost.sessionId()),
+                                    lost.run().hash())
+                            == null) {
+                markers.add(LostCancellations.add(call, lost.sessionId(), lost.run(), later.wallMillis()));
+            }
+        });
+        markers.forEach(commit);
+        return markers.size();
+    }
+
+    /** Cancels the unfinished and the failed runs that are cancelled in the later state. */
+    private int cancelRestoredRuns() {
         StateView view = restored.get();
         List<UnfinishedRuns.Indexed> found = new ArrayList<>();
         Keys.forEach(
@@ -77,17 +102,18 @@ public final class CarriedStops {
                 view,
                 review(),
                 failed,
-                entry -> addIfCancelled(failedRun(view, entry.name().substring(failed.length())), found));
+                entry -> addIfCancelled(
+                        indexedRun(view, entry.name().substring(failed.length()), RunStatus.FAILED), found));
         found.forEach(run -> cancel(run.sessionId(), run.run()));
         return found.size();
     }
 
-    private UnfinishedRuns.@Nullable Indexed failedRun(StateView view, String position) {
+    private UnfinishedRuns.@Nullable Indexed indexedRun(StateView view, String position, RunStatus status) {
         IndexedRun indexed = IndexedRun.find(view, review(), position);
         StoredRun run = indexed == null
                 ? null
                 : StoredRun.byHash(view, EventKeys.of(call, indexed.sessionId()), indexed.runHash());
-        return indexed == null || run == null || run.status() != RunStatus.FAILED
+        return indexed == null || run == null || run.status() != status
                 ? null
                 : new UnfinishedRuns.Indexed(indexed.sessionId(), run);
     }
@@ -140,7 +166,7 @@ public final class CarriedStops {
         StoredApproval approval =
                 open.approval() == null ? null : StoredApproval.find(restored.get(), call.namespace(), open.approval());
         if (approval != null && approval.isUnused()) {
-            writes.addAll(Withdrawals.writes(call.namespace(), approval, PauseSweep.CANCELLED));
+            writes.addAll(Withdrawals.offline(call, restored.get(), open, approval, PauseSweep.CANCELLED));
         }
         commit.accept(writes);
     }

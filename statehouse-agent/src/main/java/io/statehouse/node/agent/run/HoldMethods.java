@@ -18,6 +18,7 @@ import io.statehouse.proto.agent.HoldContract.LiftedHold;
 import io.statehouse.proto.agent.HoldContract.PlacedHold;
 import io.statehouse.proto.agent.HoldContract.SetHold;
 import io.statehouse.proto.agent.ReservedKeys;
+import io.statehouse.proto.agent.RunControlContract;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.view.NamedEntry;
@@ -99,6 +100,9 @@ public final class HoldMethods {
 
     private static Key key(MethodCall call, String scope) {
         StopNotes.requireShort("scope", scope);
+        if (scope.equals(RunControlContract.RESTORE_SCOPE)) {
+            throw Refusals.invalid("scope", "only a restore sets this hold; end it with statehousectl runs release");
+        }
         if (!SCOPE.matcher(scope).matches()) {
             throw Refusals.invalid("scope", "not agent:NAME, tool:NAME or label:NAME=VALUE");
         }

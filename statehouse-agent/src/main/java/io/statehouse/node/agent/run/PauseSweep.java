@@ -11,7 +11,9 @@ import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.reserved.StoredApproval;
 import io.statehouse.proto.agent.AgentMethod.None;
 import io.statehouse.proto.agent.RunContract.PauseKind;
+import io.statehouse.proto.agent.RunLifecycleContract.AwaitedCall;
 import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -76,12 +78,19 @@ final class PauseSweep {
         });
     }
 
-    /** Removes the pauses of the calls that a run has left behind, which would otherwise make it ready forever. */
-    void removeDisplaced(RunTable table, String runId) {
-        latest = later -> removeDisplaced(later, runId);
+    /**
+     * Removes the pauses of the calls that a run has left behind, which would otherwise make it ready forever.
+     *
+     * @param awaited the calls at which its worker has paused; empty if the worker does not report them
+     */
+    void removeDisplaced(RunTable table, String runId, List<AwaitedCall> awaited) {
+        latest = later -> removeDisplaced(later, runId, List.of());
         StoredRun run = table.find(runId);
         boolean isPaused = run != null && run.status() == RunStatus.PAUSED;
-        remove(table, open -> isPaused && open.isDisplaced() && runId.equals(open.run()) ? DISPLACED : null);
+        remove(table, open -> {
+            boolean isOwn = isPaused && runId.equals(open.run());
+            return isOwn && (open.isDisplaced() || isPassed(table, open, awaited)) ? DISPLACED : null;
+        });
     }
 
     /** Removes the pauses of the runs that cannot be continued, in commits of its own. */
@@ -121,6 +130,21 @@ final class PauseSweep {
         }
     }
 
+    /** Returns whether the worker waits only for other calls, and this pause has ended without a granted approval. */
+    private boolean isPassed(RunTable table, Pauses.Open open, List<AwaitedCall> awaited) {
+        String ref = open.pause().ref();
+        boolean isWholeList = !awaited.isEmpty() && awaited.size() < AwaitedCalls.CALLS_MAX;
+        if (!isWholeList || awaited.stream().anyMatch(other -> other.id().equals(ref))) {
+            return false;
+        }
+        StoredApproval approval = approvalOf(table.change(), open);
+        return table.views().isReady(open) && (approval == null || !approval.isUnused());
+    }
+
+    private @Nullable StoredApproval approvalOf(SessionChange change, Pauses.Open open) {
+        return open.approval() == null ? null : StoredApproval.find(change.view(), call.namespace(), open.approval());
+    }
+
     /** @param reasonOf returns the reason to remove a pause, or null to keep it */
     private void remove(RunTable table, Function<Pauses.Open, @Nullable String> reasonOf) {
         int removed = 0;
@@ -139,8 +163,7 @@ final class PauseSweep {
 
     private void remove(SessionChange change, Pauses.Open open, String reason) {
         Pauses.remove(change, open.pause().id());
-        StoredApproval approval =
-                open.approval() == null ? null : StoredApproval.find(change.view(), call.namespace(), open.approval());
+        StoredApproval approval = approvalOf(change, open);
         if (approval != null && withdrawals.canWithdraw(approval)) {
             withdrawals.withdraw(StepEvents.of(change, open, approval.action()), approval, reason);
         }

@@ -50,16 +50,18 @@ final class RunAdmission {
         if (spec.agent() == null && mode != AcquireMode.RESUME) {
             throw Refusals.invalid("agent", "missing");
         }
-        requireSmall("runContextBytesMax", ContractCodec.node(spec.context()));
+        requireSmall("runContextBytesMax", RunLifecycleContract.CONTEXT_BYTES_MAX, ContractCodec.node(spec.context()));
+        requireSmall(
+                "runSettingsBytesMax", RunLifecycleContract.SETTINGS_BYTES_MAX, ContractCodec.node(spec.settings()));
         DocumentBuilder labels = DocumentBuilder.empty();
         Objects.requireNonNullElse(spec.labels(), Map.<String, String>of()).forEach(labels::with);
-        requireSmall("runLabelsBytesMax", labels.toNode());
+        requireSmall("runLabelsBytesMax", RunLifecycleContract.CONTEXT_BYTES_MAX, labels.toNode());
     }
 
-    private static void requireSmall(String limit, JsonNode value) {
+    private static void requireSmall(String limit, int bytesMax, JsonNode value) {
         long bytes = JsonWriter.write(value).length();
-        if (bytes > RunLifecycleContract.CONTEXT_BYTES_MAX) {
-            throw Refusals.limitExceeded(limit, RunLifecycleContract.CONTEXT_BYTES_MAX, bytes);
+        if (bytes > bytesMax) {
+            throw Refusals.limitExceeded(limit, bytesMax, bytes);
         }
     }
 
@@ -67,6 +69,13 @@ final class RunAdmission {
     StoredRun startWithEvents(String id, boolean isForced) {
         StoredRun known = table.find(id);
         if (known == null) {
+            // Only runs.acquire says whether the id is the caller's, and a forced start cannot be refused.
+            if (LostCancellations.isMarked(table.change(), id, isForced, spec)) {
+                if (!isForced) {
+                    throw exists("run " + id + " may have been cancelled before a restore");
+                }
+                return LostCancellations.startCancelled(table, id, spec, owner);
+            }
             if (!isForced && (candidates.find(AcquireMode.NEW) != null || refusal() != null)) {
                 throw exists("session " + table.change().sessionId() + " has an unfinished run");
             }
@@ -93,8 +102,18 @@ final class RunAdmission {
             return repeated;
         }
         StoredRun candidate = isNamed ? named(id) : candidates.find(mode);
+        if (candidate == null
+                && table.find(id) == null
+                && LostCancellations.isMarked(table.change(), id, isNamed, spec)) {
+            candidate = LostCancellations.startCancelled(table, id, spec, owner);
+        }
         if (candidate == null) {
             return start(id, mode);
+        }
+        if (!candidate.admits(spec)) {
+            throw MethodCall.ruleBroken(
+                    "run " + candidate.id() + " began at the entry point " + candidate.entry() + "; continue it there",
+                    "other_entry");
         }
         RunStatus status = table.views().status(candidate);
         AcquireVerdict verdict = switch (status) {
@@ -104,9 +123,13 @@ final class RunAdmission {
             case PAUSED, READY, ABANDONED, PARKED, COMPLETED, FAILED -> AcquireVerdict.ACQUIRED;
         };
         if (verdict != AcquireVerdict.ACQUIRED) {
-            return new RunAcquisition(verdict, table.views().describe(candidate, status), null, null);
+            return new RunAcquisition(verdict, table.views().describe(candidate, status), null, null, null);
+        }
+        if (status == RunStatus.COMPLETED && candidate.isDeclared() && spec.request() != null) {
+            candidate.markRedelivered();
         }
         table.acquire(candidate, owner);
+        Attempts.note(table.change(), candidate, mode == AcquireMode.NEW);
         return owned(candidate);
     }
 
@@ -119,11 +142,13 @@ final class RunAdmission {
         StoredRun run = named(id);
         if (run == null
                 || !RunSelection.of(spec).contains(run)
+                || !Objects.equals(run.entry(), spec.entry())
                 || !table.views().isOffered(run, table.views().status(run))) {
             table.change().discard();
-            return new RunAcquisition(AcquireVerdict.SKIPPED, null, null, null);
+            return new RunAcquisition(AcquireVerdict.SKIPPED, null, null, null, null);
         }
         table.serve(run, owner);
+        Attempts.note(table.change(), run, false);
         return owned(run);
     }
 
@@ -139,13 +164,19 @@ final class RunAdmission {
 
     private RunAcquisition owned(StoredRun run) {
         AcquireVerdict verdict = run.previous() == null ? AcquireVerdict.STARTED : AcquireVerdict.ACQUIRED;
-        return new RunAcquisition(verdict, table.views().describe(run, RunStatus.RUNNING), run.previous(), null);
+        return new RunAcquisition(verdict, table.views().describeToOwner(run), run.previous(), null, null);
     }
 
     private @Nullable StoredRun named(String id) {
         StoredRun run = table.find(id);
         if (run != null && !candidates.isOfSameUser(run)) {
             throw MethodCall.ruleBroken("run " + id + " belongs to another user; use another run id", "other_user");
+        }
+        if (run != null
+                && run.request() != null
+                && spec.request() != null
+                && !spec.request().equals(run.request())) {
+            throw MethodCall.ruleBroken("run " + id + " began with other input; use another run id", "other_input");
         }
         return run;
     }
@@ -163,8 +194,13 @@ final class RunAdmission {
         }
         StoredRun run = table.start(id, spec, owner);
         RunInfo started = run.describe(
-                table.change().sessionId(), RunStatus.RUNNING, ContractCodec.node(spec.context()), null, 0, null);
-        return new RunAcquisition(AcquireVerdict.STARTED, started, null, null);
+                table.change().sessionId(),
+                RunStatus.RUNNING,
+                ContractCodec.node(spec.context()),
+                StoredRun.Details.NONE,
+                0,
+                null);
+        return new RunAcquisition(AcquireVerdict.STARTED, started, null, null, null);
     }
 
     /** Returns the verdict for a message that must not interrupt a pause, or null if the message may start a run. */
@@ -187,7 +223,7 @@ final class RunAdmission {
                 .map(views::describe)
                 .orElse(null);
         RunInfo run = paused == null ? null : views.describe(paused, views.status(paused));
-        return run == null && pause == null ? null : new RunAcquisition(AcquireVerdict.PAUSED, run, null, pause);
+        return run == null && pause == null ? null : new RunAcquisition(AcquireVerdict.PAUSED, run, null, pause, null);
     }
 
     private void supersede() {

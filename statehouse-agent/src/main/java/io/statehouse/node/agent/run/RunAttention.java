@@ -115,13 +115,14 @@ public final class RunAttention {
                 approvals.stream().limit(limit).toList(),
                 holds,
                 isPartial,
-                restored.isEmpty() && !mark.isDeletionSuspended()
+                restored.isEmpty() && !mark.isDeletionSuspended() && !mark.isHoldingNewRuns()
                         ? null
                         : new RestoreBacklog(
                                 DocumentBuilder.time(mark.wallMillis()),
                                 restored.size(),
                                 restored.stream().limit(limit).toList(),
-                                mark.isDeletionSuspended()));
+                                mark.isDeletionSuspended(),
+                                mark.isHoldingNewRuns()));
     }
 
     private Stream<StalledRun> runs(RunStatus status) {
@@ -194,8 +195,12 @@ public final class RunAttention {
         long since = grant.entry().wallMillis();
         StoredApproval approval =
                 id == null || !isOverdue(view, since) ? null : StoredApproval.find(view, call.namespace(), id);
-        if (approval != null) {
-            String session = DocumentBuilder.of(approval.request().document()).optionalText("session");
+        if (approval == null) {
+            return;
+        }
+        String session = DocumentBuilder.of(approval.request().document()).optionalText("session");
+        // The lost history may have executed the action.
+        if (session == null || !new RestoredSession(call, view, session).hasWork()) {
             approvals.add(new UnusedApproval(approval.id(), approval.action(), session, DocumentBuilder.time(since)));
         }
     }

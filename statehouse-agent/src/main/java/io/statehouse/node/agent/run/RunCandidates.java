@@ -65,15 +65,20 @@ final class RunCandidates {
     private Optional<StoredRun> best(Predicate<StoredRun> matches) {
         return Stream.concat(table.unfinished().stream(), table.failed().stream())
                 .filter(matches)
-                .min(Comparator.comparing((StoredRun run) -> !Objects.equals(run.instructions(), spec.instructions()))
+                .min(Comparator.comparing((StoredRun run) -> !run.admits(spec))
+                        .thenComparing(run -> !Objects.equals(run.instructions(), spec.instructions()))
                         .thenComparingInt(
                                 run -> PREFERENCE.indexOf(table.views().status(run)))
                         .thenComparing(StoredRun::order, Comparator.reverseOrder()));
     }
 
+    /** A run that is declared before its first model request has no input, and is recognized by its request. */
     private boolean isSameMessage(StoredRun run) {
-        return spec.input() != null
-                && spec.input().equals(run.input())
+        boolean isSame = (spec.input() != null && run.input() != null)
+                ? spec.input().equals(run.input())
+                : spec.request() != null && spec.request().equals(run.request());
+        return isSame
+                && run.admits(spec)
                 && run.agent().equals(spec.agent())
                 && run.labels().equals(labels)
                 && !isRunningHere(run);

@@ -59,6 +59,10 @@ public final class RunMethods {
                 && !(Defaults.isTrue(request.isNamed()) && request.mode() == AcquireMode.RESUME)) {
             throw Refusals.invalid("if_ready", "needs is_named and the mode resume");
         }
+        if (request.answer() != null
+                && !(Defaults.isTrue(request.isNamed()) && request.mode() == AcquireMode.CONTINUE)) {
+            throw Refusals.invalid("answer", "needs is_named and the mode continue");
+        }
         long end = call.endOfWait(Defaults.or(request.waitMs(), 0));
         RunAcquisition acquisition = tryAcquire(call, request);
         while (acquisition.verdict() == AcquireVerdict.WAIT && System.nanoTime() - end < 0) {
@@ -82,28 +86,33 @@ public final class RunMethods {
         SessionDecision.Result<RunAcquisition> result = commits.inTurn(
                 call,
                 sessionId,
-                () -> decision.commit(
-                        change -> Defaults.isTrue(request.ifReady())
-                                ? admission.apply(change).acquireIfReady(request.id())
-                                : admission
-                                        .apply(change)
-                                        .acquire(request.id(), Defaults.isTrue(request.isNamed()), request.mode()),
-                        (done, present) -> {
-                            RunAcquisition owned = admission
-                                    .apply(new SessionChange(call, present, sessionId))
-                                    .alreadyOwned();
-                            if (owned == null) {
-                                throw RunFences.lost(
-                                        request.id(),
-                                        StoredRun.find(present, EventKeys.of(call, sessionId), request.id()));
-                            }
-                            return owned;
-                        }));
+                () -> decision.commit(change -> decide(admission.apply(change), change, request), (done, present) -> {
+                    var state = new SessionChange(call, present, sessionId);
+                    RunAcquisition owned = admission.apply(state).alreadyOwned();
+                    if (owned == null) {
+                        throw RunFences.lost(
+                                request.id(), StoredRun.find(present, EventKeys.of(call, sessionId), request.id()));
+                    }
+                    return new DeliveredAnswer(state, request).marked(owned);
+                }));
         sweep.finish();
         return result.answer();
     }
 
+    private static RunAcquisition decide(RunAdmission admission, SessionChange change, AcquireRun request) {
+        if (request.answer() != null) {
+            return new DeliveredAnswer(change, request).acquire(admission, request.answer());
+        }
+        return Defaults.isTrue(request.ifReady())
+                ? admission.acquireIfReady(request.id())
+                : admission.acquire(request.id(), Defaults.isTrue(request.isNamed()), request.mode());
+    }
+
     private RunRelease release(MethodCall call, ReleaseRun request) {
+        int awaited = Defaults.orEmpty(request.awaits()).size();
+        if (awaited > AwaitedCalls.CALLS_MAX) {
+            throw Refusals.limitExceeded("awaitedCallsMax", AwaitedCalls.CALLS_MAX, awaited);
+        }
         var sweep = new PauseSweep(call, request.sessionId());
         var decision = new SessionDecision(call, request.sessionId(), request.record());
         EventKeys keys = EventKeys.of(call, request.sessionId());
@@ -125,8 +134,9 @@ public final class RunMethods {
         }
         switch (request.status()) {
             case PAUSED -> {
+                AwaitedCalls.replace(table, run, Defaults.orEmpty(request.awaits()));
                 table.pause(run);
-                sweep.removeDisplaced(table, run.id());
+                sweep.removeDisplaced(table, run.id(), Defaults.orEmpty(request.awaits()));
             }
             case READY -> table.handBack(run);
             case COMPLETED -> {
@@ -134,7 +144,7 @@ public final class RunMethods {
                 sweep.removeStale(table, RunSelection.of(run), PauseSweep.COMPLETED);
             }
             case FAILED -> {
-                table.end(run, RunStatus.FAILED, request.error());
+                table.end(run, run.isRedelivered() ? RunStatus.COMPLETED : RunStatus.FAILED, request.error());
                 // The run may have pushed the oldest failed one out of the table.
                 sweep.removeStale(table, null, "");
             }

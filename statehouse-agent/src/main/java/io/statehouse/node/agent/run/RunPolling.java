@@ -17,6 +17,7 @@ import io.statehouse.proto.agent.RunControlContract;
 import io.statehouse.proto.agent.RunControlContract.OfferedRuns;
 import io.statehouse.proto.agent.RunControlContract.PollRuns;
 import io.statehouse.proto.agent.RunControlContract.RunRef;
+import io.statehouse.proto.agent.RunControlContract.ServedEntry;
 import io.statehouse.proto.agent.RunLifecycleContract.RunInfo;
 import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
 import io.statehouse.statemachine.Agent;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class RunPolling {
     private static final int LIMIT_DEFAULT = 16;
     private static final int EXCLUDED_MAX = 1_000;
+    private static final int ENTRIES_MAX = 1_000;
     private static final int RUNS_PER_QUERY = 128;
 
     /** The offers end with the run that exceeds this size, because a response is limited to 4 MiB. */
@@ -72,6 +74,10 @@ public final class RunPolling {
         if (exclude.size() > EXCLUDED_MAX) {
             throw Refusals.limitExceeded("excludedRunsMax", EXCLUDED_MAX, exclude.size());
         }
+        int entries = Defaults.orEmpty(request.entries()).size();
+        if (entries > ENTRIES_MAX) {
+            throw Refusals.limitExceeded("servedEntriesMax", ENTRIES_MAX, entries);
+        }
         Set<String> excluded = exclude.stream()
                 .map(run -> UnfinishedRuns.indexKey(call, run.sessionId(), EventKeys.hash(run.id()))
                         .name())
@@ -92,7 +98,10 @@ public final class RunPolling {
         RunWatchlist watchlist = watchlists.computeIfAbsent(
                         call.agent(ReservedKeys.RUNS), first -> new Cached(new RunWatchlist(), System.nanoTime()))
                 .watchlist;
-        List<String> names = watchlist.candidates(call, request.agent()).stream()
+        List<String> agents = request.entries() == null
+                ? List.of(request.agent())
+                : request.entries().stream().map(ServedEntry::agent).toList();
+        List<String> names = watchlist.candidates(call, agents).stream()
                 .filter(name -> !excluded.contains(name))
                 .toList();
         int limit = Defaults.limit(request.limit(), LIMIT_DEFAULT);
@@ -161,9 +170,16 @@ public final class RunPolling {
                     : List.of(HoldScopes.gate(call));
             return new Examined(name, null, awaited, null);
         }
-        boolean isOffered = run.agent().equals(request.agent())
+        boolean isOffered = isServed(run, request)
                 && (request.version() == null || request.version().equals(run.version()))
                 && views.isOffered(run, status);
         return new Examined(name, run.agent(), List.of(), isOffered ? views.describe(run, status) : null);
+    }
+
+    /** A worker that names no entry points would continue a run with whatever agent it has, and without its settings. */
+    private static boolean isServed(StoredRun run, PollRuns request) {
+        return request.entries() == null
+                ? run.agent().equals(request.agent()) && run.entry() == null && !run.hasSettings()
+                : request.entries().contains(new ServedEntry(run.agent(), run.entry()));
     }
 }

@@ -138,6 +138,7 @@ final class RunTable {
         // The model sees the unanswered turn of a restored run or pause, and may plan its calls again.
         RestoreMark mark = change.view().restoreMark();
         if (mark.exists()
+                && !mark.isHoldingNewRuns()
                 && !hasSupersededRestored
                 && !new RestoredSession(change.call(), change.view(), change.sessionId()).hasRunlessPause()) {
             run.markStartedAfter(mark);
@@ -148,6 +149,9 @@ final class RunTable {
                 DocumentBuilder.empty().toNode());
         if (spec.context() != null) {
             change.put(RunViews.contextKey(keys, run), ContractCodec.node(spec.context()));
+        }
+        if (spec.settings() != null) {
+            change.put(RunViews.settingsKey(keys, run), ContractCodec.node(spec.settings()));
         }
         beginAttempt(run, owner, null);
         return run;

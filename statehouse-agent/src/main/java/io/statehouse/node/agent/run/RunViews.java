@@ -23,6 +23,7 @@ import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.StateView;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,10 @@ final class RunViews {
 
     static Key contextKey(EventKeys keys, StoredRun run) {
         return keys.agent().key(LayerKeys.RUN + "context/" + run.hash());
+    }
+
+    static Key settingsKey(EventKeys keys, StoredRun run) {
+        return keys.agent().key(LayerKeys.RUN + "settings/" + run.hash());
     }
 
     List<Pauses.Open> pauses() {
@@ -135,20 +140,42 @@ final class RunViews {
     }
 
     RunInfo describe(StoredRun run, RunStatus status) {
-        return describe(run, status, null);
+        return describe(run, status, StoredRun.Details.NONE);
     }
 
-    private RunInfo describe(StoredRun run, RunStatus status, @Nullable List<RawJson> input) {
+    /** Describes a run to the attempt that has acquired it. */
+    RunInfo describeToOwner(StoredRun run) {
+        return describe(run, RunStatus.RUNNING, new StoredRun.Details(null, settings(run), null));
+    }
+
+    private RunInfo describe(StoredRun run, RunStatus status, StoredRun.Details details) {
         // The view does not show the lease of an attempt that is just beginning.
         long crashes = status == RunStatus.RUNNING ? run.crashes() : crashes(run);
-        return run.describe(sessionId, status, context(run), input, crashes, run.hold(call, view));
+        return run.describe(sessionId, status, read(contextKey(keys, run)), details, crashes, run.hold(call, view));
     }
 
     RunInfo describeWithInput(StoredRun run) {
         List<RawJson> input = RunEvents.input(view, keys, run).stream()
                 .map(ContractCodec::raw)
                 .toList();
-        return describe(run, status(run), input);
+        List<String> unused = unusedApprovals(run);
+        return describe(
+                run, status(run), new StoredRun.Details(input, settings(run), unused.isEmpty() ? null : unused));
+    }
+
+    /** A displaced call does not count: the run has made another guarded call in its place, and cannot return to it. */
+    private List<String> unusedApprovals(StoredRun run) {
+        return pausesOf(run)
+                .filter(open -> !open.isDisplaced())
+                .map(Pauses.Open::approval)
+                .filter(Objects::nonNull)
+                .filter(id -> {
+                    StoredApproval approval = StoredApproval.find(view, call.namespace(), id);
+                    return approval != null
+                            && approval.isUnused()
+                            && approval.status() == StoredApproval.Status.APPROVED;
+                })
+                .toList();
     }
 
     /** Describes the tool call of a pause from its event, or else from its approval or its record. */
@@ -174,8 +201,12 @@ final class RunViews {
                 ContractCodec.raw(DocumentBuilder.NULL));
     }
 
-    private JsonNode context(StoredRun run) {
-        StoredEntry entry = view.find(contextKey(keys, run));
+    private @Nullable RawJson settings(StoredRun run) {
+        return run.hasSettings() ? ContractCodec.raw(read(settingsKey(keys, run))) : null;
+    }
+
+    private JsonNode read(Key key) {
+        StoredEntry entry = view.find(key);
         return entry == null || entry.value() == null ? DocumentBuilder.NULL : DocumentBuilder.node(entry.value());
     }
 }

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,16 +36,16 @@ final class RunWatchlist {
     private final Map<Agent, Map<String, Set<String>>> waiting = new HashMap<>();
     private @Nullable CommitTs seen;
 
-    /** Catches up with this node's state, and returns the runs that may be an agent's and may need a worker. */
-    List<String> candidates(MethodCall call, String agent) {
+    /** Catches up with this node's state, and returns the runs that may belong to these agents and may need a worker. */
+    List<String> candidates(MethodCall call, List<String> agents) {
         CommitTs at = call.query(ReadPoint.HERE, StateView::at);
         if (seen == null || (at.isAfter(seen) && !catchUp(call, seen))) {
             load(call);
         }
         seen = at;
-        String hash = EventKeys.hash(agent);
+        Set<String> hashes = agents.stream().map(EventKeys::hash).collect(Collectors.toSet());
         return active.entrySet().stream()
-                .filter(run -> run.getValue().orElse(hash).equals(hash))
+                .filter(run -> run.getValue().map(hashes::contains).orElse(true))
                 .map(Map.Entry::getKey)
                 .toList();
     }

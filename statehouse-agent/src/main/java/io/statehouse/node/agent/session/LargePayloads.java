@@ -36,6 +36,7 @@ final class LargePayloads {
     static final String KEY = "payload_key";
 
     private static final int LEADING_BYTES_MAX = 8 << 10;
+    private static final int PARSED_BYTES_MAX = 8 << 20;
     private static final String STRING = "\"(?:[^\"\\\\]++|\\\\.)*+\"";
 
     /** Matches the start of an object, up to its first member that is nested or incomplete. */
@@ -96,6 +97,15 @@ final class LargePayloads {
             // The commit reports that, with the error on which a client uploads the parts again.
             return DocumentBuilder.empty();
         }
+    }
+
+    /** Returns the members of a stored payload, or only the first ones if it is too large to parse in a decision. */
+    static DocumentBuilder members(SessionChange change, JsonBytes payload) {
+        DocumentBuilder leading = leadingMembers(change.call(), change.keys(), payload);
+        return payload.size() > PARSED_BYTES_MAX || !leading.has("key")
+                ? leading
+                : DocumentBuilder.parse(
+                        JsonBytes.ofTrusted(change.call().start(change.keys().events(), payload, PARSED_BYTES_MAX)));
     }
 
     /** Returns a stored value for a response: itself, or a notice if it is in parts. */

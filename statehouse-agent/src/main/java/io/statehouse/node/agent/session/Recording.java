@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  * transaction ids, and they ignore the contents, so a worker that resumes a run can safely record a step again.
  */
 public final class Recording {
-    private static final JsonBytes MARKER = JsonWriter.write(new JsonNumber("1"));
+    static final JsonBytes MARKER = JsonWriter.write(new JsonNumber("1"));
 
     private final MethodCall call;
     private final @Nullable Batch batch;

@@ -20,7 +20,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The work that a session had unfinished when its store was restored.
+ * The work that a session had unfinished when its store was restored, or began while the restore was holding new runs.
  *
  * <p>The lost history may have continued that work, so it waits until an operator releases the session, and its calls are then
  * reconciled before they execute. Nothing is written at the restore: a run is recognized by the number of restores that its record
@@ -51,7 +51,7 @@ public final class RestoredSession {
         String point = DocumentBuilder.time(mark.wallMillis());
         return new HoldInfo(
                 RunControlContract.RESTORE_SCOPE,
-                "the store was restored to " + point + ", and the run may have continued after that; an operator"
+                "the store was restored to " + point + ", and the run may repeat what happened after that; an operator"
                         + " releases it with statehousectl runs release",
                 null,
                 point);

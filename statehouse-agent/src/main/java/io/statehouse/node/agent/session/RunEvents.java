@@ -2,6 +2,7 @@ package io.statehouse.node.agent.session;
 
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
+import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.state.StoredEntry;
@@ -11,6 +12,7 @@ import io.statehouse.statemachine.view.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,38 @@ public final class RunEvents {
                 .filter(payload -> payload.text("key").equals(eventKey))
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** A stored event. */
+    public record Stored(long sequence, long commitTs, String type, DocumentBuilder payload) {}
+
+    /** Returns the events after a sequence number, in order. A very large payload has only its leading members. */
+    public static Stream<Stored> after(SessionChange change, long sequence) {
+        return LongStream.rangeClosed(
+                        sequence + 1, Keys.version(change.view(), change.keys().events()))
+                .mapToObj(number -> read(change, number))
+                .flatMap(Optional::stream);
+    }
+
+    private static Optional<Stored> read(SessionChange change, long sequence) {
+        StoredEntry item =
+                change.view().find(KeyOperation.Append.item(change.keys().events(), sequence));
+        DocumentBuilder event = Keys.document(item);
+        if (item == null || event == null) {
+            return Optional.empty();
+        }
+        JsonBytes large = LargePayloads.find(change.view(), change.keys(), event);
+        DocumentBuilder payload = large == null ? event.object("payload") : LargePayloads.members(change, large);
+        return Optional.of(new Stored(sequence, item.commitTs().value(), event.text("type"), payload));
+    }
+
+    /** Returns whether the model response with this key ended at the token limit. */
+    public static boolean isTruncated(StateView view, EventKeys keys, String responseKey) {
+        return committedWith(view, keys, responseKey)
+                .anyMatch(event -> event.object("metadata")
+                        .object("extra")
+                        .text("finish_reason")
+                        .equals("length"));
     }
 
     /** Returns the stored events of the commit that recorded a key, last first. */

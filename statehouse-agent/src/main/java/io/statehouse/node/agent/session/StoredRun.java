@@ -1,6 +1,7 @@
 package io.statehouse.node.agent.session;
 
 import io.statehouse.node.agent.method.ContractCodec;
+import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.Keyspace;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * The stored record of a run, in the agent of its session.
  *
  * <p>It edits the stored document in place, so members that a newer release wrote survive a rolling upgrade. The context
- * has a key of its own, because the record is written again by every attempt.
+ * and the settings have keys of their own, because the record is written again by every attempt.
  */
 public final class StoredRun {
     /** The label that names the person for whom a run acts. */
@@ -70,7 +71,7 @@ public final class StoredRun {
      */
     public static StoredRun create(
             StateView view, EventKeys keys, String id, RunSpec spec, long order, long nowMillis) {
-        return new StoredRun(
+        var run = new StoredRun(
                 keys,
                 view.find(keys.session()),
                 DocumentBuilder.empty()
@@ -84,6 +85,20 @@ public final class StoredRun {
                         .with("order", order)
                         .with("events_before", Keys.version(view, keys.events()))
                         .with("started_at", DocumentBuilder.time(nowMillis)));
+        run.declare(spec);
+        return run;
+    }
+
+    private void declare(RunSpec spec) {
+        if (spec.entry() != null) {
+            document.with("entry", spec.entry()).with("is_inferred", Defaults.isTrue(spec.isInferred()));
+        }
+        if (spec.request() != null) {
+            document.with("request", spec.request());
+        }
+        if (spec.settings() != null) {
+            document.with("has_settings", true);
+        }
     }
 
     /** Returns a run by its id, or null if it or its session does not exist. */
@@ -142,6 +157,38 @@ public final class StoredRun {
 
     public @Nullable String input() {
         return document.optionalText("input");
+    }
+
+    /** Returns the digest of the caller's input, to which the id is bound. */
+    public @Nullable String request() {
+        return document.optionalText("request");
+    }
+
+    public @Nullable String entry() {
+        return document.optionalText("entry");
+    }
+
+    /** Returns whether an invocation may continue the run: the run declared no entry point, or the invocation's. */
+    public boolean admits(RunSpec spec) {
+        return !isDeclared() || Objects.equals(entry(), spec.entry());
+    }
+
+    /** Returns whether the program has named the run's entry point. */
+    public boolean isDeclared() {
+        return entry() != null && !document.flag("is_inferred");
+    }
+
+    /** Returns whether the run's input was delivered again after it had completed. Such attempts may have no effect. */
+    public boolean isRedelivered() {
+        return document.flag("is_redelivered");
+    }
+
+    public void markRedelivered() {
+        document.with("is_redelivered", true);
+    }
+
+    public boolean hasSettings() {
+        return document.flag("has_settings");
     }
 
     public @Nullable String history() {
@@ -229,7 +276,7 @@ public final class StoredRun {
         return status() == RunStatus.PAUSED ? HoldScopes.awaitedBy(this).find(call, view) : null;
     }
 
-    /** Returns whether the run began before the store's latest restore, or took over the turn of one that did. */
+    /** Returns whether the run began before the store's latest restore or while that held new runs, or took over the turn of such a run. */
     public boolean isRestored(RestoreMark mark) {
         return mark.exists() && document.number(RESTORES) != mark.number();
     }
@@ -330,6 +377,14 @@ public final class StoredRun {
         return document.toNode();
     }
 
+    /** The members of a run's description that listings omit. */
+    public record Details(
+            @Nullable List<RawJson> input,
+            @Nullable RawJson settings,
+            @Nullable List<String> unusedApprovals) {
+        public static final Details NONE = new Details(null, null, null);
+    }
+
     /**
      * Describes the run.
      *
@@ -340,7 +395,7 @@ public final class StoredRun {
             String sessionId,
             RunStatus status,
             JsonNode context,
-            @Nullable List<RawJson> input,
+            Details details,
             long crashes,
             @Nullable HoldInfo hold) {
         DocumentBuilder cancellation = cancellation();
@@ -357,11 +412,14 @@ public final class StoredRun {
                 document.text("started_at"),
                 document.text("updated_at"),
                 document.optionalText("error"),
-                input,
+                details.input(),
                 crashes,
                 hold,
                 status == RunStatus.CANCELLED
                         ? new RunCancellation(cancellation.optionalText("by"), cancellation.optionalText("reason"))
-                        : null);
+                        : null,
+                entry(),
+                details.settings(),
+                details.unusedApprovals());
     }
 }

@@ -1,6 +1,8 @@
 package io.statehouse.node.agent.session;
 
 import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.Keys;
+import io.statehouse.node.agent.method.Keyspace;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.ServiceException;
@@ -9,6 +11,8 @@ import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.CreateTimeline;
 import io.statehouse.statemachine.command.KeyOperation;
+import io.statehouse.statemachine.view.StateView;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -66,8 +70,25 @@ public final class Withdrawals {
         return true;
     }
 
+    /** Returns the writes that withdraw the unused approval of a pause and record its event, in a store that has no other writer. */
+    public static List<KeyOperation> offline(
+            Keyspace call, StateView view, Pauses.Open open, StoredApproval approval, String reason) {
+        List<KeyOperation> writes = new ArrayList<>(writes(call.namespace(), approval, reason));
+        EventKeys keys = EventKeys.of(call, open.sessionId());
+        ToolStep step = ToolStep.of(view, keys, open, approval.action());
+        String suffix = step.decisionSuffix(view, keys, approval.id(), STATUS);
+        Key marker = keys.marker(step.key(suffix));
+        if (Keys.hasValue(view, keys.session()) && !Keys.hasValue(view, marker)) {
+            NewEvent event = step.decision(suffix, approval.id(), STATUS, "", reason);
+            writes.add(new KeyOperation.Put(marker, Recording.MARKER));
+            writes.addAll(event.companions(keys, null));
+            writes.add(new KeyOperation.Append(keys.events(), event.toDoc().toJson()));
+        }
+        return writes;
+    }
+
     /** Returns the writes that withdraw an unused approval. The first deletes the key that makes it pending or usable. */
-    public static List<KeyOperation> writes(String namespace, StoredApproval approval, String reason) {
+    private static List<KeyOperation> writes(String namespace, StoredApproval approval, String reason) {
         Key alive = approval.status() == StoredApproval.Status.PENDING
                 ? StoredApproval.openKey(namespace, approval.id())
                 : StoredApproval.grantKey(namespace, approval.id(), approval.digest());

@@ -201,6 +201,10 @@ public final class ToolClaims {
                 }
                 return MethodCall.propose(operations, conditions);
             }
+            if (mark.isHoldingNewRuns() && !isSafeToRepeat(entry, mark)) {
+                throw held("the store was restored and may have lost this call, so new calls wait until an operator"
+                        + " releases them with statehousectl runs release --all");
+            }
         }
         if (approval != null && grant != null) {
             record.setApproval(approval);
@@ -218,18 +222,26 @@ public final class ToolClaims {
 
     private void requireReleased(StateView view, @Nullable String session) {
         if (session != null && new RestoredSession(call, view, session).awaitsRelease()) {
-            throw new ServiceException(
-                    ErrorKind.RULE_BROKEN,
-                    "session " + session + " was unfinished when the store was restored, and waits until an operator"
-                            + " releases it with statehousectl runs release; nothing was applied",
-                    Map.of("reason", "held", "scope", RunControlContract.RESTORE_SCOPE));
+            throw held("session " + session + " may repeat work that a restore has lost, and waits until an operator"
+                    + " releases it with statehousectl runs release");
         }
+    }
+
+    private static ServiceException held(String why) {
+        return new ServiceException(
+                ErrorKind.RULE_BROKEN,
+                why + "; nothing was applied",
+                Map.of("reason", "held", "scope", RunControlContract.RESTORE_SCOPE));
+    }
+
+    private boolean isSafeToRepeat(@Nullable StoredEntry entry, RestoreMark mark) {
+        return Defaults.isTrue(request.isRepeatable()) || ToolRecord.isReconciledSince(mark, entry);
     }
 
     /** Returns whether the call belongs to work that began before the restore: an approval, a run, a pause or a turn. */
     private boolean mayRepeatLostAttempt(
             StateView view, @Nullable String session, @Nullable StoredEntry entry, RestoreMark mark) {
-        if (Defaults.isTrue(request.isRepeatable()) || ToolRecord.isReconciledSince(mark, entry)) {
+        if (isSafeToRepeat(entry, mark)) {
             return false;
         }
         String approval = request.approval();

@@ -36,6 +36,9 @@ public final class ToolRecord {
     /** Clients without runs begin the error of a reported unknown outcome with this, and then wait before they trust a finding. */
     public static final String UNKNOWN_PREFIX = "outcome unknown: ";
 
+    /** The member of a guard's facts that holds the {@link #idempotencyKey}. */
+    public static final String IDEMPOTENCY_KEY = "idempotency_key";
+
     /** Set when the holder itself reported the outcome as unknown. */
     private static final String REPORTED_UNKNOWN = "reported_unknown";
 
@@ -145,6 +148,12 @@ public final class ToolRecord {
         return document.object(GUARD).number("claim") == token() ? document.object(GUARD) : null;
     }
 
+    /** Returns the key that a guard gave the latest claim for deduplicating requests, or null. */
+    public @Nullable String idempotencyKey() {
+        DocumentBuilder guard = guard();
+        return guard == null ? null : guard.optionalText(IDEMPOTENCY_KEY);
+    }
+
     public void setGuard(DocumentBuilder facts) {
         document.with(GUARD, facts.with("claim", token()));
     }
@@ -244,6 +253,10 @@ public final class ToolRecord {
         document.with("approval", id);
     }
 
+    public void keepAtLeast(long millis) {
+        document.with("keep_ms", Math.max(millis, document.number("keep_ms")));
+    }
+
     void setNotBefore(long millis) {
         document.with("not_before", millis);
     }
@@ -267,7 +280,8 @@ public final class ToolRecord {
     /** Like {@link #setOutcome}, but adds no text to an erased record, which has no owner and answers every caller. */
     public void setOwnedOutcome(ToolStatus status, @Nullable RawJson output, @Nullable String error) {
         if (isErased()) {
-            setOutcome(status, null, status == ToolStatus.SUCCEEDED ? LayerKeys.RESULT_ERASED : null);
+            String why = ToolCallKey.isCarriedAlias(key()) ? LayerKeys.RESULT_LOST : LayerKeys.RESULT_ERASED;
+            setOutcome(status, null, status == ToolStatus.SUCCEEDED ? why : null);
         } else {
             setOutcome(status, output, error);
         }

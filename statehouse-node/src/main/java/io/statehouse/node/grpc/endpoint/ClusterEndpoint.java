@@ -28,6 +28,8 @@ import io.statehouse.proto.v1.GetHorizonResponse;
 import io.statehouse.proto.v1.MemberRole;
 import io.statehouse.proto.v1.NodeCertificate;
 import io.statehouse.proto.v1.NodeSetting;
+import io.statehouse.proto.v1.ReleaseNewRunsRequest;
+import io.statehouse.proto.v1.ReleaseNewRunsResponse;
 import io.statehouse.proto.v1.ResetLogTimeRequest;
 import io.statehouse.proto.v1.ResetLogTimeResponse;
 import io.statehouse.proto.v1.ResumeDeletionRequest;
@@ -45,6 +47,7 @@ import io.statehouse.proto.v1.TransferLeadershipResponse;
 import io.statehouse.raft.ClusterView;
 import io.statehouse.raft.Member;
 import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.command.ReleaseNewRuns;
 import io.statehouse.statemachine.command.ResumeDeletion;
 import io.statehouse.statemachine.command.SetHorizon;
 import java.util.TreeMap;
@@ -140,6 +143,18 @@ record ClusterEndpoint(
                 () -> namespaces
                         .resume(Calls.caller(), resume)
                         .thenApply(done -> ResumeDeletionResponse.getDefaultInstance()));
+    }
+
+    @Override
+    public void releaseNewRuns(ReleaseNewRunsRequest request, StreamObserver<ReleaseNewRunsResponse> observer) {
+        var release = new ReleaseNewRuns(new TxnId(request.getTxnId()));
+        leader.respond(
+                observer,
+                ClusterServiceGrpc.getReleaseNewRunsMethod(),
+                request,
+                () -> namespaces
+                        .release(Calls.caller(), release)
+                        .thenApply(done -> ReleaseNewRunsResponse.getDefaultInstance()));
     }
 
     @Override

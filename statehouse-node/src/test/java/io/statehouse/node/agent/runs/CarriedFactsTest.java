@@ -1,9 +1,11 @@
 package io.statehouse.node.agent.runs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.proto.storage.v1.ErasureRow;
 import io.statehouse.proto.v1.ClusterServiceGrpc;
 import io.statehouse.proto.v1.ErasureServiceGrpc;
 import io.statehouse.proto.v1.ExportErasuresRequest;
@@ -21,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is known to have happened stays known through a restore. */
+/** A restore keeps the payments, cancellations, holds and erasures that its source knows of. */
 @Tag("cluster")
 class CarriedFactsTest extends RestoreFixture {
     @ParameterizedTest
@@ -54,7 +56,11 @@ class CarriedFactsTest extends RestoreFixture {
             default -> restoreArchive("--to-commit-ts", point);
         }
 
-        assertThat(printed).contains("3 tool records, 2 cancellations, 1 hold");
+        assertThat(printed)
+                .contains("The restore point is commit_ts " + point + ";", "3 tool records, 2 cancellations, 1 hold");
+        assertThat(isHoldingNewRuns()).isTrue();
+        releaseNewRuns();
+        assertThat(approval(paid.idOf("t1")).text("status")).isEqualTo("used");
         assertThat(waiting()).containsExactly("paid");
         assertThat(resume(paid).begin("t1", APPROVAL, key("1", "1")).text("output"))
                 .isEqualTo("paid");
@@ -73,7 +79,10 @@ class CarriedFactsTest extends RestoreFixture {
                         .begin("t1", key("secret", "secret"))
                         .text("output"))
                 .contains("Already executed", "lost in a restore");
-        assertThat(call("tools.get", "{'key':'pay/secret'}").toText()).doesNotContain("secret", "later");
+        DocumentBuilder carried = call("tools.get", "{'key':'pay/secret'}");
+        assertThat(carried.toText()).contains("@carried:").doesNotContain("secret", "later", "erased");
+        assertThat(call("tools.get", "{'key':'" + carried.text("key") + "'}").toText())
+                .isEqualTo(carried.toText());
         assertThat(start("twice", "r").begin("t1", key("4", "4")).text("kind")).isEqualTo("outcome_unknown");
         assertIntact();
 
@@ -82,7 +91,7 @@ class CarriedFactsTest extends RestoreFixture {
     }
 
     @Test
-    void redeliveredMessageReconcilesTheKeylessCallsOfItsLostRun() {
+    void messageRedeliveredAfterTheReleaseReconcilesTheKeylessCallsOfItsLostRun() {
         start("earlier", "r").release("completed");
         String point = sync();
         Attempt lost = start("s", "lost");
@@ -93,6 +102,7 @@ class CarriedFactsTest extends RestoreFixture {
 
         restoreArchive("--to-commit-ts", point);
 
+        releaseNewRuns();
         start("other", "r").execute("t1", "succeeded");
         Attempt again = start("s", "again");
         again.execute("t4", "succeeded", amount(6));
@@ -107,6 +117,59 @@ class CarriedFactsTest extends RestoreFixture {
     }
 
     @Test
+    void redeliveredMessageOfALostRunStaysCancelled() {
+        start("earlier", "r").release("completed");
+        String point = sync();
+        for (String session : List.of("named", "unnamed", "forced")) {
+            call("runs.cancel", pausedForApproval(session, "lost").ref("'reason':'fraud'"));
+        }
+
+        restoreArchive("--to-commit-ts", point);
+
+        assertThat(printed).contains("3 cancellations");
+        releaseNewRuns();
+        String input = "'input':'lost'";
+        Attempt other = new Attempt("named", "other");
+        assertThat(verdict(other.acquire("new", input, "'is_named':true"))).isEqualTo("started");
+        other.release("completed");
+        Attempt named = new Attempt("named", "lost");
+        assertThat(attempt("events.record", named.starting())).contains("run_exists");
+        for (int delivery = 0; delivery < 2; delivery++) {
+            DocumentBuilder answer = named.acquire("new", input, "'is_named':true");
+            assertThat(verdict(answer)).isEqualTo("cancelled");
+            assertThat(answer.object("run").object("cancellation").text("reason"))
+                    .contains("restored");
+        }
+
+        start("unnamed", "different").release("completed");
+        Attempt unnamed = new Attempt("unnamed", "generated");
+        assertThat(attempt("events.record", unnamed.starting(input))).contains("run_exists");
+        assertThat(verdict(unnamed.acquire("new", input))).isEqualTo("cancelled");
+        start("unnamed", "sent-again", input).execute("t1", "succeeded");
+
+        assertThat(start("forced", "lost", "'force':true").status()).isEqualTo("cancelled");
+        assertThat(texts(items(call("runs.find", "{'status':'cancelled'}"), "runs"), "session_id"))
+                .containsExactlyInAnyOrder("named", "unnamed", "forced");
+        assertIntact();
+    }
+
+    @Test
+    void carriedCancellationRecordsTheEventOfTheOriginal() {
+        Attempt run = approved("s");
+        String point = sync();
+        call("runs.cancel", run.ref());
+        String original = payloads("s", "approval_decided").getLast().toText();
+
+        restoreArchive("--to-commit-ts", point);
+
+        assertThat(original).contains("withdrawn");
+        assertThat(payloads("s", "approval_decided"))
+                .map(DocumentBuilder::toText)
+                .containsExactly(original);
+        assertIntact();
+    }
+
+    @Test
     void foundersCarryTheSameFactsWhileTheArchiveGrows() {
         Attempt run = start("s", "r");
         String point = sync();
@@ -116,10 +179,13 @@ class CarriedFactsTest extends RestoreFixture {
         run.execute("t2", "succeeded", key("2", "2"));
         sync();
 
-        String second = restoreInto(
-                path("second"), path("archive"), "--point", first.replaceFirst("(?s).*--point ([^,]+),.*", "$1"));
+        String second = restoreInto(path("second"), path("archive"), "--point", point(first));
 
         assertThat(result(second)).contains("1 tool record,").isEqualTo(result(first));
+    }
+
+    private static String point(String printed) {
+        return printed.replaceFirst("(?s).*--point ([^,]+),.*", "$1");
     }
 
     private static String result(String printed) {
@@ -135,10 +201,13 @@ class CarriedFactsTest extends RestoreFixture {
         run.execute("t2", "succeeded", key("2", "2"));
         sync();
 
-        restore(() -> damageNewestLog(path("archive")), "--to-commit-ts", point);
+        String archive = path("archive");
+        restore(() -> damageNewestLog(archive), "--to-commit-ts", point);
 
         assertThat(printed).contains("Warning: nothing after commit_ts");
         assertThat(call("tools.get", "{'key':'pay/1'}").text("status")).isEqualTo("succeeded");
+        assertThat(result(restoreInto(path("second"), archive, "--point", point(printed))))
+                .isEqualTo(result(printed));
     }
 
     private static String damageNewestLog(String archive) {
@@ -185,6 +254,31 @@ class CarriedFactsTest extends RestoreFixture {
         assertIntact();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"backup", "archive"})
+    void restoreThatCouldReturnErasedDataIsRefusedUnlessAccepted(String source) throws IOException {
+        start("s", "r").release("completed");
+        sync();
+        String older = source.equals("backup") ? backup() : path("archive");
+        erase("SESSION", "s");
+        // The horizon takes days, which this node's clock cannot skip.
+        ErasureRow late = ErasureRow.parseFrom(receipts().getFirst()).toBuilder()
+                .setNumber(2)
+                .setId("late")
+                .setHorizonRemovals(1)
+                .build();
+        String list = export(List.of(receipts().getFirst(), late.toByteArray()));
+
+        assertThatThrownBy(() -> restoreInto(path("refused"), older, "--erasures", list))
+                .hasMessageContainingAll(
+                        "erased data could return", "after erasure 2 of", "--accept-incomplete-erasures");
+        assertThat(Path.of(path("refused"))).doesNotExist();
+
+        restore(() -> older, "--erasures", list, "--accept-incomplete-erasures");
+
+        assertThat(printed).contains("erased data may be back", "erasure 2 of").doesNotContain("erasure 1 of");
+    }
+
     private void erase(String kind, String name) {
         assertThat(connectAsOperator(
                         "ErasureService/Erase",
@@ -205,7 +299,11 @@ class CarriedFactsTest extends RestoreFixture {
     }
 
     private String exportErasures() throws IOException {
-        List<String> lines = receipts().stream()
+        return export(receipts());
+    }
+
+    private String export(List<byte[]> receipts) throws IOException {
+        List<String> lines = receipts.stream()
                 .map(record -> "{\"record\":\"" + Base64.getEncoder().encodeToString(record) + "\"}")
                 .toList();
         return Files.write(Path.of(path("erasures")), lines).toString();

@@ -212,6 +212,18 @@ class GuardLedgerTest extends RunFixture {
     }
 
     @Test
+    void lateReportOfAnUnknownOutcomeLeavesAPause() {
+        Attempt run = start("s", "r1");
+        DocumentBuilder claim = run.begin("t1", ORDER);
+        pass(CLAIM);
+        call("tools.reconcile", "{'key':'pay/7','outcome':'failed'}");
+
+        run.finish("t1", claim, "unknown");
+
+        assertThat(pauses()).hasSize(1);
+    }
+
+    @Test
     void claimedCallDoesNotRunAgainForOtherArgumentsAnotherKeyOrAnExpiredRecord() {
         Attempt run = start("s", "r1");
         run.execute("t1", "succeeded");

@@ -8,6 +8,7 @@ import io.statehouse.node.config.Setting;
 import io.statehouse.node.security.SecuredNode;
 import io.statehouse.proto.v1.ClusterServiceGrpc;
 import io.statehouse.proto.v1.HistoryServiceGrpc;
+import io.statehouse.proto.v1.ReleaseNewRunsRequest;
 import io.statehouse.proto.v1.SyncArchiveRequest;
 import io.statehouse.proto.v1.SyncArchiveResponse;
 import io.statehouse.proto.v1.VerifyRequest;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -40,7 +42,7 @@ abstract class RestoreFixture extends RunFixture {
 
     private int generation;
 
-    /** What the latest restore printed. */
+    /** The output of the latest restore. */
     String printed = "";
 
     @BeforeEach
@@ -144,6 +146,17 @@ abstract class RestoreFixture extends RunFixture {
         return parse(asOperator("runs.release_restored", "{'session_id':'" + session + "'}"))
                 .object("result")
                 .flag("released");
+    }
+
+    void releaseNewRuns() {
+        var unused = ClusterServiceGrpc.newBlockingStub(admin())
+                .releaseNewRuns(ReleaseNewRunsRequest.newBuilder()
+                        .setTxnId(UUID.randomUUID().toString())
+                        .build());
+    }
+
+    boolean isHoldingNewRuns() {
+        return call("runs.attention", "{}").object("restore").flag("is_holding_new_runs");
     }
 
     /** Returns the sessions of the runs that wait for their release. */

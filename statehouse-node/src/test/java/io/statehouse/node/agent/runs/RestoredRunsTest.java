@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Work that was unfinished at a restore waits for a release, and is then reconciled. */
 @Tag("cluster")
@@ -26,16 +28,21 @@ class RestoredRunsTest extends RestoreFixture {
         assertThat(printed).contains("3 unfinished runs", "session paid, run r").doesNotContain("done", "suspended");
         assertThat(waiting()).containsExactlyInAnyOrder("paid", "unpaid", "crashed");
         assertThat(poll()).isEmpty();
+        assertThat(call("runs.attention", "{'overdue_ms':0}").items("approvals"))
+                .isEmpty();
         assertThat(verdict(new Attempt("crashed", "r").acquire("resume", IF_READY)))
                 .isEqualTo("skipped");
         assertThat(pauses()).hasSize(2).noneMatch(pause -> pause.flag("ready"));
         assertThat(call("runs.get", paid.ref()).object("hold").text("reason")).contains("restored", "runs release");
         assertThat(attempt("runs.release_restored", "{'session_id':'paid'}")).contains("permission_denied");
         assertHeld(resume(paid), "t1", APPROVAL);
+        releaseNewRuns();
         start("done", "later").execute("t1", "succeeded");
         assertThat(release("done")).isFalse();
 
         assertThat(release("paid")).isTrue();
+        assertThat(call("runs.attention", "{'overdue_ms':0}").items("approvals"))
+                .isEmpty();
         assertThat(waiting()).containsExactlyInAnyOrder("unpaid", "crashed");
         assertThat(poll()).hasSize(1);
         Attempt served = serve(paid, "ready");
@@ -65,6 +72,11 @@ class RestoredRunsTest extends RestoreFixture {
     }
 
     @Test
+    void liftingTheHoldOfARestoreNamesTheRightCommand() {
+        assertThat(asOperator("holds.lift", "{'scope':'restore'}")).contains("runs release");
+    }
+
+    @Test
     void promotionHoldsARunUntilItIsCancelled() throws InterruptedException {
         Attempt run = approved("s");
         follow();
@@ -74,7 +86,51 @@ class RestoredRunsTest extends RestoreFixture {
         assertThat(printed).contains("1 unfinished run");
         assertThat(poll()).isEmpty();
         assertThat(call("runs.cancel", run.ref()).object("run").text("status")).isEqualTo("cancelled");
+        releaseNewRuns();
         assertThat(call("runs.attention", "{}").has("restore")).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"backup", "standby", "end of the archive", "earlier point"})
+    void redeliveredMessageWaitsAfterEveryRestore(String source) throws InterruptedException {
+        start("earlier", "r").release("completed");
+        switch (source) {
+            case "backup" -> {
+                String backup = backup();
+                start("s", "lost").execute("t1", "succeeded", key("1", "1"));
+                restore(() -> backup);
+            }
+            case "standby" -> {
+                follow();
+                restoreArchive("--promote");
+            }
+            case "earlier point" -> {
+                String point = sync();
+                start("later", "r").release("completed");
+                restoreArchive("--to-commit-ts", point);
+            }
+            default -> restoreArchive();
+        }
+
+        assertThat(printed).contains("new runs wait for statehousectl runs release --all");
+        assertThat(isHoldingNewRuns()).isTrue();
+        Attempt again = start("s", "again");
+        assertHeld(again, "t1", key("1", "1"));
+        assertThat(attempt("tools.claim", claiming("runless", "k1"))).contains("held", "runs release --all");
+        assertThat(call("tools.claim", claiming("runless", "k2", "'is_repeatable':true"))
+                        .has("token"))
+                .isTrue();
+
+        releaseNewRuns();
+        assertThat(isHoldingNewRuns()).isFalse();
+        assertThat(waiting()).containsExactly("s");
+        assertThat(poll()).isEmpty();
+        release("s");
+        assertThat(poll()).containsExactly("again");
+        assertThat(verdict(serve(again, "ready").begin("t1", AT_ONCE, key("1", "1"))))
+                .isEqualTo("reconcile");
+        start("next", "r").execute("t1", "succeeded");
+        assertThat(call("tools.claim", claiming("runless", "k1")).has("token")).isTrue();
     }
 
     @Test
@@ -85,6 +141,7 @@ class RestoredRunsTest extends RestoreFixture {
         pauseWithoutRun("runless", "a");
 
         restoreArchive();
+        releaseNewRuns();
 
         assertHeld(start("superseded", "next"), "t2");
         assertHeld(start("runless", "next"), "t2");
@@ -98,6 +155,7 @@ class RestoredRunsTest extends RestoreFixture {
     void secondRestoreHoldsTheRunsThatWereReleasedOrStartedSinceTheFirst() {
         approved("old");
         restoreArchive();
+        releaseNewRuns();
         release("old");
         approved("new");
         assertThat(poll()).hasSize(2);
@@ -118,6 +176,7 @@ class RestoredRunsTest extends RestoreFixture {
         decide("plain", "approved");
 
         restoreArchive();
+        releaseNewRuns();
 
         assertThat(waiting()).containsExactly("paused");
         // The worker writes its pause again before it claims.

@@ -14,6 +14,7 @@ import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.view.StateView;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
@@ -167,6 +168,65 @@ class SessionExpiryTest extends RunFixture {
                         .map(key -> key.split(" ", 2)[0])
                         .distinct())
                 .containsExactly("asks-after-cancel", "completed", "failed", "unrecorded");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void workThatAMarkerDeclaresEndsWhenItsRunIsGivenUp(boolean doesSessionExpireFirst) {
+        String threads = namespace() + "-threads";
+        for (String id : List.of("cancelled", "failed", "completed")) {
+            write(threads, SampleThread.OPENAI_AGENTS.marked("step-" + id, 1, "'pending':true"));
+            write(threads, SampleThread.OPENAI_AGENTS.marked("asks-" + id, 1, "'waiting':true"));
+            for (String session : List.of("step-" + id, "asks-" + id)) {
+                if (id.equals("cancelled")) {
+                    call("runs.cancel", pausedForApproval(session, "r").ref());
+                } else {
+                    start(session, "r").release(id);
+                }
+            }
+        }
+        pass(IDLE);
+
+        if (doesSessionExpireFirst) {
+            sweep(namespace());
+            assertThat(exists("asks-cancelled")).isFalse();
+        }
+        sweep(threads);
+
+        assertThat(ManualSweep.liveKeys(view(), threads).stream()
+                        .map(key -> key.split(" ", 2)[0])
+                        .distinct())
+                .containsExactly("asks-completed", "asks-failed", "step-completed");
+    }
+
+    @Test
+    void longLedgerIsReadInSeveralSteps() {
+        call("tools.claim", "{'key':'other','tool':'pay','input':1,'holder':'h'}");
+        String name = live().stream()
+                .filter(key -> key.startsWith("@tools "))
+                .findFirst()
+                .orElseThrow()
+                .substring("@tools ".length());
+        String record = Objects.requireNonNull(
+                        Keys.document(view(), agent("@tools").key(name)))
+                .toText();
+        // These sort before all other records.
+        write(
+                namespace(),
+                IntStream.range(0, 600)
+                        .mapToObj(number -> "@tools !" + number + " " + record)
+                        .toList());
+        Stream.of("done", "unknown").forEach(id -> call("events.create_session", "{'id':'" + id + "'}"));
+        call("tools.claim", "{'key':'k','tool':'pay','input':1,'holder':'h','session':'unknown'}");
+        call("tools.finish", "{'key':'k','token':1,'outcome':'unknown'}");
+        pass(IDLE);
+
+        assertThat(ManualSweep.planSession(log(), namespace(), "done", IDLE))
+                .as("the plan of a single step")
+                .isEmpty();
+        sweep(namespace());
+
+        assertThat(Stream.of("done", "unknown").filter(this::exists)).containsExactly("unknown");
     }
 
     @Test
