@@ -92,7 +92,7 @@ class Worker:
         if sorted(called) != sorted(answered):
             self.world.violations.append(f"the model got the calls {called} and the results {answered}")
         turn = max(index for index, message in enumerate(messages) if message["role"] == "user")
-        later = messages[turn + 1 :]
+        later = messages if messages[turn]["parts"][0]["content"] == "recap" else messages[turn + 1 :]
         results = [str(part["response"]) for one in later for part in one["parts"] if "response" in part]
         if results and self.world.faults.pop("model_fails", False):
             raise ModelFailed("the provider is down")

@@ -14,7 +14,7 @@ from refunds import Declined, approval_statuses, commits, freeze, isolated, kill
 
 from statehouse import QuotaExceeded
 from statehouse.erasure import Target
-from statehouse.runs import NOT_DONE, ErrorResult, Guard, Pause, Recorder, Usage, current_call, mask_secrets
+from statehouse.runs import NOT_DONE, ErrorResult, Guard, Pause, Recorder, RunPaused, Usage, current_call, mask_secrets
 from statehouse.runs._common.digest import canonical, digest
 from statehouse.runs._events.log import delta, expand, user_input
 from statehouse.runs.binding import ModelReply, ModelRequest, RunScope, ToolResult, resuming
@@ -204,3 +204,16 @@ def test_scenario(db, case):
         assert [[keys.index(key) for key in one.get("replaces", ())] for one in responses] == case["replaces"]
     if "commits" in case:
         assert commits(db) == case["commits"]
+
+
+@pytest.mark.parametrize("case", CASES["function_calls"])
+def test_a_call_outside_runs_meets_the_records_of_the_other_clients(db, case):
+    options = {name: case[name] for name in ("labels", "execute_approved")}
+
+    @Recorder(db, "payables").guard(key=lambda a: a["order"], approval=True, **options)
+    def pay(order: str, amount: float) -> None:
+        pytest.fail("the call was not approved")
+
+    with pytest.raises(RunPaused) as paused:
+        pay(**case["arguments"])
+    assert (paused.value.pause.session, paused.value.pause.id) == (case["session"], case["approval"])

@@ -148,7 +148,7 @@ def test_an_approval_from_before_strings_were_masked_is_found(db):
     assert tool(new, lambda: "sent", arguments) == "sent"
 
 
-@pytest.mark.parametrize(("question", "used"), [("pay", "first"), ("pay at another time", "second")])
+@pytest.mark.parametrize(("question", "used"), [("pay", "first"), ("pay at another time", "approval")])
 def test_a_subagent_that_broke_off_pays_once_whether_or_not_its_plan_is_replayed(db, question, used):
     house, payments = recorder(db, guards={"refund": Guard()}), []
 
@@ -167,7 +167,8 @@ def test_a_subagent_that_broke_off_pays_once_whether_or_not_its_plan_is_replayed
 
     with pytest.raises(TimeoutError):
         attempt("pay", "first")
-    assert (attempt(question, "second"), payments, len(house.runs("s"))) == (used, ["first"], 1)
+    result = attempt(question, "second")
+    assert (getattr(result, "kind", result), payments, len(house.runs("s"))) == (used, ["first"], 1)
 
 
 def test_a_recording_without_runs_lets_asides_call_their_model(db):

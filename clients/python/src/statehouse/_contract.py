@@ -60,12 +60,19 @@ class DecisionInfo(TypedDict):
     token: str | None
     reason: str | None
     at: str
+    same_as: NotRequired[str]
 
 class WithdrawalInfo(TypedDict):
     """The reason why the server withdrew an unused approval, and who had approved it before."""
     reason: str
     at: str
     approved_by: NotRequired[str]
+
+class EarlierCall(TypedDict):
+    """A call that has or may have taken effect. `key` is its ledger key. `arguments` are null above 4 KiB."""
+    key: str
+    tool: str
+    arguments: Any
 
 class GrantKey(TypedDict):
     """The key that exists while an approval can be used."""
@@ -91,19 +98,21 @@ class UsableApproval(TypedDict):
     labels: NotRequired[dict[str, str]]
     withdrawal: NotRequired[WithdrawalInfo]
     requested_by: NotRequired[str]
+    earlier: NotRequired[list[EarlierCall]]
     grant: GrantKey
 
 class DecideApproval(TypedDict):
-    """Decides a request. Without `if_pending`, a refusal also withdraws an unused approval. `by` defaults to the name of the caller's token."""
+    """Decides a request. Without `if_pending`, a refusal also withdraws an unused approval. `by` defaults to the name of the caller's token. A refusal with `same_as`, the key of one of the request's `earlier` calls, gives the agent that call's result."""
     id: str
     decision: Verdict
     by: NotRequired[str | None]
     reason: NotRequired[str | None]
     digest: NotRequired[str | None]
     if_pending: NotRequired[bool | None]
+    same_as: NotRequired[str | None]
 
 class ApprovalInfo(TypedDict):
-    """An approval. `digest` is a hash of the action and its arguments. One that a guard requested names its `run` and has that run's `labels`. One with a `withdrawal` has the status `refused`. `requester` is the name that the caller chose, and `requested_by` is its token or verified person."""
+    """An approval. `digest` is a hash of the action and its arguments. One that a guard requested names its `run` and has that run's `labels`. One with a `withdrawal` has the status `refused`. `requester` is the name that the caller chose, and `requested_by` is its token or verified person. `earlier` lists the calls that this one may repeat."""
     id: str
     status: ApprovalStatus
     action: str
@@ -121,6 +130,7 @@ class ApprovalInfo(TypedDict):
     labels: NotRequired[dict[str, str]]
     withdrawal: NotRequired[WithdrawalInfo]
     requested_by: NotRequired[str]
+    earlier: NotRequired[list[EarlierCall]]
 
 class GetApproval(TypedDict):
     """Reads an approval, waiting up to `wait_ms` while it is pending."""
@@ -201,6 +211,10 @@ class RunStart(TypedDict):
     instructions: NotRequired[str | None]
     supersede: NotRequired[SupersedeScope | None]
     on_message: NotRequired[OnMessage | None]
+    entry: NotRequired[str | None]
+    is_inferred: NotRequired[bool | None]
+    request: NotRequired[str | None]
+    settings: NotRequired[Any | None]
     worker: str
     lease_ms: int
     force: NotRequired[bool | None]
@@ -262,6 +276,7 @@ class RequestedApproval(TypedDict):
     labels: NotRequired[dict[str, str]]
     withdrawal: NotRequired[WithdrawalInfo]
     requested_by: NotRequired[str]
+    earlier: NotRequired[list[EarlierCall]]
     recorded: NotRequired[Recorded]
 
 class GetBudget(TypedDict):
@@ -712,8 +727,14 @@ class GuardFinding(TypedDict):
     outcome: FindingOutcome
     output: NotRequired[Any | None]
 
+class EnclosingSteps(TypedDict):
+    """The tool calls inside which a guarded function is called. `steps` are the guarded ones, innermost first, and `plan` is that of the nearest. `token` is random, and tells a second call of the function from a retry."""
+    steps: Sequence[str]
+    plan: NotRequired[str | None]
+    token: str
+
 class BeginGuard(TypedDict):
-    """Decides a guarded call. `plan` is the event key of the response that planned it, and `displaced` has the run's steps whose plans were replaced. With `check_only`, it never claims, waits or asks for a reconciliation."""
+    """Decides a guarded call. `plan` is the event key of the response that planned it. `has_result` says that the caller has the step's recorded result, for which `reuse` then stands. Clients of release 0.3 list the steps of replaced plans in `displaced`. With `check_only`, it never claims, waits or asks for a reconciliation. The first `idempotency_key` of an effect is stored with its claim."""
     session_id: str
     run: RunFence
     agent: str
@@ -738,7 +759,10 @@ class BeginGuard(TypedDict):
     can_reconcile: bool
     finding: NotRequired[GuardFinding | None]
     reason: NotRequired[str | None]
+    within: NotRequired[EnclosingSteps | None]
+    idempotency_key: NotRequired[str | None]
     check_only: NotRequired[bool | None]
+    has_result: NotRequired[bool | None]
     wait_ms: NotRequired[int | None]
     record: NotRequired[RecordEvents | None]
 
@@ -758,7 +782,7 @@ class AddedEvent(TypedDict):
     sequence: int
 
 class GuardDecision(TypedDict):
-    """The response to `guard.begin`, with the call's ledger `key`. The verdict `execute` has a `claim`; `reuse` an `output`; `refuse` a `status` and a `text`; `pause` a `kind` and an `id`; `reconcile` a `claim` and `asked_at_ms`; and `revise` the `defaults` to use or a `reason` to mask."""
+    """The response to `guard.begin`, with the call's ledger `key`. The verdict `execute` has a `claim`, unless an enclosing call holds it; `reuse` an `output`; `refuse` a `status` and a `text`; `pause` a `kind` and an `id`; `reconcile` a `claim` and `asked_at_ms`; and `revise` the `defaults` to use or a `reason` to mask. `execute` and `reconcile` have the stored `idempotency_key`. `execute` has `is_identified`, except from a node of release 0.3, which relies on `displaced` and so must not decide a call without a key."""
     verdict: GuardVerdict
     key: str
     claim: NotRequired[int]
@@ -770,6 +794,8 @@ class GuardDecision(TypedDict):
     asked_at_ms: NotRequired[int]
     defaults: NotRequired[list[DefaultArgument]]
     reason: NotRequired[str]
+    idempotency_key: NotRequired[str]
+    is_identified: NotRequired[bool]
     recorded: NotRequired[Recorded]
     events: NotRequired[list[AddedEvent]]
 
@@ -796,6 +822,16 @@ class GuardFinished(TypedDict):
     """The response to `guard.finish`."""
     recorded: NotRequired[Recorded]
     events: NotRequired[list[AddedEvent]]
+
+class GetGuardResult(TypedDict):
+    """Reads what a later turn's model is told about a tool call whose run recorded no result."""
+    session_id: str
+    step: str
+
+class GuardResult(TypedDict):
+    """`output` is the call's result if it is known to have succeeded, and otherwise a text that says what is known."""
+    succeeded: bool
+    output: Any
 
 class CheckpointRef(TypedDict):
     """Names a checkpoint of all documents of a guild."""
@@ -965,8 +1001,13 @@ class SavedRerun(TypedDict):
 AcquireMode = Literal["new", "continue", "resume"]
 """The kind of an invocation: a new message, a continuation by the framework, or an explicit resume."""
 
+class RunAnswer(TypedDict):
+    """An answer to an interrupt. `question` identifies the interrupt in the framework's terms."""
+    digest: str
+    question: NotRequired[str | None]
+
 class AcquireRun(TypedDict):
-    """Takes over the run that an invocation continues, or starts one. With `is_named`, only `id` selects it. With `if_ready`, a named run is skipped unless `runs.poll` would offer it."""
+    """Takes over the run that an invocation continues, or starts one. With `is_named`, only `id` selects it. With `if_ready`, a named run is skipped unless `runs.poll` would offer it. With `answer`, an `id` that names no run identifies that answer, and selects the run that received it or waits for it."""
     session_id: str
     id: str
     is_named: NotRequired[bool | None]
@@ -980,12 +1021,17 @@ class AcquireRun(TypedDict):
     instructions: NotRequired[str | None]
     supersede: NotRequired[SupersedeScope | None]
     on_message: NotRequired[OnMessage | None]
+    entry: NotRequired[str | None]
+    is_inferred: NotRequired[bool | None]
+    request: NotRequired[str | None]
+    settings: NotRequired[Any | None]
     worker: str
     invocation: str
     lease_ms: int
     create: NotRequired[SessionSeed | None]
     wait_ms: NotRequired[int | None]
     if_ready: NotRequired[bool | None]
+    answer: NotRequired[RunAnswer | None]
 
 AcquireVerdict = Literal["started", "acquired", "wait", "paused", "superseded", "cancelled", "skipped"]
 """The answer to `runs.acquire`. The caller owns the run only if it is `started` or `acquired`."""
@@ -999,7 +1045,7 @@ class RunCancellation(TypedDict):
     reason: str | None
 
 class RunInfo(TypedDict):
-    """A run. `owner` is the worker of a running run. Only `runs.get` returns the user messages in `input`."""
+    """A run. `owner` is the worker of a running run. Only `runs.get` returns the user messages in `input`, and the granted approvals whose calls the run has not reached. Only that method and `runs.acquire` return `settings`."""
     id: str
     session_id: str
     agent: str
@@ -1016,6 +1062,9 @@ class RunInfo(TypedDict):
     crashes: int
     hold: NotRequired[HoldInfo]
     cancellation: NotRequired[RunCancellation]
+    entry: NotRequired[str]
+    settings: NotRequired[Any]
+    unused_approvals: NotRequired[list[str]]
 
 class PausedCall(TypedDict):
     """The tool call at which a run waits. `ref` is the id of the approval or the key of the tool call."""
@@ -1025,11 +1074,12 @@ class PausedCall(TypedDict):
     arguments: Any
 
 class RunAcquisition(TypedDict):
-    """The response to `runs.acquire`. `previous` is the status that an acquired run had before."""
+    """The response to `runs.acquire`. `previous` is the status that an acquired run had before. `answered` is present if the answer was delivered before, and has the `question` of that delivery."""
     verdict: AcquireVerdict
     run: NotRequired[RunInfo]
     previous: NotRequired[RunStatus]
     pause: NotRequired[PausedCall]
+    answered: NotRequired[str]
 
 class GetAttention(TypedDict):
     """Summarizes stalled work. Ready runs and granted approvals count after `overdue_ms`, by default 30 seconds."""
@@ -1062,7 +1112,7 @@ class UnusedApproval(TypedDict):
     since: str
 
 class RestoredRun(TypedDict):
-    """A run that was unfinished at a restore and waits for its release. The pause of a client without runs has no `id`."""
+    """A run that waits for its release after a restore. The pause of a client without runs has no `id`."""
     session_id: str
     id: str | None
     agent: str
@@ -1070,11 +1120,12 @@ class RestoredRun(TypedDict):
     since: str
 
 class RestoreBacklog(TypedDict):
-    """What a restore to the time `point` has left for a person. `runs` has up to `limit` of the `waiting` runs."""
+    """The work that a restore to the time `point` has left for an operator. `runs` has up to `limit` of the `waiting` runs. With `is_holding_new_runs`, commits may be lost, and every run that begins now also waits."""
     point: str
     waiting: int
     runs: list[RestoredRun]
     is_deletion_suspended: bool
+    is_holding_new_runs: bool
 
 class AttentionSummary(TypedDict):
     """Stalled work, oldest first, with up to `limit` approvals and runs of each status. With `is_partial`, there was too much to examine, and the counts are lower bounds. `restore` is absent unless a restore has left something to do."""
@@ -1244,14 +1295,20 @@ class RunPage(TypedDict):
     runs: list[RunInfo]
     next: str | None
 
+class ServedEntry(TypedDict):
+    """The runs that began at one entry point of an agent, or without any."""
+    agent: str
+    entry: NotRequired[str | None]
+
 class RunRef(TypedDict):
     """The identity of a run."""
     session_id: str
     id: str
 
 class PollRuns(TypedDict):
-    """Waits for ready and abandoned runs of an agent; with `version`, only for those that it started."""
+    """Waits for the ready and abandoned runs of `entries`; without them, for those of `agent` that have neither an entry point nor settings. With `version`, it waits only for runs that this version started."""
     agent: str
+    entries: NotRequired[Sequence[ServedEntry] | None]
     version: NotRequired[str | None]
     exclude: NotRequired[Sequence[RunRef] | None]
     limit: NotRequired[int | None]
@@ -1264,13 +1321,19 @@ class OfferedRuns(TypedDict):
 ReleaseStatus = Literal["completed", "failed", "paused", "ready"]
 """The status in which an attempt leaves its run. `ready` hands it back for another worker."""
 
+class AwaitedCall(TypedDict):
+    """The pause of a guarded call in another session, as `guard.begin` reported it."""
+    kind: GuardPauseKind
+    id: str
+
 class ReleaseRun(TypedDict):
-    """Ends an attempt. `record` is written even if the attempt no longer owns the run."""
+    """Ends an attempt. `record` is written even if the attempt no longer owns the run. A paused run also `awaits` the calls that its threads have made as runs of their own."""
     session_id: str
     id: str
     invocation: str
     status: ReleaseStatus
     error: NotRequired[str | None]
+    awaits: NotRequired[Sequence[AwaitedCall] | None]
     record: NotRequired[RecordEvents | None]
 
 class RunRelease(TypedDict):
@@ -1582,6 +1645,7 @@ EVENTS_STATE: Method[GetState, StateInfo] = Method("events.state")
 EVENTS_TOTALS: Method[GetTotals, EventTotals | dict[str, EventTotals]] = Method("events.totals")
 GUARD_BEGIN: Method[BeginGuard, GuardDecision] = Method("guard.begin")
 GUARD_FINISH: Method[FinishGuard, GuardFinished] = Method("guard.finish")
+GUARD_RESULT: Method[GetGuardResult, GuardResult] = Method("guard.result")
 GUILD_CHECKPOINT: Method[CheckpointRef, CheckpointInfo] = Method("guild.checkpoint")
 GUILD_DOCUMENTS: Method[GuildRef, list[str]] = Method("guild.documents")
 GUILD_PAUSE: Method[GuildRef, None] = Method("guild.pause")

@@ -17,7 +17,7 @@ from .aio import _reads as _async_reads
 from .aio._calls import AsyncCalls
 from .aio.client import AsyncClient
 from .aio.transactions import AsyncClientTransaction
-from .changes import Condition, Delete, Operation
+from .changes import Condition, Delete, Operation, Put
 from .erasure import Erasure, Target
 from .exceptions import OutcomeUnknown
 from .options import _default_namespace
@@ -27,6 +27,7 @@ from .sync.client import Client
 from .values import Commit, Entry, Read
 
 __all__ = [
+    "THREAD_MARKERS",
     "AsyncAdapter",
     "KeyedLocks",
     "Role",
@@ -39,12 +40,16 @@ __all__ = [
     "report_reads",
     "require_private_names",
     "step_reads",
+    "thread_marker",
     "unpack",
     "until_no_conflict",
 ]
 
 _T = TypeVar("_T")
 _Self = TypeVar("_Self", bound="AsyncAdapter")
+
+THREAD_MARKERS = "0/statehouse-thread/"
+"""The key prefix of thread markers, which the adapter's name follows."""
 
 _DELETE_BATCH = 1000
 _READ_SET_MAX = 1000
@@ -198,6 +203,26 @@ def step_reads(db: Client | AsyncClient) -> list[Read]:
     place = (db.options.namespace, db.options.timeline)
     reads = [one for one in current_reads() if (one.namespace, one.timeline) == place]
     return [Read(one.namespace, one.agent, one.key, one.version) for one in reads[-_READ_SET_MAX:]]
+
+
+def thread_marker(
+    agent: str,
+    adapter: str,
+    head: str | tuple[str, str],
+    keys: Sequence[str],
+    *,
+    waiting: bool | str = False,
+    pending: bool = False,
+    failed: str | None = None,
+) -> Put:
+    """Returns the write that declares a thread to idle expiry. Add it to each commit that writes the thread's head.
+
+    `head` is a key of `agent`, or another agent and its key. The manual's page on thread markers defines the other members.
+    """
+    value: dict[str, Any] = {"head": head} if isinstance(head, str) else {"agent": head[0], "head": head[1]}
+    work = {"waiting": waiting, "pending": pending, "failed": pending and failed}
+    value |= {"keys": list(keys)} | {name: member for name, member in work.items() if member}
+    return Put(agent, THREAD_MARKERS + adapter, value)
 
 
 def pack(value: Any) -> Any:

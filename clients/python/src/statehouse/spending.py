@@ -39,6 +39,8 @@ class Approval:
     """The session that the requester named, or empty."""
     requested_by: str = ""
     """The token or verified person that requested it; empty without authentication, or if an earlier release stored it."""
+    earlier: tuple[str, ...] = ()
+    """The ledger keys of the calls that this one may repeat."""
 
     @property
     def grant(self) -> tuple[str, str]:
@@ -82,6 +84,7 @@ def approval(told: Mapping[str, Any]) -> Approval:
         told.get("timeline") or "",
         told.get("session") or "",
         told.get("requested_by") or "",
+        tuple(one["key"] for one in told.get("earlier", ())),
     )
 
 

@@ -10,18 +10,36 @@ from . import live as live
 from . import messages as messages
 from . import serving as serving
 from ._common.exports import publish
+from ._core.active_rerun import outside_reruns
 from ._core.running_tool import current_call
 from ._core.scope import current_run
+from ._declared.decorators import Entry
 from ._reruns.allowance import SpendingLimitReached
 from ._reruns.baseline import Turn
 from ._serving.attempt import ServeOptions
 from .batch import BatchOptions, arerun_all, rerun_all
 from .control import CallInFlight, CancelledRun, PlacedHold, RunProgress
-from .guard import NOT_DONE, UNKNOWN, CallInfo, ErrorResult, Guard, GuardError, Pause, RunPaused
+from .guard import (
+    NOT_DONE,
+    UNKNOWN,
+    CallInfo,
+    CallRefused,
+    CallRejected,
+    ErrorResult,
+    Guard,
+    GuardError,
+    KeyConflict,
+    Pause,
+    PauseSignal,
+    ResultUnavailable,
+    RunPaused,
+    once_per_run,
+)
 from .info import (
     Cancellation,
     Hold,
     RunCancelled,
+    RunConflict,
     RunHandedBack,
     RunInfo,
     RunLost,
@@ -44,15 +62,20 @@ __all__ = [
     "BatchOptions",
     "CallInFlight",
     "CallInfo",
+    "CallRefused",
+    "CallRejected",
     "Cancellation",
     "CancelledRun",
     "Difference",
     "Diverged",
+    "Entry",
     "ErrorResult",
     "Guard",
     "GuardError",
     "Hold",
+    "KeyConflict",
     "Pause",
+    "PauseSignal",
     "PlacedHold",
     "RecordedError",
     "Recorder",
@@ -60,7 +83,9 @@ __all__ = [
     "Rerun",
     "RerunReport",
     "RerunResult",
+    "ResultUnavailable",
     "RunCancelled",
+    "RunConflict",
     "RunHandedBack",
     "RunInfo",
     "RunLost",
@@ -81,6 +106,8 @@ __all__ = [
     "current_run",
     "list_price",
     "mask_secrets",
+    "once_per_run",
+    "outside_reruns",
     "rerun_all",
 ]
 

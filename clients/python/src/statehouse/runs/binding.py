@@ -28,9 +28,11 @@ from ._common.messages import (
 from ._common.placeholders import has_placeholder, or_placeholder, placeholder
 from ._common.threads import in_thread, offload
 from ._common.usage import Bill
+from ._core.declaration import Answer, Declaration, StoredSettings
+from ._core.lost_context import ToolCheck, lost_context_check
 from ._core.model import ModelCall, described
 from ._core.provider import ProviderCall, extend_subclasses, is_intercepting
-from ._core.running_tool import note_tool_error, running_tool
+from ._core.running_tool import note_tool_error, running_tool, starting_tool
 from ._core.scope import (
     RecordedResponse,
     RunScope,
@@ -38,19 +40,26 @@ from ._core.scope import (
     current_scope,
     enclosing_recorder,
     refuse_in_rerun,
+    require_live,
     resuming,
 )
-from ._core.served import Resume, ServedRun
+from ._core.served import EntryPoint, Resume, ServedRun
 from ._core.steps import NotStarted
 from ._core.tool import ToolCall
 from ._costs.bills import hosted_tool_units, member, openai_bill
 from ._costs.meter import Metering, current_metering
-from ._events.dangling import MissingResult
+from ._events.dangling import UNKNOWN_OUTCOME, MissingResult
+from ._guards.guard import signaled_pause
 from ._reruns.rerun import current_rerun
+from ._serving.loop import ServeLoop
 from .recorder import Recorder, RecorderOptions
 
 __all__ = [
+    "UNKNOWN_OUTCOME",
+    "Answer",
     "Bill",
+    "Declaration",
+    "EntryPoint",
     "Json",
     "Metering",
     "MissingResult",
@@ -64,7 +73,9 @@ __all__ = [
     "Resume",
     "RunScope",
     "ServedRun",
+    "StoredSettings",
     "ToolCall",
+    "ToolCheck",
     "ToolResult",
     "call_part",
     "current_metering",
@@ -74,6 +85,7 @@ __all__ = [
     "enclosing_mask",
     "enclosing_session",
     "extend_subclasses",
+    "guarded_session",
     "guarding_recorder",
     "has_placeholder",
     "hosted_tool_units",
@@ -81,6 +93,7 @@ __all__ = [
     "is_intercepting",
     "locate_session_with",
     "location_of",
+    "lost_context_check",
     "media_part",
     "media_uri",
     "member",
@@ -90,7 +103,10 @@ __all__ = [
     "or_placeholder",
     "placeholder",
     "refuse_in_rerun",
+    "require_live",
     "resuming",
+    "served_entry_points",
+    "signaled_pause",
     "text_part",
     "to_json",
     "tool_message",
@@ -106,9 +122,24 @@ def guarding_recorder(tool: str) -> Recorder | None:
 
 
 def enclosing_session() -> str | None:
-    """Returns the session of the tool call that the calling code runs in. A subagent records into that session."""
+    """Returns the session of the tool call that the calling code runs in. A subagent records into that session.
+
+    Returns None in a task that has outlived both the tool call and its run.
+    """
     step = running_tool()
-    return step.info.session_id if step else None
+    return step.info.session_id if step and not (step.is_over and step.run and step.run.end) else None
+
+
+def guarded_session() -> str | None:
+    """Returns the session for an agent without a recorder. Its caller's guards apply even after the caller's run has ended."""
+    step, scope = starting_tool(), current_scope()
+    return step.info.session_id if step else scope.session_id if scope else None
+
+
+def served_entry_points(recorder: Recorder) -> list[EntryPoint]:
+    """Returns the entry points of the running `serve` calls in which a recorder takes part."""
+    loops = (one for one in recorder._settings.loops.copy() if isinstance(one, ServeLoop))
+    return [entry for loop in loops for entry in loop.entries]
 
 
 def enclosing_mask() -> Callable[[Any], Any]:

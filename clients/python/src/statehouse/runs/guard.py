@@ -1,8 +1,40 @@
 """The rules under which a tool runs, and the values that a guarded call exchanges with the application."""
 
 from ._common.exports import publish
-from ._guards.guard import NOT_DONE, UNKNOWN, CallInfo, ErrorResult, Finding, Guard, GuardError, Pause, RunPaused
+from ._guards.guard import (
+    NOT_DONE,
+    UNKNOWN,
+    CallInfo,
+    CallRefused,
+    CallRejected,
+    ErrorResult,
+    Finding,
+    Guard,
+    GuardError,
+    KeyConflict,
+    Pause,
+    PauseSignal,
+    ResultUnavailable,
+    RunPaused,
+)
+from ._guards.keys import once_per_run
 
-__all__ = ["NOT_DONE", "UNKNOWN", "CallInfo", "ErrorResult", "Finding", "Guard", "GuardError", "Pause", "RunPaused"]
+__all__ = [
+    "NOT_DONE",
+    "UNKNOWN",
+    "CallInfo",
+    "CallRefused",
+    "CallRejected",
+    "ErrorResult",
+    "Finding",
+    "Guard",
+    "GuardError",
+    "KeyConflict",
+    "Pause",
+    "PauseSignal",
+    "ResultUnavailable",
+    "RunPaused",
+    "once_per_run",
+]
 
 publish(__name__)

@@ -14,26 +14,28 @@ from ..aio.client import AsyncClient
 from ..exceptions import NotFound
 from ..sync.client import Client
 from ._common.clients import blocking_client
-from ._common.info import RunInfo, RunStatus, checked_labels, info_of
+from ._common.info import RunInfo, RunStatus, checked_labels
 from ._common.masker import Masker
 from ._common.masking import mask_secrets
 from ._common.messages import Json, ModelRequest
 from ._common.threads import offload
 from ._common.usage import Usage
 from ._core.active_rerun import ActiveLiveRerun, active_rerun, recorder_created
-from ._core.control import RunControl
+from ._core.control import RunControl, list_runs
+from ._core.function_call import StackedCall, combined
 from ._core.live_model import LiveModelCall
 from ._core.model import ModelCall
-from ._core.scope import caller_guarding
+from ._core.scope import guarding_recorders
 from ._core.settings import Settings
 from ._core.tool import PlannedCall, ToolCall
 from ._costs.prices import list_price
-from ._events.dangling import MissingResult, dangling_calls, explanation, settled_result, step_of_call
+from ._declared.decorators import Declaring
+from ._events.dangling import MissingResult, current_result, dangling_calls, shown_result, step_of_call
 from ._events.journal import Journals, is_run_event
 from ._events.log import step_of
 from ._events.reads import entry_of
-from ._guards.guard import Guard, GuardError
-from ._serving.serving import Serving
+from ._guards.guard import CALL_SESSION_PREFIX, Guard, GuardError
+from ._serving.registry import Registry
 
 _POLL_SECONDS = 1.0
 _REPEAT_SECONDS = 60.0
@@ -69,7 +71,7 @@ class Source:
     """The tool that read it; empty for a read outside tools."""
 
 
-class Recorder(Serving, RunControl):
+class Recorder(Declaring, RunControl):
     """Records and guards the runs of one agent. It is safe to share among threads and event loops.
 
     Args:
@@ -129,6 +131,7 @@ class Recorder(Serving, RunControl):
         held: dict[str, Decimal | int] = {} if reserve is None else {"money": _amount(reserve)}
         held |= {} if reserve_tokens is None else {"tokens": reserve_tokens}
         self._settings = Settings(journals, self.guards, held, price, Masker(mask), labels, lease, on_message, version)
+        self._registry = Registry(self._settings)
         recorder_created.set()
 
     @overload
@@ -158,14 +161,7 @@ class Recorder(Serving, RunControl):
     def runs(self, session_id: str | None = None, status: RunStatus | None = None) -> list[RunInfo]:
         """Returns all runs of a session, oldest first, or else this agent's unfinished runs. This call blocks."""
         request: Json = {"session_id": session_id} if session_id else {"agent": self.agent}
-        request |= {"status": status} if status else {}
-        runs: list[RunInfo] = []
-        while True:
-            page = self._db.query("runs.list", request)
-            runs += map(info_of, page["runs"])
-            if page.get("next") is None:
-                return runs
-            request["after"] = page["next"]
+        return list_runs(self._db, request | ({"status": status} if status else {}))
 
     def explain(self, session_id: str, call_id: str) -> list[Source]:
         """Returns what the conversation had read when it planned a tool call, and what the tool read; newest first."""
@@ -215,6 +211,10 @@ class Recorder(Serving, RunControl):
                 f"the tools are: {', '.join(known) or 'none'}{remedy and '. '}{remedy}"
             )
 
+    def note_tools(self, descriptions: Mapping[str, str]) -> None:
+        """For bindings: notes the descriptions, by tool name, by which `lost_context_check` recognizes guarded tools."""
+        self._settings.descriptions |= {name: descriptions[name] for name in self.guards.keys() & descriptions.keys()}
+
     def last_settings(self, session_id: str) -> Mapping[str, Any]:
         """For bindings: returns the settings of the agent's last recorded request in a session; empty if there is none."""
         journal = self._settings.journals.get(session_id)
@@ -235,15 +235,14 @@ class Recorder(Serving, RunControl):
                 for one in calls
             ]
         with journal.lock:
-            log = rerun._log if rerun else journal.log
-            if not rerun and not all(settled_result(log, one, step_of_call(log, one, masked), masked) for one in calls):
+            if not rerun:
                 journal.catch_up()
-                log = journal.log
-            found = []
+            log, found = rerun._log if rerun else journal.log, []
             for call in calls:
                 step = step_of_call(log, call, masked)
                 # A rerun must not add what the recorded request lacked.
-                if result := settled_result(log, call, step, masked) or (None if rerun else explanation(log, step)):
+                shown = rerun and shown_result(log, call.part["id"], step, list(rerun._pending))
+                if result := shown if rerun else current_result(self._settings.journals, session_id, log, step):
                     found.append(MissingResult(call.position, call.part["id"], call.part["name"], result))
             return found
 
@@ -274,12 +273,18 @@ class Recorder(Serving, RunControl):
 
         `validate` returns the arguments as the tool will receive them, as a dict or a Pydantic model, or raises
         `ValueError`. `control_flow` has the exceptions with which the framework interrupts a tool; they are not recorded
-        as errors. If this recorder has no guard for the tool, that of a calling agent applies.
+        as errors. The guards of the calling agents and of the run's other recorders apply too.
         """
-        owner = self if name in self.guards else caller_guarding(name) or self
-        recorder = self if owner._settings.namespace == self._settings.namespace else owner
         planned = PlannedCall(call_id, name, arguments, validate, control_flow, branch)
-        return ToolCall(recorder, session_id, planned, owner.guards.get(name))
+        others = (one for one in guarding_recorders(name) if one is not self)
+        owners = [one for one in (self, *others) if name in one.guards]
+        if not owners:
+            return ToolCall(self, session_id, planned, None)
+        (owner, guard), further = combined([(one, one.guards[name]) for one in owners])
+        recorder = self if owner._settings.namespace == self._settings.namespace else owner
+        if further:
+            return StackedCall(recorder, session_id, planned, guard, further)
+        return ToolCall(recorder, session_id, planned, guard)
 
     def _follow(self) -> Iterator[str]:
         seen: dict[tuple[str, str], float] = {}
@@ -308,7 +313,8 @@ class Recorder(Serving, RunControl):
             del seen[pause]
         new = ready - seen.keys()
         seen.update(dict.fromkeys(new, now))
-        return sorted({session_id for session_id, _ in new})
+        # A call outside any run has no agent to resume.
+        return sorted({session_id for session_id, _ in new if not session_id.startswith(CALL_SESSION_PREFIX)})
 
 
 def _amount(reserve: Decimal | int | str) -> Decimal:

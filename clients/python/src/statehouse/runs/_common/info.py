@@ -63,6 +63,8 @@ class RunInfo:
     """The number of workers that have abandoned the run. The third parks it."""
     hold: Hold | None = None
     cancellation: Cancellation | None = None
+    entry: str | None = None
+    """The name of the entry point at which the run began."""
 
 
 class RunLost(Fenced):
@@ -91,6 +93,10 @@ class RunCancelled(_RunStopped):
 
 class RunNotRestorable(StatehouseError):
     """`serve` lacks an argument with which the run began. The message names the one that `prepare` must return."""
+
+
+class RunConflict(StatehouseError):
+    """The run id was used with other input, or the run began at another entry point. Nothing was done."""
 
 
 class RunSuperseded(StatehouseError):

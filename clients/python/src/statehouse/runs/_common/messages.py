@@ -34,6 +34,8 @@ class ModelReply:
     usage: Usage = field(default_factory=Usage)
     bill: Bill | None = None
     """Replaces `model` and `usage` if the binding knows more about the cost."""
+    is_truncated: bool = False
+    """Whether the response ended at the token limit. Its guarded calls are then refused."""
 
 
 @dataclass(frozen=True)

@@ -5,12 +5,15 @@ Its members are private because the public classes `Rerun` and `LiveRerun` imple
 
 import threading
 from abc import ABC, abstractmethod
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
 from typing import Any
 
 from ... import _ambient
 from .._common.masker import Masker
 from .._common.messages import Json, ModelRequest, ToolResult
-from .._events.log import Lane, Log
+from .._events.log import Lane, Log, RunEvent
 from .._guards.guard import GuardError, Pause
 from .settings import Settings
 
@@ -22,16 +25,33 @@ Recorded = ToolResult | Pause | Exception | None
 recorder_created = threading.Event()
 """A rerun's only evidence of a third-party binding."""
 
+IN_PROGRESS: dict["ActiveRerun", float] = {}
+"""The reruns of this process, each with the time at which it began."""
+
+_IS_REAL: ContextVar[bool] = ContextVar("statehouse_outside_reruns", default=False)
+
 
 class ActiveRerun(ABC):
     """A rerun in progress, which answers steps from its recording."""
 
     _log: Log
     """The recorded events."""
+    _pending: list[RunEvent]
+    """The recorded requests that the agent has not repeated."""
     _guarded: set[str]
     """The tools that must not run."""
     _has_asides: bool
     """Whether the rerun handles the model calls outside the main loop."""
+    _executing: dict[object, float]
+    """The live tools that are running, each with the time at which it began."""
+
+    @abstractmethod
+    def _has_recorded(self, tool: str, arguments: Any) -> bool:
+        """Returns whether the recording has a call with these masked arguments."""
+
+    @abstractmethod
+    def _abort(self, error: Exception) -> None:
+        """Fails the rerun, whatever the agent does with the error."""
 
     @abstractmethod
     def _join(self, settings: Settings) -> None:
@@ -56,6 +76,10 @@ class ActiveRerun(ABC):
     @abstractmethod
     def _permit_tool(self, tool: str) -> bool:
         """Returns whether a tool may really run."""
+
+    @abstractmethod
+    def _require_live(self, tool: str) -> None:
+        """Raises unless a tool may really run."""
 
     @abstractmethod
     def _check_unrecorded(self, tool: str) -> None:
@@ -109,3 +133,37 @@ def active_rerun_of(session_id: str) -> ActiveRerun | None:
             "process, and enter other threads with asyncio.to_thread or contextvars.copy_context().run"
         )
     return rerun
+
+
+@contextmanager
+def outside_reruns() -> Iterator[None]:
+    """Declares that the guarded calls of the calling code are real, although the process is running a rerun."""
+    token = _IS_REAL.set(True)
+    try:
+        yield
+    finally:
+        _IS_REAL.reset(token)
+
+
+def stray_check(tool: str, arguments: Any, is_declared: bool) -> Callable[[float], None]:
+    """Returns a function that raises if a guarded call outside any rerun, in a run that began at a time, may belong to one.
+
+    A thread without the context looks like unrelated code. A guarded function is refused throughout a rerun. A tool that is
+    guarded by name has always been free to run beside one, so it is refused only if a live tool may have started it, or if
+    the recording has the same call.
+    """
+    is_real = _IS_REAL.get()
+
+    def check(began: float) -> None:
+        for rerun, since in () if is_real else IN_PROGRESS.copy().items():
+            is_inside = any(start <= began for start in rerun._executing.copy().values())
+            if since <= began and (is_declared or is_inside or rerun._has_recorded(tool, arguments)):
+                error = GuardError(
+                    f"{tool} is guarded, and may have been called by a thread of a rerun; enter such threads with "
+                    "contextvars.copy_context().run, or put real work inside `with statehouse.runs.outside_reruns():`"
+                )
+                if is_inside:
+                    rerun._abort(error)
+                raise error
+
+    return check

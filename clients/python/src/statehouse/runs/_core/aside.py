@@ -1,7 +1,6 @@
 """Records a model call outside the agent's main loop: by a summarizer, a tool, or a subagent without a recorder.
 
-Such a call neither starts nor identifies a run. Its response is not a plan, so the server matches the guarded calls that
-follow from it by their arguments, whether a resumed run replays the response or gets another.
+Such a call neither starts nor identifies a run.
 """
 
 from typing import Any
@@ -69,6 +68,7 @@ class AsideCall(ModelCall):
         write = self._response(reply)
         with self._journal.lock:
             self._journal.append(write)
+        self._run.path.give(write.events[0], self._track)
 
     def _leave(self, end: End | None, error: BaseException | None = None) -> None:
         self._run.path.broken.discard(self._track)

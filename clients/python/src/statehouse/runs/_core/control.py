@@ -131,6 +131,17 @@ class RunControl:
         return _event(stored)
 
 
+def list_runs(db: Client, request: Json) -> list[RunInfo]:
+    """Reads all pages of `runs.list`."""
+    runs: list[RunInfo] = []
+    while True:
+        page = db.query("runs.list", request)
+        runs += map(info_of, page["runs"])
+        if page.get("next") is None:
+            return runs
+        request = request | {"after": page["next"]}
+
+
 def _in_flight(answer: Json) -> list[CallInFlight]:
     return [
         CallInFlight(one["key"], one["tool"], one.get("session"), one.get("run"), time_of(one["claimed_at"]))

@@ -13,7 +13,7 @@ from ...exceptions import NotFound, QuotaExceeded, Refused
 from .._common.digest import digest, to_json
 from .._common.messages import Json, ModelReply, ModelRequest, error_text, text_part
 from .._common.placeholders import has_placeholder, or_placeholder
-from .._common.threads import offload
+from .._common.threads import holding, offload
 from .._common.trace import trace_fields
 from .._common.usage import Bill
 from .._costs.bills import NotSent
@@ -105,7 +105,7 @@ class ModelCall:
             self._is_masked = self._names != [original for _, original in digests]
             self._digest = digest([*self._lane, digest(setup), self._names])
             reads = {} if self._lane[1] else _ambient.take_waiting(journal.id)
-            with nullcontext() if run.is_started else run.starting:
+            with nullcontext() if run.is_started else holding(run.starting):
                 if not run.is_started:
                     spoken = [at for at in range(len(digests)) if at not in request.injected]
                     run.identify(
@@ -279,7 +279,7 @@ class ModelCall:
         journal, run = self._journal, self._run
         write = Write(events, labels=run.labels(self._settings), run=fence, first_sequence=journal.first_sequence)
         write.expected_sequence = expected
-        write.forfeit = run.forfeit if run.settings.guards else None
+        write.forfeit = run.forfeit if run.settings.has_guards else None
         if events:
             journal.attach_reads(write, events[-1], reads)
         try:
@@ -378,8 +378,9 @@ class ModelCall:
         content = {"message": mask.message(original["message"]), "native": mask(original["native"])}
         is_masked = content != original or has_placeholder(content)
         fields = {"request": self._digest, **content, "masked": is_masked, "usage": {}}
+        metadata = {"finish_reason": "length"} if reply.is_truncated else {}
         return charge.settlement(
-            self._settings, self._event("llm_response", f"{self._key}/response", fields, {}, self._key)
+            self._settings, self._event("llm_response", f"{self._key}/response", fields, metadata, self._key)
         )
 
     def _fail(self, error: BaseException) -> None:

@@ -3,11 +3,11 @@
 import threading
 from collections.abc import Collection, Sequence
 from contextlib import suppress
-from itertools import dropwhile, takewhile
+from itertools import takewhile
 
 from .._common.digest import digest
 from .._common.messages import Json
-from .._events.log import Lane, Log, RunEvent, Track, step_of
+from .._events.log import ASIDE, Lane, Log, RunEvent, Track, step_of
 
 
 class RunPath:
@@ -32,12 +32,11 @@ class RunPath:
         self._asides: list[RunEvent] = []
         self._unusable: set[str] = set()
         self._reached: set[str] = set()
-        self._rivals: set[str] = set()
-        """The responses that followed another answer to the request of a restored plan."""
         self._open: dict[Track, list[RunEvent]] = {}
         """The plans that each track has been given since its last final response."""
-        self._plans: dict[str, dict[str | None, str]] = {}
-        """The response that planned each call, by the call's digest and the branch; the latest is last."""
+        self._plans: dict[str, dict[Track, str]] = {}
+        """The response that planned each call, by the call's digest and the track; the latest is last."""
+        self._unstarted: dict[str, list[RunEvent]] = {}
         self._lock = threading.Lock()
 
     def load(self, log: Log, horizon: int, is_resuming: bool, is_first_attempt: bool) -> None:
@@ -49,6 +48,10 @@ class RunPath:
         own = [one for one in log.events.values() if one.run == self._run_id and not one.lane[1]]
         asides = (one for one in log.events.values() if one.is_aside and one.run == self._run_id)
         self._asides = [one for one in asides if one.type == "llm_response" and not one.payload["masked"]]
+        # A subagent that was retried went on with its later plan.
+        errors = (one for one in log.events.values() if one.type == "error" and one.run == self._run_id)
+        failed = {one.lane[1] if one.is_aside else step_of(one.key) for one in errors}
+        self._asides.sort(key=lambda one: -one.position if one.call_digests and one.lane[1] in failed else 0)
         first = takewhile(lambda one: one.type != "llm_request", own)
         self.input = [one for one in first if one.type == "user_message"]
         self.first_request = next((one for one in own if one.type == "llm_request"), None)
@@ -110,6 +113,7 @@ class RunPath:
             response = next((one for one in self._asides if one.payload["request"] == request), None)
             if response:
                 self._asides.remove(response)
+                self._give(response, (response.lane, ASIDE))
             return response
 
     def drop_last_asides(self, log: Log) -> None:
@@ -123,24 +127,34 @@ class RunPath:
         with self._lock:
             self._give(response, track)
 
-    def plan(self, log: Log, call: str, track: Track) -> str | None:
+    def plan(self, log: Log, call: str, track: Track, is_check: bool) -> str | None:
         """Returns the key of the response that planned a call for this run and branch, or else of the latest one."""
         with self._lock:
+            # Parallel subagents without a recorder share a track, and may get the same call id.
+            if waiting := [one for one in self._unstarted.get(call, ()) if one.lane[1] == (track[0][1] or ASIDE)]:
+                self._unstarted[call] = [one for one in self._unstarted[call] if is_check or one is not waiting[0]]
+                return waiting[0].key
             if given := self._plans.get(call):
-                return given.get(track[1]) or next(reversed(given.values()))
+                return given[max(reversed(given), key=lambda one: (one[0][1] == track[0][1], one[1] == track[1]))]
         plans = [log.events[key] for key in reversed(log.plans.get(call, ()))]
-        ranked = min(plans, key=lambda one: (one.run != self._run_id) * 2 or one.track != track, default=None)
+        ranked = min(
+            plans,
+            key=lambda one: (one.run != self._run_id) * 3 or (one.track != track) + (one.lane != track[0]),
+            default=None,
+        )
         return ranked.key if ranked else None
 
     def is_given(self, plan: str | None) -> bool:
         return plan in self._reached
 
-    def reach(self, log: Log, plan: RunEvent) -> None:
+    def reach(self, plan: RunEvent) -> None:
         """Notes that a tool of a response runs. If the framework restored that response, earlier ones are in the past."""
         with self._lock:
             if plan.key in self._reached:
                 return
             self._reached.add(plan.key)
+            if plan.is_aside:
+                self._asides = [one for one in self._asides if one.lane != plan.lane or one.position > plan.position]
             if plan in self._earlier:
                 before = self._earlier[: self._earlier.index(plan)]
                 self._unusable |= {
@@ -148,7 +162,6 @@ class RunPath:
                     for one in before
                     if one.track == plan.track or (one.lane == plan.lane and not one.call_digests)
                 }
-            self._rivals |= self._rivals_of(log, plan)
 
     def left(
         self, log: Log, track: Track, names: Sequence[str], messages: Sequence[Json], is_resent: bool
@@ -165,35 +178,7 @@ class RunPath:
                 if one.key in self._reached or (not is_resent and is_among(log, one, names, call_ids)):
                     break
                 left.append(one.key)
-        rivals = (one.key for one in self._earlier if one.track == track and self._is_rival(one.key))
-        return [*(key for key in rivals if key not in log.replaced and key not in left), *left[::-1]]
-
-    def displaced(self, log: Log) -> list[str]:
-        """Returns the run's tool calls whose plan, or an enclosing call's plan, was replaced or left for a restored one."""
-        steps: list[str] = []
-        for event in log.events.values() if (log.replaced or self._rivals) and self.horizon else ():
-            if event.type == "tool_called" and event.run == self._run_id:
-                plan = log.plan_of(step_of(event.key), event.payload["call_id"])
-                if (plan and (plan.key in log.replaced or self._is_rival(plan.key))) or event.lane[1] in steps:
-                    steps.append(step_of(event.key))
-        return steps
-
-    def _is_rival(self, response: str) -> bool:
-        return response in self._rivals and response not in self._reached
-
-    def _rivals_of(self, log: Log, plan: RunEvent) -> set[str]:
-        """An overtaken worker can still checkpoint its plan, after its successor has asked again and run the tools."""
-        request = log.events.get(step_of(plan.key))
-        if request is None:
-            return set()
-        requests = (
-            (log.events.get(step_of(one.key)), one.key)
-            for one in self._earlier
-            if one.track == plan.track and one.key != plan.key and one.key not in log.replaced
-        )
-        later = [(asked, key) for asked, key in requests if asked and asked.position >= request.position]
-        names = log.digests(request.key) if later else []
-        return {key for _, key in dropwhile(lambda one: not log.has_messages(one[0].key, names), later)}
+        return left[::-1]
 
     def _give(self, response: RunEvent, track: Track) -> None:
         self._reached.add(response.key)
@@ -203,9 +188,11 @@ class RunPath:
         else:
             self._open.pop(track, None)
         for call in response.call_digests:
-            branches = self._plans.setdefault(call, {})
-            branches.pop(track[1], None)
-            branches[track[1]] = response.key
+            if response.is_aside:
+                self._unstarted.setdefault(call, []).append(response)
+            tracks = self._plans.setdefault(call, {})
+            tracks.pop(track, None)
+            tracks[track] = response.key
 
     def _retried(self, log: Log, track: Track, request: str) -> RunEvent | None:
         """Returns the started plan of a turn that a retry loop begins again. A new plan would repeat its effects."""

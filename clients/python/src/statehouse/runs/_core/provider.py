@@ -42,6 +42,7 @@ class ProviderCall:
         request: Describes the request of an aside.
         describe: Describes the response of an aside. For a stream, it gets the list of chunks.
         bill: Reads the usage from a response or from the chunks so far. After any other failure, it gets None.
+        main: Records the call as one of the agent's main loop, in place of an aside.
     """
 
     def __init__(
@@ -50,21 +51,24 @@ class ProviderCall:
         request: Callable[[], ModelRequest],
         describe: Callable[[Any], ModelReply],
         bill: Callable[[Any], Bill | None],
+        main: ModelCall | None = None,
     ) -> None:
         follow_client_retries()
         self._model, self._describe, self._bill = model, describe, bill
-        self._aside: ModelCall | None = None
+        self._recorded: ModelCall | None = None
         self._metering, outer = Metering(), current_metering()
-        if outer.meter and outer.meter.applies:
+        if main:
+            self._recorded, self._metering.meter = main, main.meter
+        elif outer.meter and outer.meter.applies:
             self._metering, outer.charge = replace(outer), None
         elif place := enclosing_recorder():
             asked = or_placeholder(request)
             asked = ModelRequest(model, [], asked) if isinstance(asked, str) else asked
             if isinstance(rerun := active_rerun(), ActiveLiveRerun):
-                self._aside = LiveModelCall(rerun, *place, asked, is_aside=True)
+                self._recorded = LiveModelCall(rerun, *place, asked, is_aside=True)
             else:
-                self._aside = AsideCall(*place, asked)
-            self._metering.meter = self._aside.meter
+                self._recorded = AsideCall(*place, asked)
+            self._metering.meter = self._recorded.meter
 
     def run(self, invoke: Callable[[], T], restore: Callable[[Any], T]) -> T:
         """Returns the response of `invoke`, or `restore` of a recorded one."""
@@ -146,7 +150,7 @@ class ProviderCall:
 
     async def abegin(self) -> Any:
         """Reserves the call's cost. Returns the native form of a recorded response, or None if the model must be called."""
-        if not self._aside and self._take_charge():
+        if not self._recorded and self._take_charge():
             return None
         return await offload(self._begin, lambda native: native is None and self._end(None, NotSent()))
 
@@ -156,7 +160,7 @@ class ProviderCall:
             await offload(work)
 
     def _begin(self) -> Any:
-        if self._aside and (native := self._aside._begin()) is not None:
+        if self._recorded and (native := self._recorded._begin()) is not None:
             return native
         if not self._take_charge() and self._metering.meter:
             self._metering.charge = self._metering.meter.add(self._model)
@@ -175,15 +179,15 @@ class ProviderCall:
 
     def _report(self, response: Any, error: BaseException | None) -> Callable[[], Any] | None:
         """Returns the blocking work that remains."""
-        meter, charge, aside = self._metering.meter, self._metering.charge, self._aside
-        self._metering.charge = self._aside = None
+        meter, charge, recorded = self._metering.meter, self._metering.charge, self._recorded
+        self._metering.charge = self._recorded = None
         if meter and charge and meter.end(charge, self._billed(response, error), error):
             return partial(meter.settle_late, charge)
-        if aside is None:
+        if recorded is None:
             return None
         if error is not None:
-            return partial(aside._fail, error)
-        return partial(aside._finish, described(self._describe, response))
+            return partial(recorded._fail, error)
+        return partial(recorded._finish, described(self._describe, response))
 
     def _billed(self, response: Any, error: BaseException | None) -> Bill | None:
         try:

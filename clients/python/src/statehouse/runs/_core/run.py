@@ -15,11 +15,24 @@ from ..._ids import new_id
 from ...exceptions import OutcomeUnknown, Refused, StatehouseError
 from ...sync.client import Client
 from .._common.digest import digest, to_json
-from .._common.info import RunCancelled, RunHandedBack, RunInfo, RunLost, RunOptions, RunStatus, RunSuperseded, info_of
+from .._common.info import (
+    RunCancelled,
+    RunConflict,
+    RunHandedBack,
+    RunInfo,
+    RunLost,
+    RunNotRestorable,
+    RunOptions,
+    RunStatus,
+    RunSuperseded,
+    info_of,
+)
 from .._common.messages import Json, error_text
+from .._common.threads import holding, long_wait, waiting
 from .._events.journal import UNREACHABLE, WAIT_SECONDS, Journal, Write
 from .._events.log import Track
 from .._guards.guard import Pause, RunPaused
+from .declaration import Declaration, StoredSettings, members_of
 from .enclosing_tool import EnclosingTool, outward
 from .path import RunPath
 from .settings import Settings
@@ -31,6 +44,7 @@ _log = logging.getLogger("statehouse.runs")
 
 _ERROR_CHARACTERS_MAX = 2000
 _CAUSES_MAX = 10
+_AWAITED_MAX = 16
 _SIBLING_CHECK_SECONDS = 0.01
 
 
@@ -53,6 +67,7 @@ class Run:
         options: RunOptions,
         supersede: str,
         is_dropped: Callable[["Run"], bool],
+        declared: Declaration | None = None,
     ) -> None:
         self.settings: Settings = settings
         self.mode: Mode | None = mode
@@ -64,7 +79,14 @@ class Run:
             labels={**settings.labels, **options.get("labels", {})},
             context=to_json(options.get("context")),
             version=settings.version,
+            entry=declared.entry if declared else None,
         )
+        self.began: float = time.monotonic()
+        self.stored_settings: StoredSettings = StoredSettings()
+        """The settings with which an earlier attempt began the run."""
+        self.answered: str | None = None
+        """The question of the first delivery, if this attempt repeats an answer."""
+        self.is_served: bool = False
         self.previous: RunStatus | None = None
         self.path: RunPath = RunPath(self.info.id)
         self.is_started: bool = False
@@ -88,6 +110,10 @@ class Run:
         self._invocation = secrets.token_hex(12)
         self._worker = settings.workers.get(self.db, settings.lease)
         self._identity: Json = {}
+        self._declared = members_of(declared, settings.mask) if declared else {}
+        self._answer = declared.answer if declared and self.is_named else None
+        self._is_self_contained = bool(declared and declared.is_self_contained)
+        self._released = threading.Event()
         self._may_own = False
         self._lock = threading.RLock()
 
@@ -106,7 +132,7 @@ class Run:
     @property
     def is_resumable(self) -> bool:
         """Whether enough is recorded for another worker to continue."""
-        return self.is_started and (self.has_request or self.previous is not None)
+        return self.is_started and (self.has_request or self._is_self_contained or self.previous is not None)
 
     def labels(self, settings: Settings) -> dict[str, str]:
         """Returns the labels for a recorder's budgets and new sessions. A subagent's own outrank those of its caller's."""
@@ -136,13 +162,13 @@ class Run:
 
     def acquire(self, mode: Mode) -> None:
         """Starts the run, or takes over the one that the invocation continues. Waits while another worker owns that."""
-        with self.starting:
+        with holding(self.starting):
             if self.is_started:
                 return
             self._may_own = False
             self._worker.disown(self)
             self.mode, settings = mode, self.settings
-            is_optional = not (settings.guards or settings.reserve or settings.journals.is_strict)
+            is_optional = not (settings.has_guards or settings.reserve or settings.journals.is_strict or self._answer)
             try:
                 answer = None if is_optional and settings.journals.is_down else self._ask(mode)
             except UNREACHABLE as error:
@@ -160,6 +186,7 @@ class Run:
             self._worker.is_retired = True
             raise
         if answer["verdict"] == "acquired":
+            self.is_served = True
             self._accept(answer)
         return self.is_started
 
@@ -172,6 +199,7 @@ class Run:
         """Gives up a run that began during an outage in place of another, whose effects it could repeat."""
         self.end = "failed"
         self._worker.disown(self)
+        self._released.set()
 
     def synchronize(self, journal: Journal) -> None:
         """Makes a subagent's journal, or one that was evicted, show what earlier attempts recorded."""
@@ -256,7 +284,7 @@ class Run:
         }
         return (
             {"agent": info.agent, "labels": info.labels, "supersede": self._supersede}
-            | {"on_message": self.settings.on_message, **self._identity, **self._worker.lease_request}
+            | {"on_message": self.settings.on_message, **self._identity, **self._declared, **self._worker.lease_request}
             | {name: value for name, value in optional.items() if value is not None}
         )
 
@@ -268,21 +296,47 @@ class Run:
         return self._acquisition("continue") | {"is_named": True}
 
     def _ask(self, mode: Mode) -> Json:
-        journal, wait = self._journal(), 0.0
-        while True:
-            self.require_open()
-            answer = journal.call("runs.acquire", self._acquisition(mode), wait)
-            if answer["verdict"] == "cancelled":
-                raise _stopped(RunCancelled, info_of(answer["run"]), "was cancelled")
-            if answer["verdict"] == "paused":
-                if not answer.get("pause") and (hold := answer.get("run", {}).get("hold")):
-                    raise RunPaused(Pause("hold", hold["scope"], self.info.session_id, "", None))
-                raise RunPaused(self._pause_of(answer.get("pause")))
-            if answer["verdict"] == "superseded":
-                raise RunSuperseded(f"a later message has superseded this run of session {self.info.session_id}")
-            if answer["verdict"] != "wait":
-                return answer
-            wait = WAIT_SECONDS
+        answer = self._request(mode, 0.0)
+        if answer["verdict"] == "wait":
+            answer = self._await_owner(mode, answer["run"]["id"])
+        if answer["verdict"] == "cancelled":
+            raise _stopped(RunCancelled, info_of(answer["run"]), "was cancelled")
+        if answer["verdict"] == "paused":
+            if not answer.get("pause") and (hold := answer.get("run", {}).get("hold")):
+                raise RunPaused(Pause("hold", hold["scope"], self.info.session_id, "", None))
+            raise RunPaused(self._pause_of(answer.get("pause")))
+        if answer["verdict"] == "superseded":
+            raise RunSuperseded(f"a later message has superseded this run of session {self.info.session_id}")
+        return answer
+
+    def _await_owner(self, mode: Mode, run_id: str) -> Json:
+        """Returns the first verdict that is not to wait. An owner in this process is awaited without the server."""
+        workers, place = self.settings.workers, (self.settings.namespace, self.info.session_id, run_id)
+        with waiting(), workers.turn(self.db, self.info.session_id, run_id):
+            while True:
+                owned = (run for run in workers.owned() if isinstance(run, Run))
+                owner = next(
+                    (run for run in owned if (run.settings.namespace, run.info.session_id, run.info.id) == place), None
+                )
+                deadline = time.monotonic() + self.settings.lease
+                while owner and time.monotonic() < deadline and not owner._released.wait(WAIT_SECONDS):
+                    self.require_open()
+                with long_wait(0.0 if owner else WAIT_SECONDS) as seconds:
+                    answer = self._request(mode, seconds)
+                if answer["verdict"] != "wait":
+                    return answer
+
+    def _request(self, mode: Mode, wait: float) -> Json:
+        self.require_open()
+        request = self._acquisition(mode)
+        if self._answer and mode == "continue":
+            request["answer"] = {"digest": digest(to_json(self._answer.value)), "question": self._answer.question}
+        try:
+            return self._journal().call("runs.acquire", request, wait)
+        except Refused as refusal:
+            if refusal.details.get("reason") in ("other_input", "other_entry"):
+                raise RunConflict(f"in session {self.info.session_id}, {refusal}") from refusal
+            raise
 
     def _pause_of(self, stored: Mapping[str, str] | None) -> Pause:
         if not stored:
@@ -298,6 +352,9 @@ class Run:
                 journal.append(Write((), "runs.acquire", self._recreation()), is_urgent=False)
         elif answer["verdict"] == "acquired":
             self.info, self.previous = info_of(answer["run"]), answer["previous"]
+            stored = answer["run"].get("settings") or {}
+            self.stored_settings = StoredSettings(stored.get("values", {}), stored.get("lost", ()))
+            self.answered = answer.get("answered")
         elif answer.get("run"):
             self.info = replace(info_of(answer["run"]), context=self.info.context)
         with self._lock:
@@ -337,16 +394,28 @@ class Run:
         plans = set(log.open_turns.get((self.info.agent, None), ())) - log.late
         return any(log.events[key].run == self.info.id for key in plans)
 
-    def require_owned(self) -> None:
-        """Raises if the run was cancelled or taken over after its last fenced request."""
-        now = info_of(self.db.query("runs.get", {"session_id": self.info.session_id, "id": self.info.id}))
+    def require_deliverable(self) -> None:
+        """Raises if the run was cancelled or taken over after its last fenced request, or has skipped an approved call."""
+        stored = self.db.query("runs.get", {"session_id": self.info.session_id, "id": self.info.id})
+        now = info_of(stored)
         if now.status == "cancelled":
             self.stop = _stopped(RunCancelled, self.info, "was cancelled")
         if self.stop or now.status == "superseded" or now.attempt > self.info.attempt:
             raise self.lost()
+        if unused := stored.get("unused_approvals"):
+            raise RunNotRestorable(
+                f"run {now.id} of session {now.session_id} ended without reaching its approved call {unused[0]}; "
+                "serve it with the code that paused it and retry it, or cancel it"
+            )
 
     def _send_release(self, end: str, error: str | None = None) -> None:
-        request = {"session_id": self.info.session_id, **self.fence, "status": end}
+        request: Json = {"session_id": self.info.session_id, **self.fence, "status": end}
+        # The calls of other sessions come first, since the server usually knows the others.
+        pauses = sorted(
+            (one.pause for one in self.pauses.copy().values()), key=lambda one: one.session == self.info.session_id
+        )
+        if awaited := {one.id: one.kind for one in pauses if one.kind != "hold" or one.session != self.info.session_id}:
+            request["awaits"] = [{"kind": kind, "id": id} for id, kind in awaited.items()][:_AWAITED_MAX]
         try:
             if error:
                 request["error"] = str(self.settings.masked(error))[:_ERROR_CHARACTERS_MAX]
@@ -357,6 +426,7 @@ class Run:
             _log.warning("run %s was not released: %s", self.info.id, failure)
         finally:
             self._worker.disown(self)
+            self._released.set()
 
     def _journal(self) -> Journal:
         return self.settings.journals.get(self.info.session_id)

@@ -7,6 +7,7 @@ from .._events.log import Lane, Track
 from .._guards.guard import CallInfo
 from .run import Run
 from .settings import Settings, StepRecorder
+from .shared_call import SharedCall
 
 
 @dataclass
@@ -21,6 +22,22 @@ class RunningTool:
     track: Track
     outer: "RunningTool | None"
     is_guarded: bool
+    plan: str | None = None
+    """The response that planned the call, or else the one that planned an enclosing call."""
+    ledger: str | None = None
+    """The key of a guarded call in the ledger."""
+    shared_effects: int = 0
+    """The number of inner calls that have run under this one's claim, and may have had the effect."""
+    shared_calls: dict[str, SharedCall] = field(default_factory=dict)
+    """The inner calls of the same tool, by step."""
+    is_closed: bool = False
+    """Whether the tool has returned, so that no further call may share its claim."""
+    is_over: bool = False
+    """Whether the call has ended. A task that it started may still have it in its context."""
+    harmless: BaseException | None = None
+    """An exception with which another guard of the same call has reported that the tool had no unrecorded effect."""
+    succeeded: set[str] = field(default_factory=set)
+    """The calls of guarded functions that have returned inside this one, with their masked arguments."""
     reads: Reads = field(default_factory=dict)
     commits: list[str] = field(default_factory=list)
     handled: BaseException | None = None
@@ -28,6 +45,14 @@ class RunningTool:
 
 
 def running_tool() -> RunningTool | None:
+    """Returns the tool that the calling code is part of. Only a guarded one that still executes outlives its run."""
+    step = starting_tool()
+    is_left = step and step.run and step.run.end == "completed" and (step.is_over or not step.is_guarded)
+    return None if is_left else step
+
+
+def starting_tool() -> RunningTool | None:
+    """Returns the tool from which the calling code was started, even if it has ended. Its guards still apply."""
     step = STEP.get()
     return step if isinstance(step, RunningTool) else None
 

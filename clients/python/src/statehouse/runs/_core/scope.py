@@ -4,28 +4,31 @@ import os
 import threading
 import time
 import weakref
-from collections.abc import AsyncIterator, Iterator, Mapping, Sequence
+from collections.abc import AsyncIterator, Callable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, asynccontextmanager, contextmanager, suppress
 from contextvars import ContextVar
 from dataclasses import dataclass
 from functools import partial
 from typing import Any, ClassVar, Literal
 
+from ..._ambient import STEP
 from .._common.digest import digest, to_json
 from .._common.info import RunInfo, RunLost, RunOptions, RunStatus, checked_options
 from .._common.messages import Json, error_text
 from .._common.placeholders import is_placeholder
 from .._common.threads import offload
-from .._guards.guard import Pause, RunPaused
+from .._guards.guard import Pause, RunPaused, detached_pause, signaled_pause
 from .active_rerun import active_rerun, active_rerun_of
+from .declaration import Declaration, StoredSettings
 from .enclosing_tool import outward
 from .run import End, Mode, Run, is_idle
-from .running_tool import running_tool
+from .running_tool import running_tool, starting_tool
 from .served import SERVED, ServedRun
 from .settings import Settings, StepRecorder
 
 _SCOPE: ContextVar["RunScope | None"] = ContextVar("statehouse_scope", default=None)
 _RESUMING: ContextVar[bool] = ContextVar("statehouse_resuming", default=False)
+_ENTERED: "weakref.WeakValueDictionary[int, RunScope]" = weakref.WeakValueDictionary()
 
 
 @dataclass(frozen=True)
@@ -50,6 +53,8 @@ class RunScope:
             `resume`. By default, the run is new if its first step is a request that ends in a user message.
         options: The application's `RunOptions`, which are validated here.
         supersede: "session" if the session has one conversation, so that a new run ends the paused runs of all agents.
+        declared: The entry point, the input and the settings of the run.
+        is_detached: Whether a run in another session is one of its own, although a tool that is still running starts it.
     """
 
     def __init__(
@@ -60,12 +65,24 @@ class RunScope:
         mode: Mode | None = None,
         options: Mapping[str, Any] | None = None,
         supersede: Literal["agent", "session"] = "agent",
+        declared: Declaration | None = None,
+        is_detached: bool = False,
     ) -> None:
         self.session_id: str = session_id
         self.options: RunOptions = checked_options(options)
-        self.is_outermost: bool = not (_scope_of(session_id) or _tool_run(session_id))
+        self.is_outermost: bool = not _is_nested(session_id, mode == "resume" or _RESUMING.get(), self.options)
         """False for the scope of a subagent."""
+        self.on_pause: Callable[[Pause], object] | None = None
+        """Raises the framework's interrupt for a guarded function outside tools. If it returns, the call is decided again."""
+        self.is_function: bool = False
+        """Whether an entry function has opened it."""
         self._mode: Mode | None = "resume" if _RESUMING.get() and mode != "new" else mode
+        self._declared, self._began = declared, time.monotonic()
+        tool = starting_tool()
+        self._is_detached = bool(self.is_outermost and tool and tool.run and (is_detached or tool.run.end))
+        """Whether a tool's background task begins this run, which is not part of the tool's."""
+        self._guardians = {id(one.recorder): one.recorder for one in outward(tool if self._is_detached else None)}
+        """The recorders whose guards apply, although they may have made no step in this run."""
         self._supersede, self._outer, self._is_rerun = supersede, _SCOPE.get(), active_rerun_of(session_id) is not None
         self._recorders: dict[int, StepRecorder] = {id(recorder): recorder} if recorder else {}
         self._runs: dict[str, Run] = {}
@@ -97,6 +114,23 @@ class RunScope:
         """The run's status before this attempt acquired it; None if the run is new or has not started."""
         run = self._main()
         return run.previous if run else None
+
+    @property
+    def answered(self) -> str | None:
+        """After `acquire`, the question for which the declared answer was first delivered; None if this is that delivery."""
+        run = self._main()
+        return run.answered if run else None
+
+    @property
+    def settings(self) -> StoredSettings:
+        """After `acquire`, the settings with which an earlier attempt began the run."""
+        run = self._main()
+        return run.stored_settings if run else StoredSettings()
+
+    @property
+    def stop(self) -> RunLost | None:
+        """The hand-back or the cancellation that has ended the attempt, even if the exception was caught."""
+        return next((run.stop for run in list(self._runs.values()) if run.stop), None)
 
     @property
     def is_released(self) -> bool:
@@ -148,6 +182,24 @@ class RunScope:
         """Async version of `acquire`."""
         await offload(partial(self.acquire, messages))
 
+    def include(self, recorder: StepRecorder) -> None:
+        """Applies a recorder's guards to the whole run, also before that recorder's first step."""
+        self._guardians[id(recorder)] = recorder
+
+    def adopt(self, recorder: StepRecorder) -> None:
+        """Makes a recorder part of the run, as its first step would. The first one supplies the run's agent."""
+        self._run(recorder)
+
+    def require_progress(self) -> None:
+        """Raises `RunNotRestorable` if an attempt is about to complete without a step, although a call was approved."""
+        run = self._main()
+        if run and run.previous and run.last_step is None and not self._is_interrupted:
+            run.require_deliverable()
+
+    async def arequire_progress(self) -> None:
+        """Async version of `require_progress`."""
+        await offload(self.require_progress)
+
     def note_context(self, context: object) -> None:
         """Notes the framework's context argument. `serve` can restore it only if it is also the run's context."""
         stored = self.options.get("context")
@@ -167,16 +219,22 @@ class RunScope:
         if not self.is_outermost:
             yield
             return
+        _ENTERED.setdefault(id(self), self)
         scope, resuming = _SCOPE.set(self), _RESUMING.set(False)
+        step = STEP.set(None) if self._is_detached else None
         try:
             yield
         finally:
+            if step:
+                STEP.reset(step)
             _RESUMING.reset(resuming)
             _SCOPE.reset(scope)
 
     def release(self, error: BaseException | None = None) -> None:
         """Ends the attempt as paused, failed or completed. Only the first call counts, and it never raises."""
-        is_paused = self._is_interrupted or isinstance(error, RunPaused) or bool(self.pauses)
+        is_paused = self._is_interrupted or isinstance(error, RunPaused) or bool(self.pauses or signaled_pause(error))
+        if (pause := detached_pause(error)) and pause.session != self.session_id and (main := self._main()):
+            main.open_pause(pause.id, pause, ((main.info.agent, None), pause.id), None)
         with self._lock:
             end = self._end = self._end or ("paused" if is_paused else "failed" if error else "completed")
         for run in list(self._runs.values()):
@@ -201,6 +259,7 @@ class RunScope:
     def __exit__(self, kind: object, error: BaseException | None, trace: object) -> None:
         with self._entered:
             self.release(error)
+        self._raise_signaled(error)
 
     async def __aenter__(self) -> "RunScope":
         return self.__enter__()
@@ -208,6 +267,11 @@ class RunScope:
     async def __aexit__(self, kind: object, error: BaseException | None, trace: object) -> None:
         with self._entered:
             await self.arelease(error)
+        self._raise_signaled(error)
+
+    def _raise_signaled(self, error: BaseException | None) -> None:
+        if self.is_outermost and (pause := signaled_pause(error)):
+            raise RunPaused(pause) from (error and error.__cause__)
 
     def _main(self) -> Run | None:
         recorder = next(iter(self._recorders.copy().values()), None)
@@ -218,7 +282,10 @@ class RunScope:
         with self._lock:
             self._recorders.setdefault(id(recorder), recorder)
             if settings.namespace not in self._runs:
-                run = Run(settings, self.session_id, self._mode, self.options, self._supersede, lambda _: not scope())
+                declared = None if self._runs else self._declared
+                place = settings, self.session_id, self._mode, self.options, self._supersede
+                run = Run(*place, lambda _: not scope(), declared)
+                run.began = self._began
                 self._runs[settings.namespace], run.end, run.origin = run, self._end, self.origin
             return self._runs[settings.namespace]
 
@@ -339,8 +406,19 @@ def _scope_of(session_id: str) -> RunScope | None:
 
 def _tool_run(session_id: str) -> Run | None:
     tool = running_tool()
-    run = tool.run if tool and tool.info.session_id == session_id else None
-    return run if run and run.end != "completed" else None
+    return tool.run if tool and tool.info.session_id == session_id else None
+
+
+def _is_nested(session_id: str, is_resuming: bool, options: RunOptions) -> bool:
+    """Whether a new scope joins the ambient run.
+
+    A tool that is left over from a paused or failed attempt stays in it, where it can make no step. Otherwise its subagent
+    would supersede that run.
+    """
+    scope, run = _scope_of(session_id), _tool_run(session_id)
+    if (scope and not scope.is_released) or (run and not run.end):
+        return True
+    return bool(run and not is_resuming and options.get("run_id", run.info.id) == run.info.id)
 
 
 def ends_with_user(messages: Sequence[Json]) -> bool:
@@ -362,32 +440,38 @@ def current_scope() -> RunScope | None:
     return next(_scopes(), None)
 
 
+def open_scopes() -> list[RunScope]:
+    """Returns the scopes of all runs in progress in this process."""
+    return [scope for entered in _ENTERED.valuerefs() if (scope := entered()) and not scope.is_released]
+
+
 def enclosing_recorder() -> tuple[StepRecorder, str] | None:
     """Returns the recorder and the session of the running tool, or else of the run that the calling code is part of."""
-    if (tool := running_tool()) and not (tool.run and tool.run.end == "completed"):
+    if tool := running_tool():
         return tool.recorder, tool.info.session_id
     return next(((one, scope.session_id) for scope in _scopes() for one in scope._recorders.copy().values()), None)
 
 
-def caller_guarding(tool: str) -> StepRecorder | None:
-    """Returns the nearest recorder that guards a tool, among those inside whose tools the calling code runs."""
-    for running in outward(running_tool()):
-        if running.is_guarded and running.info.tool == tool:
-            return None
-        if tool in running.recorder.guards:
-            return running.recorder
-    return None
+def guarding_recorders(tool: str) -> list[StepRecorder]:
+    """Returns the ambient recorders that guard a tool, nearest first, except those that an enclosing call has passed."""
+    found: list[StepRecorder] = []
+    for running in outward(starting_tool()):
+        if running.is_guarded and running.info.tool == tool and not running.is_over:
+            break
+        found.append(running.recorder)
+    else:
+        found += (one for scope in _scopes() for one in (scope._recorders | scope._guardians).values())
+    return list({id(one): one for one in found if tool in one.guards}.values())
 
 
 def bypassed_recorder(tool: str) -> StepRecorder | None:
     """Returns the recorder whose guard a call of `tool` from here would bypass, or None if it may run as it is."""
     if any(one.is_guarded and one.info.tool == tool for one in outward(running_tool())):
         return None
-    members = (one for scope in _scopes() for one in scope._recorders.copy().values() if tool in one.guards)
     rerun = active_rerun()
     # A rerun also withholds the tools that only its recording guards.
     enclosing = enclosing_recorder() if rerun and tool in rerun._guarded else None
-    return caller_guarding(tool) or next(members, enclosing[0] if enclosing else None)
+    return next(iter(guarding_recorders(tool)), enclosing[0] if enclosing else None)
 
 
 def refuse_in_rerun(tool: str) -> None:
@@ -398,6 +482,17 @@ def refuse_in_rerun(tool: str) -> None:
     if rerun:
         # No recorder sees this call, so the tool would be reported as unused.
         rerun._permit_tool(tool)
+
+
+def require_live(tool: str) -> None:
+    """Raises `GuardError` during a rerun if a tool that passes no recorder is about to execute, and is not in `live`.
+
+    An unguarded tool of a subagent is part of the live tool that calls the subagent.
+    """
+    if running_tool():
+        refuse_in_rerun(tool)
+    elif rerun := active_rerun():
+        rerun._require_live(tool)
 
 
 @contextmanager

@@ -1,6 +1,6 @@
 """A run that `serve` has acquired, as a binding sees it."""
 
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Iterable
 from contextlib import suppress
 from contextvars import ContextVar
 from dataclasses import dataclass
@@ -10,6 +10,7 @@ from .._common.digest import to_json
 from .._common.info import RunInfo, RunNotRestorable
 from .._common.messages import Json
 from .run import Run
+from .settings import StepRecorder
 
 T = TypeVar("T")
 
@@ -39,6 +40,13 @@ class ServedRun:
         """The `RunScope.origin` of the invocation that began the run."""
         first = self.run.path.first_request
         return first.payload.get("origin", {}) if first else {}
+
+    def settings(self, supplied: Iterable[str] = ()) -> Json:
+        """Returns the settings with which the run began. Raises if one was lost and is not among those `supplied`."""
+        stored = self.run.stored_settings
+        if missing := sorted(set(stored.lost) - set(supplied)):
+            raise self.lacks(missing[0], f"its {missing[0]} was not stored")
+        return dict(to_json(stored.values))
 
     def restore_context(self, name: str) -> None:
         """Puts the framework's context into `options` under `name`, if the run began with one."""
@@ -73,5 +81,19 @@ class ServedRun:
 
 Resume = Callable[[ServedRun], Awaitable[Any]]
 """Continues a run in a framework, and returns its result."""
+
+
+@dataclass(frozen=True)
+class EntryPoint:
+    """Continues the runs of a recorder's agent that began under `name`, or with None, those that have no name."""
+
+    recorder: StepRecorder
+    name: str | None
+    resume: Resume
+
+    @property
+    def key(self) -> tuple[str, str | None]:
+        return self.recorder._settings.journals.agent, self.name
+
 
 SERVED: ContextVar[ServedRun | None] = ContextVar("statehouse_served", default=None)

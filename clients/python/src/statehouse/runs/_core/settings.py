@@ -29,6 +29,13 @@ class Settings:
     workers: Workers = PROCESS
     loops: dict[object, bool] = field(default_factory=dict)
     """The recorder's serve loops, and whether each is shutting down."""
+    has_guarded_functions: bool = False
+    descriptions: dict[str, str] = field(default_factory=dict)
+    """The descriptions of the tools that `guards` has matched."""
+
+    @property
+    def has_guards(self) -> bool:
+        return bool(self.guards) or self.has_guarded_functions
 
     @property
     def is_draining(self) -> bool:

@@ -4,32 +4,50 @@ import logging
 import math
 import time
 from collections.abc import Awaitable, Callable
+from contextlib import nullcontext
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any, TypeVar, cast
 
-from ...exceptions import Refused
+from ...exceptions import Refused, StatehouseError
 from .._common.digest import digest, to_json
 from .._common.messages import Json, ToolResult, call_part, error_text, tool_message
 from .._common.placeholders import has_placeholder, or_placeholder
-from .._common.threads import offload
+from .._common.threads import holding, long_wait, offload
 from .._common.trace import trace_fields
 from .._events.journal import WAIT_SECONDS, Write
 from .._events.log import Log, RunEvent, Track, new_event
 from .._guards.arguments import Arguments
-from .._guards.guard import NOT_DONE, UNKNOWN, CallInfo, ErrorResult, Finding, Guard, GuardError, Pause, RunPaused
+from .._guards.guard import (
+    NOT_DONE,
+    UNKNOWN,
+    CallInfo,
+    CallRefused,
+    ErrorResult,
+    Finding,
+    Guard,
+    GuardError,
+    Pause,
+    RunPaused,
+    detached_pause,
+    signaled_pause,
+)
 from .._guards.ledger import Effect, require_recorded
-from .active_rerun import ActiveLiveRerun, ActiveRerun, active_rerun_of
+from .active_rerun import ActiveLiveRerun, ActiveRerun, active_rerun_of, stray_check
+from .enclosing_tool import outward
+from .own_claims import OwnClaim, await_own_claim, executing
 from .run import Run
 from .running_tool import RunningTool, current_lane, running_tool
 from .scope import Membership
 from .settings import StepRecorder
+from .shared_call import await_all, new_token
 from .steps import Flow, Invoke, NotStarted, Outcome, adrive, drive
 
 T = TypeVar("T")
 
 Describe = Callable[[Any], ToolResult]
 
+_OLD_NODE = "a guard without a key needs nodes of release 0.4; upgrade the nodes before the clients"
 _log = logging.getLogger("statehouse.runs")
 
 
@@ -49,6 +67,8 @@ class ToolCall:
     """One tool call. `run` returns the framework's result, or a `Pause` that the binding turns into an interrupt."""
 
     _run: Run
+    _origin: object = None
+    """The function to which the guard belongs; None for a guard on a tool's name."""
 
     def __init__(self, recorder: StepRecorder, session_id: str, call: PlannedCall, guard: Guard | None) -> None:
         self.guard: Guard | None = guard
@@ -64,10 +84,17 @@ class ToolCall:
         if self._rerun:
             self._rerun._join(self._settings)
             self._keep_released_digest(self._rerun._log)
+        self._refuse_stray = stray_check(call.name, self._shown, self._origin is not None)
+        self._token = new_token()
         self._key = ""
         self._plan: str | None = None
         self._effect: Effect | None = None
+        self._result: ToolResult | None = None
         self._step: RunningTool | None = None
+        self._sharing: list[RunningTool] = []
+        """The enclosing calls under whose claim the tool runs."""
+        self._cause: BaseException | None = None
+        """The exception that has left the outcome unknown."""
         self._unsent: list[RunEvent] = []
         self._trace = trace_fields()
         self._began = time.monotonic()
@@ -100,7 +127,7 @@ class ToolCall:
             return self._rerun._tool(self._digest, self._summary(), is_guarded=True, is_check=True)[1]
         self._run = self._membership.join()
         try:
-            if self._open() or not self._effect:
+            if self._open() or self._result or not self._effect:
                 return None
             verdict = self._decide(self._effect, {"check_only": True})
             return self._pause("approval", verdict["id"]) if verdict.get("kind") == "approval" else None
@@ -121,6 +148,8 @@ class ToolCall:
                 run.path.broken.add(self._track)
             return outcome
         finally:
+            if self._step:
+                self._step.is_over = True
             del run.calls[self]
             self._membership.leave()
 
@@ -130,7 +159,17 @@ class ToolCall:
             return Outcome(error=recorded)
         if recorded is not None:
             return Outcome(recorded)
-        outcome = yield Invoke(self._enter())
+        rerun._executing[self] = time.monotonic()
+        try:
+            outcome = yield Invoke(self._enter())
+        finally:
+            del rerun._executing[self]
+        if pause := signaled_pause(outcome.error):
+            return Outcome(pause)
+        if isinstance(outcome.error, CallRefused):
+            refusal = self._refusal(outcome.error)
+            rerun._compare(self._key, self._call.name, refusal.content, self._settings.mask)
+            return Outcome(refusal)
         if outcome.error is None:
             rerun._compare(self._key, self._call.name, describe(outcome.value).content, self._settings.mask)
         elif isinstance(rerun, ActiveLiveRerun):
@@ -138,29 +177,30 @@ class ToolCall:
         return outcome
 
     def _open(self) -> ToolResult | None:
-        """Identifies the call. Returns a result if the tool must not run: a recorded one, or a validation error."""
+        """Identifies the call. Returns a result if the tool must not run: an unguarded one's, or a validation error."""
         run, call = self._run, self._call
         if self.guard:
             require_recorded(call.name, self._shown)
-        with run.starting:
+            if not run.is_served:
+                self._refuse_stray(run.began)
+        with holding(run.starting):
             if not run.is_started and run.mode == "new":
                 run.identify([{"role": "user"}], [digest(to_json(call_part("", call.name, call.arguments)))])
             run.acquire(run.mode or "continue")
         with self._journal.lock:
             self._locate()
             run.close_pauses(step=self._key)
-            if recorded := self._recorded():
-                return recorded
+            self._result = self._recorded()
             fields = {"name": call.name, "arguments": self._shown}
             self._unsent = self._missing(self._event("tool_called", "called", fields, self._plan))
         if self.guard is None:
-            return None
+            return self._result
         try:
-            arguments = Arguments(call.arguments, call.validate, self._settings.mask)
+            arguments = self._arguments()
         except GuardError:
             raise
         except ValueError as error:
-            return self._done(ToolResult(f"Not executed: invalid arguments: {error}", "error"))
+            return self._result or self._done(ToolResult(f"Not executed: invalid arguments: {error}", "error"))
         self._effect = Effect(
             self._settings.journals,
             self._settings.mask,
@@ -171,11 +211,14 @@ class ToolCall:
         )
         return None
 
+    def _arguments(self) -> Arguments:
+        return Arguments(self._call.arguments, self._call.validate, self._settings.mask)
+
     def _locate(self) -> None:
         """Finds the call's plan and key. The log is read again unless this attempt has just been given that plan."""
         journal, path = self._journal, self._run.path
         self._run.synchronize(journal)
-        plan = path.plan(journal.log, self._digest, self._track)
+        plan = path.plan(journal.log, self._digest, self._track, is_check=True)
         is_fresh = path.is_given(plan) and plan in journal.log.events
         if (
             not (journal.is_loaded and is_fresh)
@@ -183,13 +226,17 @@ class ToolCall:
         ):
             journal.catch_up(is_required=self.guard is not None)
         self._keep_released_digest(journal.log)
-        self._plan = path.plan(journal.log, self._digest, self._track)
+        self._plan = path.plan(journal.log, self._digest, self._track, is_check=self not in self._run.calls)
         self._key = journal.log.call_key(self._digest, self._plan)
         response = journal.log.plan_of(self._key, self._call.id)
-        if response and response.lane == self._lane:
-            if not path.is_given(response.key) or response.key not in path.replayed:
+        called = journal.log.events.get(f"{self._key}/called")
+        if called and called.lane[1] != self._lane[1] and not (response and response.run == self._run.info.id):
+            # The provider reuses call ids, and no recorded response has planned this call.
+            self._plan, self._key = None, f"tool/{self._digest}/{int(digest(self._lane[1])[:12], 16)}"
+        elif response and (response.lane == self._lane or response.is_aside):
+            if not response.is_aside and (not path.is_given(response.key) or response.key not in path.replayed):
                 self._track = response.track
-            path.reach(self._journal.log, response)
+            path.reach(response)
 
     def _keep_released_digest(self, log: Log) -> None:
         """Release 0.2 did not mask inside strings. A call that it recorded keeps its key, and so its approval and claim."""
@@ -219,6 +266,13 @@ class ToolCall:
         outcome = yield Invoke(self._enter())
         if self._key in self._run.stopped_calls and isinstance(outcome.error, Exception | None):
             return Outcome(error=self._run.stop)
+        if pause := signaled_pause(outcome.error):
+            return Outcome(pause)
+        if pause := detached_pause(outcome.error):
+            self._run.open_pause(self._key, pause, self._track, self._outer)
+            return Outcome(pause)
+        if isinstance(refusal := outcome.error, CallRefused):
+            return Outcome(self._done(self._refusal(refusal)))
         if outcome.error is None:
             # A subagent's pause must reach the application even if the tool treats it as an answer.
             if pause := self._run.pause_inside(self._key):
@@ -235,19 +289,25 @@ class ToolCall:
         extra: Json = {}
         wait = 0.0
         while True:
-            verdict = self._decide(effect, extra, wait)
+            with long_wait(wait) as seconds:
+                verdict = self._decide(effect, extra, seconds)
             wait = 0.0
             match verdict["verdict"]:
                 case "execute":
-                    with effect.heartbeat(verdict["claim"]):
-                        return (yield from self._execute(effect, {"claim": verdict["claim"]}, describe))
+                    claim = {"claim": verdict["claim"]} if "claim" in verdict else {}
+                    if not (effect.guard.key or verdict.get("is_identified")):
+                        return (yield from self._failed(effect, claim, NotStarted(_OLD_NODE)))
+                    with effect.heartbeat(claim["claim"]) if claim else nullcontext(), executing(effect, self._origin):
+                        return (yield from self._execute(effect, claim, describe))
                 case "reuse":
-                    return Outcome(self._reuse(effect.result(verdict)))
+                    return Outcome(self._result or self._reuse(effect.result(verdict)))
                 case "refuse":
                     return Outcome(self._done(ToolResult(verdict["text"], verdict["status"]), {}))
                 case "pause":
                     return Outcome(self._pause(verdict["kind"], verdict["id"]))
                 case "wait":
+                    if self._origin and effect.place:
+                        await_own_claim(effect.place, self._origin, effect.guard)
                     wait = WAIT_SECONDS
                     yield 0.0
                 case "reconcile":
@@ -267,11 +327,10 @@ class ToolCall:
         """Returns the server's verdict, after any revisions that it asks for."""
         run, is_recreated = self._run, False
         while True:
-            with self._journal.lock:
-                optional = {"plan": self._plan, "displaced": run.path.displaced(self._journal.log)}
+            optional = {"plan": self._plan, "within": self._within(), "has_result": self._result is not None}
             request = self._place() | effect.describe(run.info) | extra
             request |= {name: value for name, value in optional.items() if value}
-            if "check_only" in extra and not (request["approval"] or optional["displaced"]):
+            if "check_only" in extra and not (request["approval"] or run.previous or not effect.guard.key):
                 return {}
             write = Write(self._unsent, "guard.begin", request, labels=run.labels(self._settings))
             try:
@@ -286,19 +345,37 @@ class ToolCall:
                 continue
             self._unsent = [] if verdict.get("recorded") else self._unsent
             effect.key = verdict.get("key") or effect.key
+            effect.first_idempotency_key = verdict.get("idempotency_key") or effect.first_idempotency_key
             if verdict["verdict"] != "revise":
                 return verdict
             effect.arguments.revise(verdict.get("defaults") or ())
             if verdict.get("reason") is not None:
                 extra["reason"] = self._settings.masked(verdict["reason"])
 
+    def _within(self) -> Json | None:
+        """Names the enclosing calls, whose claims and approvals this one shares."""
+        if self._outer is None:
+            return None
+        steps = [one.key for one in outward(self._outer) if one.is_guarded and not (one.is_closed or one.is_over)]
+        return {"steps": steps, "plan": self._outer.plan, "token": self._token}
+
     def _execute(self, effect: Effect, claim: Json, describe: Describe) -> Flow:
-        """Runs the tool under a claim. Its outcome is buffered if need be: until it is stored, the ledger says unknown."""
+        """Runs the tool. `claim` is empty if an enclosing call holds it.
+
+        The outcome is buffered if need be: until it is stored, the ledger says unknown.
+        """
         try:
             self.arguments = effect.arguments.for_tool
         except GuardError as refusal:
             return (yield from self._failed(effect, claim, NotStarted(str(refusal))))
-        outcome = yield Invoke(self._enter())
+        self._sharing = [] if claim else [one for one in outward(self._outer) if one.ledger == effect.key]
+        for holder in self._sharing:
+            holder.shared_effects += 1
+        outcome = yield Invoke(step := self._enter())
+        # A timeout inside the tool may have abandoned a function that runs under this claim, or is just starting to.
+        yield from await_all(step.shared_calls)
+        step.is_closed = True
+        yield from await_all(step.shared_calls)
         if outcome.error:
             return (yield from self._failed(effect, claim, outcome.error))
         if pause := self._run.pause_inside(self._key):
@@ -306,24 +383,26 @@ class ToolCall:
             return Outcome(pause) if isinstance(ended.error, RunPaused) else ended
         result = describe(outcome.value)
         if not result.is_error:
-            self._done(result, claim | effect.succeeded(result.content))
+            self._done(result, claim and claim | self._succeeded(effect, result))
             return outcome
         error = ErrorResult(result.content)
-        if result.status == "error" and not isinstance(error, effect.guard.safe_errors):
+        if claim and result.status == "error" and not isinstance(error, effect.guard.safe_errors):
             return (yield from self._failed(effect, claim | {"is_error_result": True}, error))
-        self._done(result, claim | {"outcome": "failed", "error": self._text(error)})
+        self._done(result, claim and claim | {"outcome": "failed", "error": self._text(error)})
         return outcome
+
+    def _succeeded(self, effect: Effect, result: ToolResult) -> Json:
+        return effect.succeeded(result.content)
 
     def _failed(self, effect: Effect, claim: Json, error: BaseException) -> Flow:
         """Settles a claim whose tool raised."""
         text, is_control_flow = self._text(error), isinstance(error, (RunPaused, *self._call.control_flow))
-        if isinstance(error, (NotStarted, *effect.guard.safe_errors)):
-            finish = claim | {"outcome": "failed", "error": text}
-            if is_control_flow or isinstance(error, NotStarted) or not isinstance(error, Exception):
-                self._append([], finish)
-                return Outcome(error=error)
-            self._unsent.append(self._error(error))
-            return Outcome(self._done(ToolResult(error_text(error), "error"), finish))
+        is_own_claim = isinstance(error, OwnClaim) and error.place == effect.place
+        is_harmless = self._step and (is_own_claim or error is self._step.harmless) and not self._step.shared_effects
+        if is_harmless or isinstance(error, (NotStarted, *effect.guard.safe_errors)):
+            for holder in self._sharing:
+                holder.shared_effects -= 1
+            return self._without_effect(error, claim and claim | {"outcome": "failed", "error": text})
         if is_control_flow or isinstance(error, ErrorResult):
             text += f" (if this happens before the tool's effect, add {type(error).__name__} to safe_errors)"
         self._unsent.append(self._error(error))
@@ -331,10 +410,36 @@ class ToolCall:
         # NOT_DONE is not trusted here, because the request that just failed may still be in flight.
         if found.error is None and not isinstance(found.value, Finding):
             result = ToolResult(to_json(found.value), "reused")
-            return Outcome(self._done(result, {"claim": claim["claim"]} | effect.succeeded(result.content)))
+            return Outcome(self._done(result, claim and {"claim": claim["claim"]} | effect.succeeded(result.content)))
+        if not claim:
+            self._append([], has_reads=True)
+            return Outcome(error=error)
         self._append([], claim | {"outcome": "unknown", "error": text}, has_reads=True)
         pause = self._pause("outcome_unknown", effect.key)
-        return found if found.error else Outcome(pause)
+        self._cause = error
+        return found if found.error and not signaled_pause(found.error) else Outcome(pause)
+
+    def _without_effect(self, error: BaseException, finish: Json) -> Outcome:
+        """Releases the claim of a tool whose exception proves that nothing happened."""
+        if isinstance(error, CallRefused):
+            return Outcome(self._done(ToolResult(str(error), error.status), finish))
+        is_stop = isinstance(error, (NotStarted, RunPaused, *self._call.control_flow)) or not isinstance(
+            error, Exception
+        )
+        # The refusals of an inner guard, such as a lost run, are not results for the model.
+        is_refusal = isinstance(error, StatehouseError) and not (
+            self.guard and isinstance(error, self.guard.safe_errors)
+        )
+        if is_stop or is_refusal:
+            self._append([], finish or None)
+            pause = signaled_pause(error)
+            return Outcome(pause) if pause else Outcome(error=error)
+        self._unsent.append(self._error(error))
+        return self._report(error, finish)
+
+    def _report(self, error: BaseException, finish: Json) -> Outcome:
+        """Makes a safe error the call's result."""
+        return Outcome(self._done(ToolResult(error_text(error), "error"), finish))
 
     def _reconcile(self, effect: Effect) -> Flow:
         """Returns the answer of `reconcile`. The outcome has an error only if the run is being stopped."""
@@ -352,6 +457,13 @@ class ToolCall:
             self._journal.catch_up()
             recorded = self._journal.log.events.get(f"{self._key}/result")
         return self._done(recorded.result if recorded else ToolResult(content, "reused"), {})
+
+    def _refusal(self, error: CallRefused) -> ToolResult:
+        """Without the calls that preceded it, an inner function's refusal would tell the model that nothing was done."""
+        done = ", ".join(sorted(self._step.succeeded)) if self._step else ""
+        return ToolResult(
+            f"Partly executed. These calls succeeded: {done}. Then: {error}" if done else str(error), error.status
+        )
 
     def _pause(self, kind: str, id: str) -> Pause:
         place = (id, self._journal.id, self._call.name, self._shown)
@@ -382,14 +494,16 @@ class ToolCall:
     def _enter(self) -> RunningTool:
         info = CallInfo(self._journal.id, self._call.id, self._call.name, self._idempotency_key())
         run = None if self._rerun else self._run
-        self._step = RunningTool(self._key, info, self._recorder, run, self._track, self._outer, bool(self.guard))
+        plan = self._plan or (self._outer.plan if self._outer else None)
+        self._step = RunningTool(self._key, info, self._recorder, run, self._track, self._outer, bool(self.guard), plan)
+        self._step.ledger = self._effect.key if self._effect else None
         self._began = time.monotonic()
         return self._step
 
     def _idempotency_key(self) -> str:
         """Providers remember these keys, so a release must not change them."""
         if self._effect:
-            return digest([self._settings.namespace, self._effect.unmasked_key, self._effect.arguments.identity])
+            return self._effect.idempotency_key
         unmasked = digest([self._call.id, self._call.name, to_json(self._call.arguments)])
         return digest([self._settings.namespace, self._journal.id, self._key.replace(self._digest, unmasked)])
 

@@ -7,7 +7,7 @@ import socket
 import threading
 import time
 from typing import Protocol
-from weakref import ref
+from weakref import WeakValueDictionary, ref
 
 from ...exceptions import StatehouseError
 from ...sync.client import Client
@@ -83,12 +83,19 @@ class Workers:
         self._workers: dict[tuple[object, ...], Worker] = {}
         self._alive: list[tuple[int, ref[Worker]]] = []
         """Each worker with its process id, including the retired ones that still own runs."""
+        self._turns: WeakValueDictionary[tuple[object, ...], threading.RLock] = WeakValueDictionary()
         self._lock = threading.Lock()
 
     def owned(self) -> list[Owned]:
         """Returns the runs that this process is executing."""
         workers = (one() for pid, one in self._alive if pid == os.getpid())
         return [run for worker in workers if worker for run in worker._runs.copy()]
+
+    def turn(self, db: Client, session_id: str, run_id: str) -> "threading.RLock":
+        """Returns the lock at which the callers that wait for one run queue, so that only the first asks the server."""
+        place = (os.getpid(), db.options.addresses, db.options.namespace, session_id, run_id)
+        with self._lock:
+            return self._turns.setdefault(place, threading.RLock())
 
     def get(self, db: Client, lease: float) -> Worker:
         # A forked child has none of its parent's threads, and must not keep the parent's runs alive.

@@ -1,22 +1,16 @@
 """Supplies results for the tool calls that a pause or a crash has left without one. Providers reject such a history."""
 
-from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Iterable, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
 from typing import Any
 
 from .._common.digest import digest
-from .._common.messages import Json, ToolResult, tool_message
-from .log import Log
+from .._common.messages import Json, ToolResult
+from .journal import UNREACHABLE, Journals
+from .log import Log, RunEvent
 
-WITHDRAWN = (
-    "Not executed: the user sent another message while this call waited for approval. "
-    "Call the tool again if it is still needed."
-)
-UNKNOWN = "The outcome of this call is unknown. It may have taken effect."
-INTERRUPTED = "Not executed: the run was interrupted."
-CANCELLED = "Not executed: its run was cancelled."
-_CANCEL_REASON = "its run was cancelled"
-"""The reason with which the server withdraws the approvals of a cancelled run."""
+UNKNOWN_OUTCOME = "The outcome of this call is unknown. It may have taken effect."
 
 
 @dataclass(frozen=True)
@@ -82,30 +76,30 @@ def step_of_call(log: Log, call: DanglingCall, masked: Callable[[Any], Any]) -> 
     if name not in log.plans and len(planners := log.planners.get(call.part["id"], [])) == 1:
         plan = log.events[planners[0]]
         name = plan.call_digests[plan.call_ids.index(call.part["id"])]
-    count = len(log.plans.get(name, ()))
-    return f"tool/{name}/{max(count - 1 - call.later, 0)}" if count else None
+    plans = [key for key in log.plans.get(name, ()) if not log.events[key].is_aside]
+    return log.call_key(name, plans[max(len(plans) - 1 - call.later, 0)]) if plans else None
 
 
-def settled_result(log: Log, call: DanglingCall, step: str | None, masked: Callable[[Any], Any]) -> ToolResult | None:
-    """Returns the text that an earlier request had for the call, so that the history stays the same, or its result."""
-    plan = log.plan_of(step, call.part["id"]) if step else None
-    for text in (WITHDRAWN, UNKNOWN, INTERRUPTED, CANCELLED):
-        carrier = log.events.get(log.carriers.get(digest(masked(tool_message(call.part["id"], text))), ""))
-        if carrier and (plan is None or carrier.position > plan.position):
-            return ToolResult(text, "error")
-    recorded = log.events.get(f"{step}/result")
-    return ToolResult(recorded.result.content, recorded.result.status) if recorded else None
+def current_result(journals: Journals, session_id: str, log: Log, step: str | None) -> ToolResult:
+    """Returns a call's recorded result, or else what the server knows about it."""
+    if recorded := log.events.get(f"{step}/result"):
+        return replace(recorded.result, native=None)
+    with suppress(*UNREACHABLE):
+        if step and not journals.is_down:
+            known = journals.db.query("guard.result", {"session_id": session_id, "step": step})
+            return ToolResult(
+                journals.db.tools("")._whole(known["output"]), "reused" if known["succeeded"] else "error"
+            )
+    return ToolResult(UNKNOWN_OUTCOME, "error")
 
 
-def explanation(log: Log, step: str | None) -> ToolResult:
-    """Says why a call has no result. It claims that the tool did not run only if the log shows that."""
-    if step and f"{step}/called" not in log.events:
-        return ToolResult(INTERRUPTED, "error")
-    events = [one for key, one in log.events.items() if key.startswith(f"{step}/")]
-    if any(one.payload.get("status") == "withdrawn" and one.payload.get("reason") == _CANCEL_REASON for one in events):
-        return ToolResult(UNKNOWN if any(one.type == "tool_outcome_unknown" for one in events) else CANCELLED, "error")
-    may_have_run = any(
-        one.type in ("error", "tool_outcome_unknown") or one.payload.get("status") == "approved" for one in events
-    )
-    is_waiting = any(one.type == "approval_requested" for one in events) and not may_have_run
-    return ToolResult(WITHDRAWN if is_waiting else UNKNOWN, "error")
+def shown_result(log: Log, call_id: str, step: str | None, requests: Iterable[RunEvent]) -> ToolResult | None:
+    """Returns the first result that these recorded requests gave a call. If ids are reused, an explanation marks it."""
+    for request in requests:
+        parts = (part for message in log.request(request.key)["messages"] for part in message["parts"])
+        if shown := [part["response"] for part in parts if "response" in part and part.get("id") == call_id]:
+            if texts := [one for one in shown if str(one).startswith(("Not executed: ", UNKNOWN_OUTCOME))]:
+                return ToolResult(texts[0], "error")
+            recorded = log.events.get(f"{step}/result")
+            return replace(recorded.result, native=None) if recorded else ToolResult(shown[-1], "reused")
+    return None

@@ -132,6 +132,8 @@ class Log:
             self._add_request(event)
         elif event.is_aside:
             self.last_nested[event.payload["parent"]] = key
+            for call in dict.fromkeys(event.call_digests) if event.type == "llm_response" else ():
+                self.plans[call].append(key)
         elif event.type == "llm_response":
             self._mark_late(event)
             if not payload.get("duplicate"):

@@ -95,6 +95,11 @@ class Arguments:
         return _without(self.real, self._secret)
 
     @property
+    def pinned(self) -> dict[Place, Any]:
+        """The defaults that the tool must be given, by their places in `real`."""
+        return {place: _get(self.real, place) for place in self._pinned}
+
+    @property
     def for_tool(self) -> Any:
         """The arguments as the model sent them, plus the defaults that another validation would generate differently."""
         arguments = deepcopy(self._sent) if self._pinned else self._sent

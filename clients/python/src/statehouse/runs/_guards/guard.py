@@ -22,6 +22,9 @@ NOT_DONE: Final = Finding.NOT_DONE
 UNKNOWN: Final = Finding.UNKNOWN
 """The outcome cannot be determined, so the run pauses."""
 
+CALL_SESSION_PREFIX = "statehouse-call/"
+"""Begins the session of a guarded call outside any run."""
+
 _DAY = 86400
 _SECONDS_MAX = {"approval_ttl": 365 * _DAY, "settle_after": 3650 * _DAY, "claim": _DAY, "keep": 3650 * _DAY}
 """The server's limits."""
@@ -94,6 +97,7 @@ class CallInfo:
 class Pause:
     """The reason why a run waits. `id` names the approval, the hold's scope, or the tool call to pass to `tools.reconcile`.
 
+    `arguments` are those of the waiting call. If it waits behind an earlier call, `id` names that one.
     The kind is "interrupt" only if a message was refused because the application's own interrupt has paused the run.
     """
 
@@ -121,6 +125,55 @@ class RunPaused(StatehouseError):
             return f"session {self.pause.session} is paused until the hold on {self.pause.id} is lifted"
         need = "needs the approval" if self.pause.kind == "approval" else "has an unknown outcome; reconcile"
         return f"session {self.pause.session} is paused: {self.pause.tool} {need} {self.pause.id}"
+
+
+class PauseSignal(BaseException):
+    """Carries the pause of a guarded function to its tool call or its run, past handlers that catch `Exception`.
+
+    Do not catch it. The caller of the run gets the framework's interrupt, or `RunPaused`.
+    """
+
+    def __init__(self, pause: Pause) -> None:
+        super().__init__(pause)
+        self.pause: Pause = pause
+
+
+def signaled_pause(error: BaseException | None) -> Pause | None:
+    """Returns the pause of a `PauseSignal`, which a task group may have wrapped."""
+    if isinstance(error, PauseSignal):
+        return error.pause
+    is_group = not isinstance(error, Exception) and isinstance(getattr(error, "exceptions", None), tuple)
+    return next(filter(None, map(signaled_pause, getattr(error, "exceptions", ()))), None) if is_group else None
+
+
+def detached_pause(error: BaseException | None) -> Pause | None:
+    """Returns the pause of a guarded function that was called outside any run, as from a thread without the context."""
+    return error.pause if isinstance(error, RunPaused) and error.pause.session.startswith(CALL_SESSION_PREFIX) else None
+
+
+class CallRefused(StatehouseError):
+    """A guarded function did not run, and has no result. If this leaves a tool, the model gets its message."""
+
+    status: str = "error"
+    """The status of the tool result that reports it."""
+
+
+class CallRejected(CallRefused):
+    """The call's approval was refused or has expired, or its run was cancelled."""
+
+    status = "rejected"
+
+
+class KeyConflict(CallRefused):
+    """The key was already used with other arguments, or by another agent or user."""
+
+    status = "conflict"
+
+
+class ResultUnavailable(CallRefused):
+    """An earlier call had the effect, but its result was erased or cannot be rebuilt."""
+
+    status = "reused"
 
 
 class ErrorResult(Exception):

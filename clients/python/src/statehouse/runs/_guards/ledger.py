@@ -8,13 +8,14 @@ from contextlib import AbstractContextManager, suppress
 from copy import deepcopy
 from functools import partial
 from hashlib import sha256
-from inspect import iscoroutine, signature
+from inspect import iscoroutine
 from typing import Any
 
 from ... import _json
 from ..._contract import RESULT_NOT_STORED
 from ...exceptions import StatehouseError
 from ...sync._io import repeating
+from ...sync.client import Client
 from ...sync.leases import SIGNS, sign
 from .._common.digest import digest
 from .._common.info import RunInfo
@@ -25,6 +26,13 @@ from .._common.placeholders import has_placeholder
 from .._events.journal import Journals
 from .arguments import Arguments
 from .guard import Guard, GuardError
+from .keys import key_of
+
+UNAVAILABLE = "Already executed, but the result is unavailable: "
+"""The beginning of the text that stands for a result that is gone."""
+
+Place = tuple[object, ...]
+"""Identifies a business key among all clusters and namespaces."""
 
 
 class Effect:
@@ -36,6 +44,10 @@ class Effect:
         self.guard, self.tool, self.arguments = guard, tool, arguments
         self.key: str = f"{tool}@{call}"
         """The key in the ledger, as of the last verdict."""
+        self.place: Place | None = None
+        """Set by `describe` if the call has a business key."""
+        self.first_idempotency_key: str | None = None
+        """The key that the effect's first claim stored, once a verdict has named it."""
         self._id, self._db, self._agent, self._mask = self.key, journals.db, journals.agent, mask
         self._tools = self._db.tools(journals.agent)
         self._business: tuple[str, str] | None = None
@@ -45,13 +57,15 @@ class Effect:
         """Applies the guard's functions, and returns the members of `guard.begin` that depend on guard and arguments."""
         guard, visible = self.guard, self.arguments.visible
         masked = require_recorded(self.tool, self._mask(visible))
+        key = self._business_key(guard.key, run) if guard.key else None
         return {
             "tool": self.tool,
             "holder": f"{self._agent}@{socket.gethostname()}:{os.getpid()}",
             "id": self._id,
-            **({"key": self._business_key(guard.key, run)} if guard.key else {}),
+            **({"key": key} if key else {}),
             "input": masked if masked == visible else masked | {"@digest": digest(visible)},
             **self.arguments.describe(),
+            "idempotency_key": self._idempotency_key(key["name"] if key else self.key),
             "approval": self._needs_approval(),
             "approval_ttl_ms": _milliseconds(guard.approval_ttl),
             "claim_ms": _milliseconds(guard.claim),
@@ -66,9 +80,8 @@ class Effect:
         return deepcopy(self.arguments.real)
 
     @property
-    def unmasked_key(self) -> str:
-        """The key that the call would have in the ledger if the mask had not changed its business key."""
-        return self._business[1] if self._business and self.key.endswith(self._business[0]) else self.key
+    def idempotency_key(self) -> str:
+        return self.first_idempotency_key or self._idempotency_key(self.key)
 
     def heartbeat(self, claim: int) -> AbstractContextManager[None]:
         """Renews the claim from a thread, so that a blocked event loop does not lose it."""
@@ -80,27 +93,40 @@ class Effect:
         try:
             output = self._tools._kept(_json.encode(self._mask(content)).decode(), self.guard.keep)
         except StatehouseError as error:
-            output = f"{self.tool} succeeded, but its result could not be stored: {error}"
+            output = f"{self._unstored}{error}"
         return {"outcome": "succeeded", "output": output}
+
+    def succeeded_without_result(self, reason: str) -> Json:
+        return {"outcome": "succeeded", "error": RESULT_NOT_STORED + reason}
+
+    def is_missing(self, result: Any) -> bool:
+        """Whether a stored result only explains why there is none."""
+        return isinstance(result, str) and result.startswith((UNAVAILABLE, self._unstored))
 
     def result(self, verdict: Json) -> Any:
         """Returns the result of a call that has succeeded, or an explanation for the model if the result is gone."""
         error = verdict.get("error") or ""
         if verdict.get("output") is None and error.startswith(RESULT_NOT_STORED):
-            return f"Already executed, but the result is unavailable: {error.removeprefix(RESULT_NOT_STORED)}"
+            return UNAVAILABLE + error.removeprefix(RESULT_NOT_STORED)
         return self._tools._whole(verdict.get("output"))
 
+    @property
+    def _unstored(self) -> str:
+        return f"{self.tool} succeeded, but its result could not be stored: "
+
+    def _idempotency_key(self, key: str) -> str:
+        """Providers remember these keys, so a release must not change them."""
+        unmasked = self._business[1] if self._business and key.endswith(self._business[0]) else key
+        return digest([self._db.options.namespace, unmasked, self.arguments.identity])
+
     def _business_key(self, function: Callable[..., str | int], run: RunInfo) -> Json:
-        extra = [run] if _requires_two(function) else []
-        key = function(self.values, *extra)
-        if isinstance(key, bool) or not isinstance(key, str | int) or key == "":
-            raise GuardError(f"the key of {self.tool} is {key!r}; it must be a non-empty string or an integer")
-        real = shown = str(key)
+        real = shown = key_of(function, self.tool, self.values, run)
+        self.place = place_of(self._db, self.tool, real)
         if self.arguments.visible != self.arguments.real:
             # The key may contain a secret argument in any form, so its name is derived from the placeholder.
             shown = MASK
             with suppress(Exception):
-                shown = str(function(self.arguments.disguised, *extra))
+                shown = key_of(function, self.tool, self.arguments.disguised, run)
         suffix = f"#{digest(real)}"
 
         def name(text: str) -> str:
@@ -115,8 +141,7 @@ class Effect:
     def _needs_approval(self) -> bool:
         approval = self.guard.approval
         answer: object = approval(self.values) if callable(approval) else approval
-        # Comparing NumPy's numbers gives its own boolean, which is not a subclass of `bool`.
-        if isinstance(answer, (bool, getattr(sys.modules.get("numpy"), "bool_", bool))):
+        if is_boolean(answer):
             return bool(answer)
         if iscoroutine(answer):
             answer.close()
@@ -125,20 +150,20 @@ class Effect:
         raise GuardError(f"the approval function of {self.tool} returned {kind}; it must return a boolean")
 
 
+def place_of(db: Client, tool: str, key: str) -> Place:
+    return db.options.addresses, db.options.namespace, tool, key
+
+
+def is_boolean(value: object) -> bool:
+    """Comparing NumPy's numbers gives its own boolean, which is not a subclass of `bool`."""
+    return isinstance(value, (bool, getattr(sys.modules.get("numpy"), "bool_", bool)))
+
+
 def require_recorded(tool: str, masked: Any) -> Any:
     """Refuses a guarded call with a placeholder, which would make it look like another call and hide it from approvers."""
     if has_placeholder(masked):
         raise GuardError(f"{tool} is guarded, but its arguments cannot be recorded: {masked}; check them and the mask")
     return masked
-
-
-def _requires_two(function: Callable[..., Any]) -> bool:
-    try:
-        parameters = signature(function).parameters.values()
-    except ValueError:
-        return False
-    positional = (one for one in parameters if one.kind in (one.POSITIONAL_ONLY, one.POSITIONAL_OR_KEYWORD))
-    return sum(one.default is one.empty for one in positional) == 2
 
 
 def _milliseconds(seconds: float) -> int:

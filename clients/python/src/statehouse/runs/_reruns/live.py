@@ -12,7 +12,7 @@ from .._common.messages import Json, ModelRequest, ToolResult
 from .._core.active_rerun import ActiveLiveRerun, Recorded
 from .._core.running_tool import running_tool
 from .._core.settings import Settings
-from .._events.dangling import INTERRUPTED, explanation
+from .._events.dangling import shown_result
 from .._events.log import RunEvent, step_of
 from .._guards.guard import Pause, RunPaused
 from .allowance import Allowance
@@ -130,9 +130,7 @@ class LiveRerun(Rerun, ActiveLiveRerun):
             super()._join(settings)
 
     def _check_unrecorded(self, tool: str) -> None:
-        super()._check_unrecorded(tool)
-        if not self._permit_tool(tool):
-            self._refuse(f"{tool} would really run during a rerun; give the agent its recorder, or name it in live")
+        self._require_live(tool)
 
     def _check_hosted(self, request: ModelRequest) -> None:
         for name in hosted_servers(request):
@@ -244,7 +242,9 @@ class LiveRerun(Rerun, ActiveLiveRerun):
         step = self._matches.get(call_id)
         if recorded := self._log.events.get(f"{step}/result"):
             return replace(recorded.result, native=None)
-        return explanation(self._log, step) if step else ToolResult(INTERRUPTED, "error")
+        called = self._log.events.get(f"{step}/called")
+        shown = called and shown_result(self._log, called.payload["call_id"], step, self._recorded.requests)
+        return shown or ToolResult("Not executed: the run was interrupted.", "error")
 
 
 def _with_call_id(native: Any, old: str, new: str) -> Any:

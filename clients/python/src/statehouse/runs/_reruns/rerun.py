@@ -1,6 +1,7 @@
 """Runs an agent against a recording, and stops at the first difference."""
 
 import threading
+import time
 from asyncio import CancelledError
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
@@ -19,10 +20,10 @@ from .._common.masker import Masker
 from .._common.masking import mask_secrets
 from .._common.messages import Json, error_text
 from .._common.placeholders import is_placeholder
-from .._core.active_rerun import RERUN_ID_PREFIX, ActiveRerun, Recorded, active_rerun_of
+from .._core.active_rerun import IN_PROGRESS, RERUN_ID_PREFIX, ActiveRerun, Recorded, active_rerun_of
 from .._core.running_tool import running_tool
 from .._core.settings import Settings
-from .._events.log import Lane, RunEvent
+from .._events.log import Lane, RunEvent, step_of
 from .._guards.guard import GuardError, RunPaused
 from .allowance import SpendingLimitReached
 from .baseline import Baseline, Turn, guarded_tools, text_of
@@ -65,6 +66,9 @@ class Rerun(ActiveRerun):
         self._permitted: set[str] = set()
         """The tools in `live` that the agent has reached."""
         self._mask: Masker | None = None
+        self._executing = {}
+        self._function_calls: set[str] = set()
+        """The recorded calls of guarded functions that the agent has made again."""
         self._result: RerunResult | None = None
         self._fault: Exception | None = None
         """An error of the rerun itself, which a tool or a framework may have caught."""
@@ -112,6 +116,7 @@ class Rerun(ActiveRerun):
 
     def __enter__(self: _Self) -> _Self:
         self._token, self._is_closed = _ambient.RERUN.set(self), False
+        IN_PROGRESS[self] = time.monotonic()
         return self
 
     def __exit__(self, kind: object, error: BaseException | None, trace: object) -> bool | None:
@@ -150,6 +155,11 @@ class Rerun(ActiveRerun):
         self._permitted.add(tool)
         return True
 
+    def _require_live(self, tool: str) -> None:
+        Rerun._check_unrecorded(self, tool)
+        if not self._permit_tool(tool):
+            self._refuse(f"{tool} would really run during a rerun; give the agent its recorder, or name it in live")
+
     def _check_unrecorded(self, tool: str) -> None:
         if tool in self._guarded:
             self._refuse(f"{tool} is guarded, and this agent would run it during a rerun; give the agent its recorder")
@@ -158,7 +168,15 @@ class Rerun(ActiveRerun):
         with self._aborting_on_error():
             raise GuardError(reason)
 
+    def _has_recorded(self, tool: str, arguments: Any) -> bool:
+        calls = (one.payload for one in self._recorded.of_type("tool_called"))
+        return any((one["name"], one["arguments"]) == (tool, arguments) for one in calls)
+
+    def _abort(self, error: Exception) -> None:
+        self._fault = self._fault or error
+
     def _close(self) -> None:
+        IN_PROGRESS.pop(self, None)
         if self._token:
             _ambient.RERUN.reset(self._token)
         with self._lock:
@@ -215,6 +233,7 @@ class Rerun(ActiveRerun):
             match = next(filter(self._recorded.response, matches), matches[0])
             self._asides.remove(match)
             if response := self._recorded.response(match):
+                self._plans.update(dict.fromkeys(response.call_digests, response.key))
                 return _native(response)
             raise self._recorded.error(match.key)
 
@@ -284,8 +303,16 @@ class Rerun(ActiveRerun):
                 self._diverge(sequence, f"the result of {name} differs", recorded, content)
 
     def _call_key(self, call: str) -> str:
-        plan = self._plans.get(call)
-        return self._log.call_key(call, plan) if plan else f"tool/{call}/0"
+        if (plan := self._plans.get(call)) and f"{self._log.call_key(call, plan)}/called" in self._log.events:
+            return self._log.call_key(call, plan)
+        # No response plans the call of a guarded function, and its number depends on its run.
+        steps = (step_of(one.key) for one in self._recorded.of_type("tool_called"))
+        equal = [step for step in steps if step.startswith(f"tool/{call}/")]
+        if not equal or f"tool/{call}/0" in equal:
+            return f"tool/{call}/0"
+        step = next((one for one in equal if one not in self._function_calls), equal[-1])
+        self._function_calls.add(step)
+        return step
 
     def _require_no_difference(self) -> None:
         if error := self._error or self._fault:

@@ -11,9 +11,9 @@ from typing import Any, TypedDict
 from .._common.info import RunInfo, RunLost
 from .._common.messages import error_text
 from .._common.threads import in_thread, offload
+from .._core.declaration import Declaration
 from .._core.run import Run
-from .._core.served import SERVED, Resume, ServedRun
-from .._core.settings import Settings
+from .._core.served import SERVED, EntryPoint, ServedRun
 from .._guards.guard import Pause, RunPaused
 
 _log = logging.getLogger("statehouse.runs")
@@ -43,11 +43,12 @@ class ServeOptions(TypedDict, total=False):
 class ServedAttempt:
     """Runs in a task of its own, whose context the callbacks and the framework share."""
 
-    def __init__(
-        self, settings: Settings, offered: RunInfo, resume: Resume, options: ServeOptions, is_blocking: bool
-    ) -> None:
-        self._run = Run(settings, offered.session_id, "resume", {"run_id": offered.id}, "agent", lambda _: False)
-        self._resume, self._options, self._is_blocking = resume, options, is_blocking
+    def __init__(self, entry: EntryPoint, offered: RunInfo, options: ServeOptions, is_blocking: bool) -> None:
+        settings, declared = entry.recorder._settings, Declaration(entry.name)
+        self._run = Run(
+            settings, offered.session_id, "resume", {"run_id": offered.id}, "agent", lambda _: False, declared
+        )
+        self._resume, self._options, self._is_blocking = entry.resume, options, is_blocking
         self._on_chunk = options.get("on_chunk")
         self._context = Context()
 
@@ -100,7 +101,7 @@ class ServedAttempt:
         if self._run.stop:
             raise self._run.stop
         if not served.is_paused:
-            await offload(self._run.require_owned)
+            await offload(self._run.require_deliverable)
             if await offload(self._run.is_unfinished):
                 raise served.lacks("input", "the agent had no state from which to continue")
         return served.is_paused, result

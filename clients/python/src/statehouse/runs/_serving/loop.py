@@ -3,6 +3,7 @@
 import asyncio
 import logging
 import time
+from collections.abc import Callable, Sequence
 from functools import partial
 
 from ...exceptions import PermissionDenied, StatehouseError, Unauthenticated
@@ -10,7 +11,7 @@ from .._common.clients import long_poll
 from .._common.info import RunInfo, info_of
 from .._common.threads import in_thread
 from .._core.run import Run
-from .._core.served import Resume
+from .._core.served import EntryPoint
 from .._core.settings import Settings
 from .._events.journal import UNREACHABLE
 from .attempt import ServedAttempt, ServeOptions
@@ -32,7 +33,9 @@ _Key = tuple[str, str]
 class ServeLoop:
     """One call of `serve`."""
 
-    def __init__(self, settings: Settings, resume: Resume, options: ServeOptions, is_blocking: bool) -> None:
+    def __init__(
+        self, settings: Settings, entries: Callable[[], Sequence[EntryPoint]], options: ServeOptions, is_blocking: bool
+    ) -> None:
         self._concurrency, self._grace = options.get("concurrency", 8), options.get("grace", 25.0)
         if unknown := options.keys() - ServeOptions.__annotations__.keys():
             raise TypeError(f"serve has no option {', '.join(sorted(unknown))}; return run arguments from prepare")
@@ -43,17 +46,38 @@ class ServeLoop:
         if options.get("same_version") and settings.version is None:
             raise ValueError("same_version is set, but the recorder has no version")
         self._settings, self._version = settings, settings.version if options.get("same_version") else None
-        self._new_attempt = partial(ServedAttempt, settings, resume=resume, options=options, is_blocking=is_blocking)
+        self._new_attempt = partial(ServedAttempt, options=options, is_blocking=is_blocking)
+        self._list_entries = entries
+        self._entries = {entry.key: entry for entry in entries()}
+        if not self._entries:
+            raise ValueError("there is nothing to serve; pass an agent, or first use attach, entry or execute_approved")
+        self._recorders = {settings, *(entry.recorder._settings for entry in self._entries.values())}
+        self._is_draining: bool | None = None
         self._attempts: dict[_Key, asyncio.Task[None]] = {}
         self._backoffs: dict[_Key, tuple[float, float]] = {}
         """The time and the delay of each run whose last attempt was skipped or broke off."""
         self._refusal: Exception | None = None
 
+    @property
+    def entries(self) -> list[EntryPoint]:
+        return list(self._entries.values())
+
+    def mark(self, is_draining: bool | None) -> None:
+        """Tells the recorders whether the loop is shutting down, or with None, that it is not running."""
+        self._is_draining = is_draining
+        for settings in self._recorders.copy():
+            if is_draining is None:
+                settings.loops.pop(self, None)
+            else:
+                settings.loops[self] = is_draining
+
     async def poll(self, wait: float = 0.0) -> list[RunInfo]:
         """Returns the offered runs that this process is not executing."""
         journals, busy = self._settings.journals, list(self._busy())[:_RUNS_PER_POLL_MAX]
+        self._add_entries()
         request = {
             "agent": journals.agent,
+            "entries": [{"agent": agent, "entry": name} for agent, name in self._entries],
             "version": self._version,
             "exclude": [{"session_id": session_id, "id": run_id} for session_id, run_id in busy],
             "limit": min(self._concurrency - len(self._attempts), _RUNS_PER_POLL_MAX),
@@ -94,12 +118,20 @@ class ServeLoop:
         if self._attempts:
             await asyncio.wait(self._attempts.values(), timeout=_CLEANUP_SECONDS)
 
+    def _add_entries(self) -> None:
+        """Takes the entry points that a module has declared since the loop began."""
+        for entry in self._list_entries():
+            self._entries.setdefault(entry.key, entry)
+            self._recorders.add(entry.recorder._settings)
+        self.mark(self._is_draining)
+
     def _release_rest(self) -> None:
         for run in self._own_runs():
             if run.is_resumable:
                 run.release_after(run.hand_back())
         try:
-            self._settings.journals.flush()
+            for settings in self._recorders.copy():
+                settings.journals.flush()
         except StatehouseError as error:
             _log.warning("buffered events were not stored at shutdown: %s", error)
 
@@ -107,7 +139,7 @@ class ServeLoop:
         key, is_settled = (run.session_id, run.id), False
         _, delay = self._backoffs.pop(key, (0.0, 0.0))
         try:
-            is_settled = await self._new_attempt(run).run()
+            is_settled = await self._new_attempt(self._entries[run.agent, run.entry], run).run()
         except (Unauthenticated, PermissionDenied) as refusal:
             self._refusal = refusal
         except Exception as error:
@@ -128,7 +160,7 @@ class ServeLoop:
         return [run for run in owned if isinstance(run, Run) and run.settings.namespace == self._settings.namespace]
 
     def _own_runs(self) -> list[Run]:
-        return [run for run in self._process_runs() if run.settings is self._settings]
+        return [run for run in self._process_runs() if run.settings in self._recorders]
 
 
 def _longer(delay: float) -> float:

@@ -4,15 +4,18 @@ import asyncio
 import logging
 import signal
 import threading
-from collections.abc import AsyncIterator, Callable, Iterator
+from collections.abc import AsyncIterator, Callable, Iterator, Mapping, Sequence
 from contextlib import asynccontextmanager, contextmanager, suppress
+from inspect import isfunction
 from typing import TYPE_CHECKING, Any
 
-from .._core.served import Resume
+from .._core.served import EntryPoint, Resume
 from .._core.settings import Settings
 from .._events.journal import UNREACHABLE
+from .._guards.guard import Guard
 from .attempt import ServeOptions
 from .loop import ServeLoop
+from .registry import Registry
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -26,15 +29,20 @@ _STARTUP_SECONDS = 2.0
 class Serving:
     """The methods with which a recorder resumes the runs that are approved, reconciled, handed back or abandoned.
 
-    At shutdown, all runs that the recorder owns in this process are handed back at their next step boundary, and their
-    callers get `RunHandedBack`.
+    Without an agent, they serve all entry points that the process has declared in the namespace. At shutdown, all runs
+    that their recorders own in this process are handed back at their next step boundary, and their callers get
+    `RunHandedBack`.
     """
 
+    guards: Mapping[str, Guard]
     _settings: Settings
+    _registry: Registry
 
-    def serve(self, agent: Any, *, stop: threading.Event | None = None, **options: "Unpack[ServeOptions]") -> None:
+    def serve(
+        self, agent: Any = None, *, stop: threading.Event | None = None, **options: "Unpack[ServeOptions]"
+    ) -> None:
         """Serves until `stop` is set or, in the main thread, until SIGTERM or Ctrl-C. Raises if the cluster refuses it."""
-        loop, signals = ServeLoop(self._settings, self._resumer(agent), options, is_blocking=True), list[int]()
+        loop, signals = ServeLoop(self._settings, self._served(agent), options, is_blocking=True), list[int]()
 
         async def work() -> None:
             async with self._running(loop) as task:
@@ -44,30 +52,48 @@ class Serving:
         with _on_signal(signal.SIGTERM, signals.append), _on_signal(signal.SIGINT, signals.append):
             asyncio.run(work())
 
-    async def aserve(self, agent: Any, **options: "Unpack[ServeOptions]") -> None:
+    async def aserve(self, agent: Any = None, **options: "Unpack[ServeOptions]") -> None:
         """Serves until it is canceled, and then shuts down."""
-        async with self._running(ServeLoop(self._settings, self._resumer(agent), options, is_blocking=False)) as task:
+        async with self._running(ServeLoop(self._settings, self._served(agent), options, is_blocking=False)) as task:
             await asyncio.wait([task])
 
     @asynccontextmanager
-    async def serving(self, agent: Any, **options: "Unpack[ServeOptions]") -> AsyncIterator[None]:
+    async def serving(self, agent: Any = None, **options: "Unpack[ServeOptions]") -> AsyncIterator[None]:
         """Serves in the background, as in a FastAPI lifespan.
 
         A web server ends its lifespan only after its requests. So if it handles SIGTERM, the shutdown begins at that signal.
         """
-        loop = ServeLoop(self._settings, self._resumer(agent), options, is_blocking=False)
+        loop = ServeLoop(self._settings, self._served(agent), options, is_blocking=False)
         # A bad token fails the application's startup; an outage does not.
         with suppress(asyncio.TimeoutError, *UNREACHABLE):
             await asyncio.wait_for(loop.poll(), _STARTUP_SECONDS)
         async with self._running(loop) as task:
 
             def begin_shutdown(number: int) -> None:
-                self._settings.loops[loop] = True
+                loop.mark(is_draining=True)
                 task.get_loop().call_soon_threadsafe(task.cancel)
 
             task.add_done_callback(_log_failure)
             with _on_signal(signal.SIGTERM, begin_shutdown, only_if_handled=True):
                 yield
+
+    def _served(self, agent: Any) -> Callable[[], Sequence[EntryPoint]]:
+        if agent is None:
+            return self._registry.of_process
+        entries = (isfunction(agent) and self._registry.of(agent)) or self._entry_points(agent)
+        return lambda: entries
+
+    def _register(self, entry: EntryPoint, target: object) -> None:
+        """For bindings: declares an entry point. Raises `ValueError` if another target has its name."""
+        self._registry.add(entry, target)
+
+    def _entry_name(self, target: object) -> str | None:
+        """For bindings: returns the name under which an agent was attached, if any."""
+        return next((entry.name for entry in self._registry.of(target)), None)
+
+    def _entry_points(self, agent: Any) -> list[EntryPoint]:
+        """For bindings: returns the entry points through which `serve(agent)` continues runs."""
+        return [EntryPoint(self, None, self._resumer(agent)), *self._registry.of(agent)]
 
     def _resumer(self, agent: Any) -> Resume:
         """For bindings: checks an agent, and returns the function that continues its runs."""
@@ -75,17 +101,17 @@ class Serving:
 
     @asynccontextmanager
     async def _running(self, loop: ServeLoop) -> AsyncIterator["asyncio.Task[None]"]:
-        self._settings.loops[loop] = False
+        loop.mark(is_draining=False)
         task = asyncio.create_task(loop.dispatch())
         try:
             yield task
         finally:
-            self._settings.loops[loop] = True
+            loop.mark(is_draining=True)
             task.cancel()
             try:
                 await loop.drain()
             finally:
-                del self._settings.loops[loop]
+                loop.mark(is_draining=None)
         if task.done() and not task.cancelled():
             task.result()
 

@@ -1,0 +1,235 @@
+"""The call of a guarded function, and a tool call to which several guards apply."""
+
+import json
+from collections.abc import Awaitable, Callable, Iterator, Sequence
+from contextlib import contextmanager
+from copy import deepcopy
+from dataclasses import replace
+from functools import partial
+from typing import Any, TypeVar
+
+from .._common.digest import digest
+from .._common.messages import Json, ToolResult
+from .._guards.arguments import Arguments
+from .._guards.guard import CallRefused, CallRejected, Guard, KeyConflict, Pause, PauseSignal, ResultUnavailable
+from .._guards.keys import key_of
+from .._guards.ledger import UNAVAILABLE, Effect, is_boolean
+from .enclosing_tool import outward
+from .scope import current_scope
+from .settings import StepRecorder
+from .shared_call import SharedCall, new_token
+from .steps import Flow, NotStarted, Outcome
+from .tool import Describe, PlannedCall, ToolCall
+
+T = TypeVar("T")
+
+LOST = "lost"
+"""The member of a result's native form that says why a repeated call cannot get the result."""
+
+OwnedGuard = tuple[StepRecorder, Guard]
+
+
+class FunctionCall(ToolCall):
+    """A guarded call that no response has planned. Its run, its enclosing call, its key and its arguments identify it.
+
+    It ends as a function does: with a value or an exception.
+    """
+
+    def __init__(
+        self,
+        owned: OwnedGuard,
+        session_id: str,
+        name: str,
+        sent: Any,
+        arguments: Arguments,
+        origin: object,
+        control_flow: tuple[type[BaseException], ...] = (),
+    ) -> None:
+        recorder, guard = owned
+        self._validated, self._scope, self._origin = arguments, current_scope(), origin
+        call_id = arguments.describe()["given"]
+        # In a track of its own, its pause stays open even if the caller goes on to call a model.
+        super().__init__(recorder, session_id, PlannedCall(call_id, name, sent, None, control_flow, call_id), guard)
+        self._is_started = self._is_safe = False
+
+    def invoke(
+        self, execute: Callable[[], T], describe: Callable[[T], ToolResult], restore: Callable[[ToolResult], T]
+    ) -> T:
+        """Returns the function's result, or the stored one. A pause raises `PauseSignal` or the framework's interrupt."""
+        with self._reporting():
+            while isinstance(
+                result := self.run(partial(self._start, execute), describe, partial(self._restore, restore)), Pause
+            ):
+                self._interrupt(result)
+            return result
+
+    async def ainvoke(
+        self,
+        execute: Callable[[], Awaitable[T]],
+        describe: Callable[[T], ToolResult],
+        restore: Callable[[ToolResult], T],
+    ) -> T:
+        """Async version of `invoke`."""
+        start, restored = partial(self._start, execute), partial(self._restore, restore)
+        with self._reporting():
+            while isinstance(result := await self.arun(start, describe, restored), Pause):
+                self._interrupt(result)
+            return result
+
+    def _start(self, execute: Callable[[], T]) -> T:
+        self._is_started = True
+        return execute()
+
+    def _restore(self, restore: Callable[[ToolResult], T], result: ToolResult) -> T:
+        if result.is_error:
+            raise {"rejected": CallRejected, "conflict": KeyConflict}.get(result.status, CallRefused)(result.content)
+        if isinstance(result.native, dict) and LOST in result.native:
+            raise ResultUnavailable(UNAVAILABLE + result.native[LOST])
+        if self._effect and self._effect.is_missing(result.content):
+            raise ResultUnavailable(result.content)
+        return restore(result)
+
+    def _interrupt(self, pause: Pause) -> None:
+        if self._outer or not (self._scope and self._scope.on_pause):
+            raise PauseSignal(pause) from self._cause
+        self._scope.on_pause(pause)
+
+    @contextmanager
+    def _reporting(self) -> Iterator[None]:
+        """An enclosing call of the same tool is the same call. It may release its claim if this one answers for the effect."""
+        try:
+            yield
+        except BaseException as error:
+            is_accounted = not self._is_started or self._is_safe or self._cause is not None
+            # A canceled caller does not know yet whether the function will run.
+            is_final = isinstance(error, Exception | PauseSignal)
+            if self._outer and self._outer.info.tool == self._call.name and is_accounted and is_final:
+                self._outer.harmless = error
+            raise
+        for tool in outward(self._outer):
+            tool.succeeded.add(f"{self._call.name}({json.dumps(self._shown, ensure_ascii=False, default=str)})")
+
+    def _guarded(self, effect: Effect, describe: Describe) -> Flow:
+        holder = self._outer
+        if not (holder and holder.is_guarded and holder.info.tool == self._call.name) or holder.is_closed:
+            return (yield from super()._guarded(effect, describe))
+        shared = holder.shared_calls.setdefault(self._key, SharedCall())
+        yield from shared.await_turn()
+        try:
+            if shared.results:
+                return Outcome(shared.results[0])
+            self._token = shared.token
+            outcome = yield from super()._guarded(effect, describe)
+            if self._sharing and outcome.error is None and not isinstance(outcome.value, Pause):
+                shared.results.append(outcome.value)
+            return outcome
+        finally:
+            if self._is_started and not self._is_safe:
+                shared.token = new_token()
+            shared.turn.release()
+
+    def _arguments(self) -> Arguments:
+        return self._validated
+
+    def _locate(self) -> None:
+        run, guard = self._run, self.guard
+        run.synchronize(self._journal)
+        if not self._journal.is_loaded:
+            self._journal.catch_up(is_required=True)
+        key = guard and guard.key and key_of(guard.key, self._call.name, deepcopy(self._validated.real), run.info)
+        self._key = f"tool/{self._digest}/{int(digest([run.info.id, self._lane[1], key])[:12], 16)}"
+
+    def _recorded(self) -> None:
+        """Leaves every repetition to the ledger, which knows whether the result is still kept."""
+
+    def _reuse(self, content: Any) -> ToolResult:
+        return self._done(ToolResult(content, "reused"), {})
+
+    def _succeeded(self, effect: Effect, result: ToolResult) -> Json:
+        if isinstance(result.native, dict) and LOST in result.native:
+            return effect.succeeded_without_result(result.native[LOST])
+        return super()._succeeded(effect, result)
+
+    def _without_effect(self, error: BaseException, finish: Json) -> Outcome:
+        self._is_safe = True
+        return super()._without_effect(error, finish)
+
+    def _report(self, error: BaseException, finish: Json) -> Outcome:
+        self._append([], finish or None)
+        return Outcome(error=error)
+
+
+class StackedCall(ToolCall):
+    """A tool call whose further guards have keys of their own. Each is applied inside the one before it."""
+
+    def __init__(
+        self, recorder: StepRecorder, session_id: str, call: PlannedCall, guard: Guard, further: Sequence[OwnedGuard]
+    ) -> None:
+        super().__init__(recorder, session_id, call, guard)
+        self._further = further
+
+    def run(
+        self, execute: Callable[[], T], describe: Callable[[T], ToolResult], restore: Callable[[ToolResult], T]
+    ) -> T | Pause:
+        def inside(level: int) -> T:
+            if level == len(self._further):
+                return execute()
+            return self._inner(level).invoke(partial(inside, level + 1), describe, restore)
+
+        return super().run(partial(inside, 0), describe, restore)
+
+    async def arun(
+        self,
+        execute: Callable[[], Awaitable[T]],
+        describe: Callable[[T], ToolResult],
+        restore: Callable[[ToolResult], T],
+    ) -> T | Pause:
+        async def inside(level: int) -> T:
+            if level == len(self._further):
+                return await execute()
+            return await self._inner(level).ainvoke(partial(inside, level + 1), describe, restore)
+
+        return await super().arun(partial(inside, 0), describe, restore)
+
+    def _inner(self, level: int) -> FunctionCall:
+        call = self._call
+        if self._effect is None:
+            raise NotStarted(f"{call.name} has no validated arguments")
+        inner = FunctionCall(
+            self._further[level],
+            self._journal.id,
+            call.name,
+            call.arguments,
+            self._effect.arguments,
+            None,
+            call.control_flow,
+        )
+        inner._refuse_stray = self._refuse_stray
+        return inner
+
+
+def combined(guards: Sequence[OwnedGuard]) -> tuple[OwnedGuard, list[OwnedGuard]]:
+    """Returns one guard that needs an approval if any of them does, and those whose keys must be claimed in addition."""
+    (recorder, first), further = guards[0], []
+    for owner, guard in guards[1:]:
+        is_near = owner._settings.namespace == recorder._settings.namespace
+        if guard.key and not (is_near and first.key in (None, guard.key)):
+            further.append((owner, replace(guard, approval=False)))
+        elif guard is not first:
+            first = replace(
+                first,
+                key=first.key or guard.key,
+                reconcile=first.reconcile or guard.reconcile,
+                settle_after=max(first.settle_after, guard.settle_after),
+                keep=max(first.keep, guard.keep),
+            )
+        if guard.approval and guard.approval is not first.approval:
+            ttl = min(first.approval_ttl, guard.approval_ttl) if first.approval else guard.approval_ttl
+            first = replace(first, approval=partial(_either, first.approval, guard.approval), approval_ttl=ttl)
+    return (recorder, first), further
+
+
+def _either(first: Any, second: Any, arguments: Json) -> Any:
+    """Passes on the first answer that is not False, so that one that is no boolean still raises."""
+    answer = first(deepcopy(arguments)) if callable(first) else first
+    return (second(arguments) if callable(second) else second) if is_boolean(answer) and not answer else answer

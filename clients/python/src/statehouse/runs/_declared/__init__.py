@@ -1,0 +1,1 @@
+"""Guarded functions and entry functions."""
