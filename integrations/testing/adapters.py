@@ -1,13 +1,17 @@
 """Test cases and helpers that all adapters share. Each adapter's `conftest.py` loads this module as a plugin."""
 
 import asyncio
+import json
 import os
+import re
 import signal
 import socket
 import threading
+import time
 from abc import ABC, abstractmethod
 from collections.abc import Awaitable, Callable, Iterator, Sequence
 from contextlib import contextmanager
+from datetime import timedelta
 from pathlib import Path
 from typing import Any
 
@@ -149,6 +153,58 @@ class ConstructorCases(ABC):
     def test_another_object_is_rejected_by_name(self) -> None:
         with pytest.raises(TypeError, match=r"pass a statehouse\.AsyncClient"):
             self.open(50051)
+
+
+class ExpiryCases(ABC):
+    """An adapter declares its threads with a marker, and idle expiry deletes those that have no pending work."""
+
+    adapter: str
+    """The name of its marker."""
+
+    @abstractmethod
+    async def finish(self, client: AsyncClient, id: str) -> None:
+        """Stores a finished turn of a conversation."""
+
+    async def wait(self, client: AsyncClient, id: str) -> Callable[[], Awaitable[object]] | None:
+        """Stores a turn that waits for an answer, and returns the function that gives it; None if turns cannot wait."""
+        return None
+
+    async def test_a_marked_thread_expires_unless_it_waits(self, address: str, namespace: str) -> None:
+        cases = json.loads((Path(__file__).resolve().parents[2] / "clients/marker-cases.json").read_text())
+        name, expected = f"0/statehouse-thread/{self.adapter}", cases[self.adapter]
+        # A session in any namespace keeps the threads with its id, and other tests leave paused ones on this node.
+        id = f"t-{namespace}"
+        expected["head"] = re.sub(r"\bt$", id, expected["head"])
+        async with AsyncClient(address, namespace=namespace) as db:
+            await self.finish(db, id)
+            [agent] = [agent for agent, key in await _keys(db) if key == name]
+            marker, head = await db.get(agent, name), await db.get(expected.get("agent", agent), expected["head"])
+            assert (marker.value, marker.commit_ts) == (expected, head.commit_ts)
+            await db.put(agent, "9/note", "mine")
+            own = await _keys(db) - {(agent, "9/note")}
+            answer = await self.wait(db, f"asks-{namespace}")
+            waiting = await _keys(db) - own
+
+            # A pass visits the threads in the order of their names.
+            assert await _expire(db, own) == waiting
+            if answer is not None:
+                await answer()
+                assert await _expire(db, await _keys(db) - {(agent, "9/note")}) == {(agent, "9/note")}
+
+
+async def _keys(db: AsyncClient) -> set[tuple[str, str]]:
+    return {(agent, key) async for agent in db.agents() async for key in db.keys(agent)}
+
+
+async def _expire(db: AsyncClient, due: set[tuple[str, str]]) -> set[tuple[str, str]]:
+    """Keeps idle expiry on until these keys are gone, and returns the others."""
+    await db.admin.set_retention(db.options.namespace, idle=timedelta(milliseconds=1))
+    deadline = time.monotonic() + PATIENCE
+    while left := due & await _keys(db):
+        assert time.monotonic() < deadline, left
+        await asyncio.sleep(0.1)
+    await db.admin.set_retention(db.options.namespace)
+    return await _keys(db)
 
 
 class ErrorCases(ABC):

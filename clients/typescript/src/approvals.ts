@@ -36,6 +36,8 @@ export interface Approval {
   readonly session?: string | undefined;
   /** The token or verified person that requested it; absent without authentication, or if an earlier release stored it. */
   readonly requestedBy?: string | undefined;
+  /** The ledger keys of the calls that this one may repeat; absent if there are none. */
+  readonly earlier?: readonly string[] | undefined;
   /** The id of the run whose guard requested it. */
   readonly run?: string | undefined;
   /** The labels of that run. */
@@ -155,6 +157,7 @@ function approval({ expires_at, decision, run, labels, withdrawal, ...result }: 
     timeline: result.timeline ?? undefined,
     session: result.session ?? undefined,
     ...(result.requested_by !== undefined && { requestedBy: result.requested_by }),
+    ...(result.earlier && { earlier: result.earlier.map(({ key }) => key) }),
     ...(run !== undefined && { run, labels }),
     ...(withdrawal && { withdrawal: { reason: withdrawal.reason, at: new Date(withdrawal.at) } }),
     expires: new Date(expires_at),

@@ -50,6 +50,7 @@ export type DecisionInfo = {
   readonly token: string | null;
   readonly reason: string | null;
   readonly at: string;
+  readonly same_as?: string;
 };
 
 /** The reason why the server withdrew an unused approval, and who had approved it before. */
@@ -57,6 +58,13 @@ export type WithdrawalInfo = {
   readonly reason: string;
   readonly at: string;
   readonly approved_by?: string;
+};
+
+/** A call that has or may have taken effect. `key` is its ledger key. `arguments` are null above 4 KiB. */
+export type EarlierCall = {
+  readonly key: string;
+  readonly tool: string;
+  readonly arguments: Json;
 };
 
 /** The key that exists while an approval can be used. */
@@ -84,10 +92,11 @@ export type UsableApproval = {
   readonly labels?: Record<string, string>;
   readonly withdrawal?: WithdrawalInfo;
   readonly requested_by?: string;
+  readonly earlier?: Array<EarlierCall>;
   readonly grant: GrantKey;
 };
 
-/** Decides a request. Without `if_pending`, a refusal also withdraws an unused approval. `by` defaults to the name of the caller's token. */
+/** Decides a request. Without `if_pending`, a refusal also withdraws an unused approval. `by` defaults to the name of the caller's token. A refusal with `same_as`, the key of one of the request's `earlier` calls, gives the agent that call's result. */
 export type DecideApproval = {
   readonly id: string;
   readonly decision: Verdict;
@@ -95,9 +104,10 @@ export type DecideApproval = {
   readonly reason?: string | undefined;
   readonly digest?: string | undefined;
   readonly if_pending?: boolean | undefined;
+  readonly same_as?: string | undefined;
 };
 
-/** An approval. `digest` is a hash of the action and its arguments. One that a guard requested names its `run` and has that run's `labels`. One with a `withdrawal` has the status `refused`. `requester` is the name that the caller chose, and `requested_by` is its token or verified person. */
+/** An approval. `digest` is a hash of the action and its arguments. One that a guard requested names its `run` and has that run's `labels`. One with a `withdrawal` has the status `refused`. `requester` is the name that the caller chose, and `requested_by` is its token or verified person. `earlier` lists the calls that this one may repeat. */
 export type ApprovalInfo = {
   readonly id: string;
   readonly status: ApprovalStatus;
@@ -116,6 +126,7 @@ export type ApprovalInfo = {
   readonly labels?: Record<string, string>;
   readonly withdrawal?: WithdrawalInfo;
   readonly requested_by?: string;
+  readonly earlier?: Array<EarlierCall>;
 };
 
 /** Reads an approval, waiting up to `wait_ms` while it is pending. */
@@ -206,6 +217,10 @@ export type RunStart = {
   readonly instructions?: string | undefined;
   readonly supersede?: SupersedeScope | undefined;
   readonly on_message?: OnMessage | undefined;
+  readonly entry?: string | undefined;
+  readonly is_inferred?: boolean | undefined;
+  readonly request?: string | undefined;
+  readonly settings?: unknown | undefined;
   readonly worker: string;
   readonly lease_ms: number;
   readonly force?: boolean | undefined;
@@ -272,6 +287,7 @@ export type RequestedApproval = {
   readonly labels?: Record<string, string>;
   readonly withdrawal?: WithdrawalInfo;
   readonly requested_by?: string;
+  readonly earlier?: Array<EarlierCall>;
   readonly recorded?: Recorded;
 };
 
@@ -774,7 +790,14 @@ export type GuardFinding = {
   readonly output?: unknown | undefined;
 };
 
-/** Decides a guarded call. `plan` is the event key of the response that planned it, and `displaced` has the run's steps whose plans were replaced. With `check_only`, it never claims, waits or asks for a reconciliation. */
+/** The tool calls inside which a guarded function is called. `steps` are the guarded ones, innermost first, and `plan` is that of the nearest. `token` is random, and tells a second call of the function from a retry. */
+export type EnclosingSteps = {
+  readonly steps: ReadonlyArray<string>;
+  readonly plan?: string | undefined;
+  readonly token: string;
+};
+
+/** Decides a guarded call. `plan` is the event key of the response that planned it. `has_result` says that the caller has the step's recorded result, for which `reuse` then stands. Clients of release 0.3 list the steps of replaced plans in `displaced`. With `check_only`, it never claims, waits or asks for a reconciliation. The first `idempotency_key` of an effect is stored with its claim. */
 export type BeginGuard = {
   readonly session_id: string;
   readonly run: RunFence;
@@ -800,7 +823,10 @@ export type BeginGuard = {
   readonly can_reconcile: boolean;
   readonly finding?: GuardFinding | undefined;
   readonly reason?: string | undefined;
+  readonly within?: EnclosingSteps | undefined;
+  readonly idempotency_key?: string | undefined;
   readonly check_only?: boolean | undefined;
+  readonly has_result?: boolean | undefined;
   readonly wait_ms?: number | undefined;
   readonly record?: RecordEvents | undefined;
 };
@@ -821,7 +847,7 @@ export type AddedEvent = {
   readonly sequence: number;
 };
 
-/** The response to `guard.begin`, with the call's ledger `key`. The verdict `execute` has a `claim`; `reuse` an `output`; `refuse` a `status` and a `text`; `pause` a `kind` and an `id`; `reconcile` a `claim` and `asked_at_ms`; and `revise` the `defaults` to use or a `reason` to mask. */
+/** The response to `guard.begin`, with the call's ledger `key`. The verdict `execute` has a `claim`, unless an enclosing call holds it; `reuse` an `output`; `refuse` a `status` and a `text`; `pause` a `kind` and an `id`; `reconcile` a `claim` and `asked_at_ms`; and `revise` the `defaults` to use or a `reason` to mask. `execute` and `reconcile` have the stored `idempotency_key`. `execute` has `is_identified`, except from a node of release 0.3, which relies on `displaced` and so must not decide a call without a key. */
 export type GuardDecision = {
   readonly verdict: GuardVerdict;
   readonly key: string;
@@ -834,6 +860,8 @@ export type GuardDecision = {
   readonly asked_at_ms?: number;
   readonly defaults?: Array<DefaultArgument>;
   readonly reason?: string;
+  readonly idempotency_key?: string;
+  readonly is_identified?: boolean;
   readonly recorded?: Recorded;
   readonly events?: Array<AddedEvent>;
 };
@@ -862,6 +890,18 @@ export type FinishGuard = {
 export type GuardFinished = {
   readonly recorded?: Recorded;
   readonly events?: Array<AddedEvent>;
+};
+
+/** Reads what a later turn's model is told about a tool call whose run recorded no result. */
+export type GetGuardResult = {
+  readonly session_id: string;
+  readonly step: string;
+};
+
+/** `output` is the call's result if it is known to have succeeded, and otherwise a text that says what is known. */
+export type GuardResult = {
+  readonly succeeded: boolean;
+  readonly output: Json;
 };
 
 /** Names a checkpoint of all documents of a guild. */
@@ -1059,7 +1099,13 @@ export type SavedRerun = {
 /** The kind of an invocation: a new message, a continuation by the framework, or an explicit resume. */
 export type AcquireMode = "new" | "continue" | "resume";
 
-/** Takes over the run that an invocation continues, or starts one. With `is_named`, only `id` selects it. With `if_ready`, a named run is skipped unless `runs.poll` would offer it. */
+/** An answer to an interrupt. `question` identifies the interrupt in the framework's terms. */
+export type RunAnswer = {
+  readonly digest: string;
+  readonly question?: string | undefined;
+};
+
+/** Takes over the run that an invocation continues, or starts one. With `is_named`, only `id` selects it. With `if_ready`, a named run is skipped unless `runs.poll` would offer it. With `answer`, an `id` that names no run identifies that answer, and selects the run that received it or waits for it. */
 export type AcquireRun = {
   readonly session_id: string;
   readonly id: string;
@@ -1074,12 +1120,17 @@ export type AcquireRun = {
   readonly instructions?: string | undefined;
   readonly supersede?: SupersedeScope | undefined;
   readonly on_message?: OnMessage | undefined;
+  readonly entry?: string | undefined;
+  readonly is_inferred?: boolean | undefined;
+  readonly request?: string | undefined;
+  readonly settings?: unknown | undefined;
   readonly worker: string;
   readonly invocation: string;
   readonly lease_ms: number;
   readonly create?: SessionSeed | undefined;
   readonly wait_ms?: number | undefined;
   readonly if_ready?: boolean | undefined;
+  readonly answer?: RunAnswer | undefined;
 };
 
 /** The answer to `runs.acquire`. The caller owns the run only if it is `started` or `acquired`. */
@@ -1094,7 +1145,7 @@ export type RunCancellation = {
   readonly reason: string | null;
 };
 
-/** A run. `owner` is the worker of a running run. Only `runs.get` returns the user messages in `input`. */
+/** A run. `owner` is the worker of a running run. Only `runs.get` returns the user messages in `input`, and the granted approvals whose calls the run has not reached. Only that method and `runs.acquire` return `settings`. */
 export type RunInfo = {
   readonly id: string;
   readonly session_id: string;
@@ -1112,6 +1163,9 @@ export type RunInfo = {
   readonly crashes: number;
   readonly hold?: HoldInfo;
   readonly cancellation?: RunCancellation;
+  readonly entry?: string;
+  readonly settings?: Json;
+  readonly unused_approvals?: Array<string>;
 };
 
 /** The tool call at which a run waits. `ref` is the id of the approval or the key of the tool call. */
@@ -1122,12 +1176,13 @@ export type PausedCall = {
   readonly arguments: Json;
 };
 
-/** The response to `runs.acquire`. `previous` is the status that an acquired run had before. */
+/** The response to `runs.acquire`. `previous` is the status that an acquired run had before. `answered` is present if the answer was delivered before, and has the `question` of that delivery. */
 export type RunAcquisition = {
   readonly verdict: AcquireVerdict;
   readonly run?: RunInfo;
   readonly previous?: RunStatus;
   readonly pause?: PausedCall;
+  readonly answered?: string;
 };
 
 /** Summarizes stalled work. Ready runs and granted approvals count after `overdue_ms`, by default 30 seconds. */
@@ -1164,7 +1219,7 @@ export type UnusedApproval = {
   readonly since: string;
 };
 
-/** A run that was unfinished at a restore and waits for its release. The pause of a client without runs has no `id`. */
+/** A run that waits for its release after a restore. The pause of a client without runs has no `id`. */
 export type RestoredRun = {
   readonly session_id: string;
   readonly id: string | null;
@@ -1173,12 +1228,13 @@ export type RestoredRun = {
   readonly since: string;
 };
 
-/** What a restore to the time `point` has left for a person. `runs` has up to `limit` of the `waiting` runs. */
+/** The work that a restore to the time `point` has left for an operator. `runs` has up to `limit` of the `waiting` runs. With `is_holding_new_runs`, commits may be lost, and every run that begins now also waits. */
 export type RestoreBacklog = {
   readonly point: string;
   readonly waiting: number;
   readonly runs: Array<RestoredRun>;
   readonly is_deletion_suspended: boolean;
+  readonly is_holding_new_runs: boolean;
 };
 
 /** Stalled work, oldest first, with up to `limit` approvals and runs of each status. With `is_partial`, there was too much to examine, and the counts are lower bounds. `restore` is absent unless a restore has left something to do. */
@@ -1367,15 +1423,22 @@ export type RunPage = {
   readonly next: string | null;
 };
 
+/** The runs that began at one entry point of an agent, or without any. */
+export type ServedEntry = {
+  readonly agent: string;
+  readonly entry?: string | undefined;
+};
+
 /** The identity of a run. */
 export type RunRef = {
   readonly session_id: string;
   readonly id: string;
 };
 
-/** Waits for ready and abandoned runs of an agent; with `version`, only for those that it started. */
+/** Waits for the ready and abandoned runs of `entries`; without them, for those of `agent` that have neither an entry point nor settings. With `version`, it waits only for runs that this version started. */
 export type PollRuns = {
   readonly agent: string;
+  readonly entries?: ReadonlyArray<ServedEntry> | undefined;
   readonly version?: string | undefined;
   readonly exclude?: ReadonlyArray<RunRef> | undefined;
   readonly limit?: number | undefined;
@@ -1390,13 +1453,20 @@ export type OfferedRuns = {
 /** The status in which an attempt leaves its run. `ready` hands it back for another worker. */
 export type ReleaseStatus = "completed" | "failed" | "paused" | "ready";
 
-/** Ends an attempt. `record` is written even if the attempt no longer owns the run. */
+/** The pause of a guarded call in another session, as `guard.begin` reported it. */
+export type AwaitedCall = {
+  readonly kind: GuardPauseKind;
+  readonly id: string;
+};
+
+/** Ends an attempt. `record` is written even if the attempt no longer owns the run. A paused run also `awaits` the calls that its threads have made as runs of their own. */
 export type ReleaseRun = {
   readonly session_id: string;
   readonly id: string;
   readonly invocation: string;
   readonly status: ReleaseStatus;
   readonly error?: string | undefined;
+  readonly awaits?: ReadonlyArray<AwaitedCall> | undefined;
   readonly record?: RecordEvents | undefined;
 };
 
@@ -1723,6 +1793,7 @@ export interface Reads {
   "events.session_ids": [ListSessionIds, SessionIdPage];
   "events.state": [GetState, StateInfo];
   "events.totals": [GetTotals, EventTotals | Record<string, EventTotals>];
+  "guard.result": [GetGuardResult, GuardResult];
   "guild.documents": [GuildRef, Array<string>];
   "holds.list": [ListHolds, HoldList];
   "lease.get": [GetLease, LeaseInfo];

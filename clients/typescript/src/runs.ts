@@ -6,7 +6,7 @@
  */
 
 export type { RunStatus } from "./contract.js";
-export { type CallInfo, currentCall, currentSession, locateSessionWith } from "./runs/common/context.js";
+export { type CallInfo, currentCall, currentSession, locateSessionWith, toolSession } from "./runs/common/context.js";
 export { toJson, toJsonWith } from "./runs/common/digest.js";
 export { type Mask, maskSecrets } from "./runs/common/masking.js";
 export {
@@ -27,23 +27,28 @@ export {
   checkRunOptions,
   type Hold,
   RunCancelled,
+  RunConflict,
   RunHandedBack,
   type RunInfo,
   RunLost,
+  RunNotRestorable,
   type RunOptions,
   RunSuperseded,
 } from "./runs/common/run-info.js";
 export type { Usage } from "./runs/common/usage.js";
-export { isRerun } from "./runs/core/active-rerun.js";
+export { isRerun, outsideReruns } from "./runs/core/active-rerun.js";
 export { type AsideCall, asideCall } from "./runs/core/aside-call.js";
 export type { CallInFlight, CancelledRun, PlacedHold, StopOptions } from "./runs/core/control.js";
-export { hasEnclosingGuard, isInsideRun, refuseIfGuarded } from "./runs/core/enclosing.js";
+export type { Declaration, StoredSettings } from "./runs/core/declaration.js";
+export { hasEnclosingGuard, isInsideRun, refuseIfGuarded, refuseInRerun } from "./runs/core/enclosing.js";
 export type { FollowOptions, RunUpdate } from "./runs/core/follow.js";
 export type { ModelCall } from "./runs/core/model-call.js";
 export { type ModelStep, replyOrPlaceholder } from "./runs/core/model-step.js";
 export type { RunInput } from "./runs/core/ownership.js";
+export { isPatched, patch, reportFailedPatch, sharedState } from "./runs/core/patches.js";
 export { requirePrivateNames } from "./runs/core/private-names.js";
 export type { Progress } from "./runs/core/progress.js";
+export type { RecorderOptions } from "./runs/core/recorder-options.js";
 export { beforeRerun } from "./runs/core/rerun-hooks.js";
 export type { Ending } from "./runs/core/run.js";
 export { currentRun, RunScope, resuming, type ScopeOptions } from "./runs/core/scope.js";
@@ -51,21 +56,29 @@ export { nestedToolCall, type ToolCall } from "./runs/core/tool-call.js";
 export type { ToolOutcome, ToolRequest } from "./runs/core/tool-request.js";
 export { listPrice, type Price } from "./runs/costs/prices.js";
 export { withProviderUsage } from "./runs/costs/provider-usage.js";
-export type { DanglingCall } from "./runs/events/dangling.js";
+export type { AnyEntry, Entry, EntryCallOptions, EntryOptions } from "./runs/declared/entry-function.js";
+export type { FunctionGuard } from "./runs/declared/guarded-function.js";
+export { type DanglingCall, UNKNOWN_OUTCOME } from "./runs/events/dangling.js";
 export { cannotRestore, type Origin } from "./runs/events/origin.js";
 export { RecordedError } from "./runs/events/recorded-error.js";
+export type { Source } from "./runs/events/sources.js";
 export type { CheckedArguments } from "./runs/guards/arguments.js";
 export {
+  CallRefused,
+  CallRejected,
   ErrorResult,
   type Guard,
   GuardError,
+  KeyConflict,
   NOT_DONE,
   NotStarted,
   type Pause,
+  ResultUnavailable,
   RunPaused,
   UNKNOWN,
 } from "./runs/guards/guard.js";
-export { type AcquiredRun, Recorder, type RecorderOptions, type Source } from "./runs/recorder.js";
+export { oncePerRun } from "./runs/guards/keys.js";
+export { type AcquiredRun, Recorder, type ServeAllOptions } from "./runs/recorder.js";
 export { SpendingLimitReached } from "./runs/reruns/allowance.js";
 export type { Turn } from "./runs/reruns/baseline.js";
 export { type BatchOptions, type RerunTask, rerunAll, rerunEach } from "./runs/reruns/batch.js";
@@ -75,4 +88,4 @@ export { type LiveRerunOptions, Recording, type RerunOptions } from "./runs/reru
 export type { Action, Difference, RerunReport, RerunResult, RerunStatus, Transcript } from "./runs/reruns/report.js";
 export type { RerunInput } from "./runs/reruns/rerun.js";
 export type { ServeOptions } from "./runs/serving/serve.js";
-export type { Served } from "./runs/serving/served-attempt.js";
+export type { EntryPoint, Served } from "./runs/serving/served-attempt.js";

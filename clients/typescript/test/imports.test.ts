@@ -11,7 +11,11 @@ import { PACKAGE, ROOT } from "./nodes.js";
 const [CLIENT, LANGGRAPH] = ["clients/typescript", "integrations/langgraph-js"];
 /** Each package's folders, lowest layer first. The folders of one layer must not import each other. */
 const LAYERS = [
-  { home: CLIENT, base: "src/runs", layers: [["common"], ["events"], ["costs", "guards"], ["core"], ["serving", "reruns"]] },
+  {
+    home: CLIENT,
+    base: "src/runs",
+    layers: [["common"], ["events"], ["costs", "guards"], ["core"], ["declared", "serving", "reruns"]],
+  },
   { home: LANGGRAPH, base: "src", layers: [["common"], ["saver", "store"], ["runs"]] },
 ];
 

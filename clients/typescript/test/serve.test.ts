@@ -19,7 +19,7 @@ class Greeter extends Recorder {
     return new RunScope({ runId: "r" }).run(() => modelStep(this, session, { model: ["hi"], reply: "hello" }, this.inFlight));
   }
 
-  serve(options: Options): Promise<void> {
+  override serve(options: Options): Promise<void> {
     return this.serveWith(({ run }) => this.greet(run.sessionId), options);
   }
 

@@ -88,7 +88,7 @@ export class World {
     this.unanswered.push(...messages.flatMap(({ callIds = [] }) => callIds).filter((id) => !answered.includes(id)));
     const turn = messages.slice(messages.findLastIndex(({ role }) => role === "user"));
     assert.equal(turn[0].role, "user");
-    const results = turn.filter(({ role }) => role === "tool").map(({ text }) => text);
+    const results = (turn[0].text === "recap" ? messages : turn).filter(({ role }) => role === "tool").map(({ text }) => text);
     if (this.step.model_fails && results.length > 0) {
       this.step.model_fails = false;
       throw new Error("the provider is down");

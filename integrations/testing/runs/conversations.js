@@ -41,11 +41,15 @@ export async function approvalStatuses(db) {
   return (await approvalsOf(db)).map(({ status, withdrawal }) => (withdrawal ? "withdrawn" : status)).sort();
 }
 
-/** Registers one test for each conversation. Set `hasDefaults` to false if the framework's schemas cannot have any. */
-export function testConversations(name, build, { hasDefaults = true } = {}) {
+/**
+ * Registers one test for each conversation. Set `hasDefaults` to false if the framework's schemas cannot have any, and
+ * `keepsCalls` if its history lacks the calls of a turn that has thrown.
+ */
+export function testConversations(name, build, { hasDefaults = true, keepsCalls = true } = {}) {
+  const applies = (one) => (hasDefaults || !one.needs_defaults) && (keepsCalls || !one.steps.some(({ say }) => say === "recap"));
   // Most of the time is spent waiting for leases and claims to expire.
   describe(name, { concurrency: 4 }, () => {
-    for (const conversation of CASES.conversations.filter((one) => hasDefaults || !one.needs_defaults)) {
+    for (const conversation of CASES.conversations.filter(applies)) {
       test(`${name}: ${conversation.name}`, () => playAll(build, conversation));
     }
   });

@@ -1,9 +1,10 @@
 /** Node processes for tests, on free loopback ports. */
 
 import { type ChildProcess, spawn } from "node:child_process";
+import { randomInt } from "node:crypto";
 import { once } from "node:events";
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
-import { type AddressInfo, createServer, type Socket } from "node:net";
+import { createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -15,6 +16,9 @@ import { findServer, LocalNodeError, serverEnvironment } from "./programs.js";
 const READY_TIMEOUT_MS = 300_000;
 const POLL_INTERVAL_MS = 50;
 const START_ATTEMPTS = 3;
+// Below the ephemeral range, so that no outgoing connection takes the port of a node that is down.
+const PORT_MIN = 20_000;
+const PORT_COUNT = 12_000;
 const PORT_TAKEN_EXIT_CODES: readonly (number | undefined)[] = [1, 78];
 const JVM_OPTIONS = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
 const EXIT_WITH_STDIN = "-Dstatehouse.exitWithStdin=true";
@@ -23,22 +27,26 @@ const EXIT_WITH_STDIN = "-Dstatehouse.exitWithStdin=true";
 export type Environment = Readonly<Record<string, string>>;
 
 let nextPort = Number(process.env.STATEHOUSE_TEST_PORT ?? 0);
+const given = new Set<number>();
 
 /** Returns a free loopback port. If STATEHOUSE_TEST_PORT is set, ports are taken in order starting from it. */
 export async function freePort(): Promise<number> {
-  while (true) {
-    const server = createServer().listen(nextPort === 0 ? 0 : nextPort++, "127.0.0.1");
+  for (let attempt = 1; ; attempt++) {
+    const port = nextPort === 0 ? PORT_MIN + randomInt(PORT_COUNT) : nextPort++;
+    const server = createServer().listen(port, "127.0.0.1");
     try {
       await once(server, "listening");
     } catch (error) {
-      if (nextPort === 0) {
+      if (attempt >= PORT_COUNT) {
         throw error;
       }
       continue;
     }
-    const { port } = server.address() as AddressInfo;
     await once(server.close(), "close");
-    return port;
+    if (!given.has(port) || attempt >= PORT_COUNT) {
+      given.add(port);
+      return port;
+    }
   }
 }
 

@@ -2,93 +2,60 @@
 
 import { type CallOptions, pause } from "../calls.js";
 import { callsOf, type Statehouse } from "../client.js";
-import type { PausePage, RunPage, RunStatus } from "../contract.js";
-import { NotFound } from "../errors.js";
+import type { RunStatus } from "../contract.js";
 import type { Json } from "../json.js";
-import { exact, type Money } from "../sessions.js";
 import { namedSession, observeReads } from "./common/context.js";
-import { masker, maskMessages } from "./common/masker.js";
-import { type Mask, maskSecrets } from "./common/masking.js";
+import { maskMessages } from "./common/masker.js";
 import type { Message, ModelRequest } from "./common/messages.js";
-import { checkLabels, type Hold, holdOf, type RunInfo, runInfo } from "./common/run-info.js";
+import { type Hold, holdOf, type RunInfo, runInfo } from "./common/run-info.js";
 import { currentRerun } from "./core/active-rerun.js";
 import { AsideCall, asideCall } from "./core/aside-call.js";
 import { type CancelledRun, callInFlight, type PlacedHold, type StopOptions } from "./core/control.js";
+import type { StoredSettings } from "./core/declaration.js";
 import { type FollowOptions, followRun, type RunUpdate } from "./core/follow.js";
+import { listRuns, newlyReady } from "./core/listing.js";
 import { ModelCall } from "./core/model-call.js";
-import { OwnedRuns } from "./core/owned-runs.js";
 import type { RunInput } from "./core/ownership.js";
 import { isInputMasked, type Progress, progressOf } from "./core/progress.js";
+import { type RecorderOptions, settingsOf } from "./core/recorder-options.js";
 import { recorderCreated } from "./core/rerun-hooks.js";
 import { Run } from "./core/run.js";
-import { isResuming, isSameStore, type RunScope, servedIn } from "./core/scope.js";
-import type { Settings } from "./core/settings.js";
+import { isResuming, type RunScope, servedIn } from "./core/scope.js";
+import { isSameStore, type Settings } from "./core/settings.js";
 import { ToolCall } from "./core/tool-call.js";
 import type { ToolRequest } from "./core/tool-request.js";
 import { unstoredTurn } from "./core/unstored-turn.js";
-import type { Price } from "./costs/prices.js";
+import {
+  type AnyEntry,
+  type Entry,
+  type EntryCallOptions,
+  EntryFunction,
+  type EntryOptions,
+} from "./declared/entry-function.js";
+import { type FunctionGuard, GuardedFunction } from "./declared/guarded-function.js";
 import { type DanglingCall, danglingCalls } from "./events/dangling.js";
-import { stepOf } from "./events/events.js";
-import { Journals } from "./events/journals.js";
-import { entryOf, runEvents } from "./events/stored.js";
-import { checkGuard, type Guard, GuardError } from "./guards/guard.js";
+import { readersOf, type Source, sourcesOf } from "./events/sources.js";
+import { type Guard, GuardError } from "./guards/guard.js";
+import { Registry } from "./serving/registry.js";
 import { type ServeOptions, serve } from "./serving/serve.js";
-import type { Resume } from "./serving/served-attempt.js";
+import type { EntryPoint, Resume } from "./serving/served-attempt.js";
 
-const LEASE_MS = 15_000;
 const POLL_MS = 1000;
-const REPEAT_MS = 60_000;
-
-/** Options of a recorder. */
-export interface RecorderOptions {
-  /** The guard for each tool name. */
-  guards?: Readonly<Record<string, Guard>> | undefined;
-  /**
-   * The amount in USD that each model call reserves from the budgets. If neither this nor `reserveTokens` is set,
-   * budgets do not apply.
-   */
-  reserve?: Money | undefined;
-  /** The number of tokens that each model call reserves. Required if a budget limits tokens. */
-  reserveTokens?: number | undefined;
-  /** Labels for every run and for new sessions. Each also selects the budget `label:NAME=VALUE`. */
-  labels?: Readonly<Record<string, string>> | undefined;
-  /** Takes precedence over a cost that the provider reports, and over `listPrice`. */
-  price?: Price | undefined;
-  /** Default: `maskSecrets`. */
-  mask?: Mask | undefined;
-  /** With "warn", the default, a run continues if its events cannot be stored. Guards and budgets always throw. */
-  onError?: "warn" | "throw" | undefined;
-  /** How long after its last heartbeat a worker's runs can be taken over. Default: 15,000. */
-  leaseMs?: number | undefined;
-  /**
-   * The effect of a new message on its session's paused run. "supersede", the default, ends that run and withdraws its
-   * approvals. "refuse" throws `RunPaused`.
-   */
-  onMessage?: "supersede" | "refuse" | undefined;
-  /** The application's release, which is stored with each run. */
-  version?: string | undefined;
-}
 
 /** For bindings: a run that an invocation owns. */
 export interface AcquiredRun {
   readonly run: RunInfo;
   /** Its status before it was acquired; undefined if it is new. */
   readonly previous: RunStatus | undefined;
+  /** The settings with which it began. */
+  readonly settings?: StoredSettings | undefined;
+  /** The question of the first delivery, if the invocation repeats an answer. */
+  readonly answered?: string | undefined;
 }
 
-/** A value that a conversation had read. */
-export interface Source {
-  readonly namespace: string;
-  readonly agent: string;
-  readonly key: string;
-  readonly version: number;
-  /** Undefined if the key had no value, or if that version is no longer stored. */
-  readonly value: Json | undefined;
-  /** The event of the step that read it. */
-  readonly sequence: number;
-  /** The tool that read it; empty for a read outside tools. */
-  readonly tool: string;
-}
+/** Options of `serve` without an agent. The types of the callbacks depend on each run's entry point. */
+// biome-ignore lint/suspicious/noExplicitAny: see above
+export type ServeAllOptions = ServeOptions<any, any, any>;
 
 /** Records and guards the runs of one agent. Share one among all its conversations. */
 export class Recorder {
@@ -96,6 +63,7 @@ export class Recorder {
   readonly onMessage: "supersede" | "refuse";
   private readonly db: Statehouse;
   private readonly settings: Settings;
+  private readonly registry: Registry;
 
   /**
    * @param db the client whose namespace holds the sessions, approvals, budgets and tool results
@@ -106,71 +74,84 @@ export class Recorder {
     readonly agent: string,
     options: RecorderOptions = {},
   ) {
-    const {
-      guards = {},
-      reserve,
-      reserveTokens,
-      labels = {},
-      price,
-      mask = maskSecrets,
-      onError = "warn",
-      leaseMs = LEASE_MS,
-      onMessage = "supersede",
-      version,
-      ...unknown
-    } = options;
-    if (Object.keys(unknown).length > 0) {
-      const known = "guards, reserve, reserveTokens, labels, price, mask, onError, leaseMs, onMessage, version";
-      throw new TypeError(`unknown option ${Object.keys(unknown).join(", ")}; the options are ${known}`);
-    }
-    if (typeof agent !== "string" || agent === "") {
-      throw new TypeError(`agent is '${agent}'; it must be a non-empty name`);
-    }
-    if (onError !== "warn" && onError !== "throw") {
-      throw new TypeError(`onError is '${onError}'; it must be 'warn' or 'throw'`);
-    }
-    if (reserve !== undefined && !(Number(reserve) > 0)) {
-      throw new TypeError(`reserve is '${reserve}'; it must be a positive amount of USD, such as '0.05'`);
-    }
-    if (reserveTokens !== undefined && !(Number.isSafeInteger(reserveTokens) && reserveTokens > 0)) {
-      throw new TypeError(`reserveTokens is '${reserveTokens}'; it must be a positive integer`);
-    }
-    if (!(Number.isFinite(leaseMs) && leaseMs > 0)) {
-      throw new TypeError(`leaseMs is '${leaseMs}'; it must be a positive number`);
-    }
-    if (onMessage !== "supersede" && onMessage !== "refuse") {
-      throw new TypeError(`onMessage is '${onMessage}'; it must be 'supersede' or 'refuse'`);
-    }
-    if (version !== undefined && typeof version !== "string") {
-      throw new TypeError(`version is '${version}'; it must be a string`);
-    }
-    checkLabels(labels);
-    this.onMessage = onMessage;
-    this.guards = guards instanceof Map ? new Map(guards) : new Map(Object.entries(guards));
-    for (const [tool, guard] of this.guards) {
-      checkGuard(tool, guard);
-    }
     this.db = db.with({ role: "recorder" });
-    const [masked, maskedAsReleased] = [masker(mask), masker(mask, false)];
-    this.settings = {
-      journals: new Journals(callsOf(this.db), agent, { ...labels }, onError === "throw"),
-      ownedRuns: new OwnedRuns(callsOf(this.db)),
-      guards: this.guards,
-      reserve: (reserve ?? reserveTokens) === undefined ? undefined : { money: exact(reserve), tokens: reserveTokens },
-      price,
-      leaseMs: Math.ceil(leaseMs),
-      onMessage,
-      version,
-      masked: (value) => (currentRerun.getStore()?.isReleasedFormat ? maskedAsReleased : masked)(value),
-      maskedAsReleased,
-    };
+    this.settings = settingsOf(callsOf(this.db), agent, options);
+    this.guards = this.settings.guards;
+    this.onMessage = this.settings.onMessage;
+    this.registry = new Registry(this.settings);
     recorderCreated();
     observeReads(() => currentRerun.getStore() !== undefined);
   }
 
+  /** For bindings: whether model calls reserve from budgets. */
+  get hasBudget(): boolean {
+    return this.settings.reserve !== undefined;
+  }
+
+  /** For bindings: whether a tool is guarded by name, or a function has been guarded. */
+  get hasGuards(): boolean {
+    return this.settings.hasGuards;
+  }
+
+  /**
+   * Returns a function that passes the guard on every call: from a framework, from an entry function or from ordinary code.
+   *
+   * The first argument, an object, identifies the call. Further objects, such as a framework's context, are passed on. A
+   * repeated call returns the stored result as JSON. A call that may not run rejects with `CallRefused`, and one that must
+   * wait with `RunPaused` or the framework's interrupt. The claim lasts until `run` settles.
+   */
+  guard<Arguments extends object, Rest extends unknown[], Result>(
+    options: FunctionGuard<Arguments>,
+    run: (args: Arguments, ...rest: Rest) => Result,
+  ): (args: Arguments, ...rest: Rest) => Promise<Awaited<Result>> {
+    const guarded = new GuardedFunction(this.settings, options as FunctionGuard<unknown>, run as () => unknown);
+    if (options.executeApproved) {
+      this.declare(guarded.entry, run, (served) => guarded.resume(served));
+    }
+    this.settings.hasGuards = true;
+    function call(this: unknown, args: Arguments, ...rest: Rest): Promise<Awaited<Result>> {
+      return guarded.call(this, args, rest) as Promise<Awaited<Result>>;
+    }
+    return Object.defineProperty(call, "name", { value: guarded.name });
+  }
+
+  /**
+   * Returns a function whose every call is a run. If the run pauses, the call rejects with `RunPaused`.
+   *
+   * `serve` continues the run by calling `run` again with its stored arguments, or with `args` from `prepare`. Guarded
+   * functions and recorded models then return their earlier results, and other code runs again.
+   */
+  entry<Arguments extends unknown[], Result>(
+    name: string,
+    run: (...args: Arguments) => Result,
+    options: EntryOptions<Arguments> = {},
+  ): Entry<Arguments, Awaited<Result>> {
+    const entry = new EntryFunction(this.settings, name, run, options, (task) => this.aroundEntry(task));
+    const withOptions = (given: EntryCallOptions) => {
+      return (...args: Arguments) => entry.call(args, given) as Promise<Awaited<Result>>;
+    };
+    const declared = Object.assign(withOptions({}), { withOptions });
+    this.declare<{ args?: Arguments }, unknown>(name, declared, (served) => entry.resume(served));
+    return declared;
+  }
+
+  /** Resumes the runs of all entry points that the process has declared in the namespace, and resolves after its shutdown. */
+  serve<Options extends ServeAllOptions>(options?: Options): Promise<void>;
+  /** Resumes the runs of one entry function. */
+  serve<Served extends AnyEntry, Options extends ServeAllOptions>(entry: Served, options?: Options): Promise<void>;
+  async serve(first: AnyEntry | ServeAllOptions = {}, options: ServeAllOptions = {}): Promise<void> {
+    if (typeof first !== "function") {
+      return serve(this.settings, () => this.registry.ofProcess(), first);
+    }
+    if (this.declaredFor(first).length === 0) {
+      throw new TypeError("serve takes a function that this recorder's entry has returned");
+    }
+    return this.serveEntries(this.declaredFor(first), options);
+  }
+
   /** Returns the sessions that can continue: after an approval, a reconciliation, a hold or a hand-back. */
   ready(): Promise<string[]> {
-    return this.newlyReady(new Map());
+    return newlyReady(callsOf(this.db), this.agent, new Map());
   }
 
   /** Yields a run's events and changes of status until it ends, whichever worker executes it. */
@@ -187,7 +168,7 @@ export class Recorder {
     const { signal } = first;
     const seen = new Map<string, number>();
     while (!signal?.aborted) {
-      yield* await this.newlyReady(seen);
+      yield* await newlyReady(callsOf(this.db), this.agent, seen);
       await pause(POLL_MS, signal);
     }
   }
@@ -195,14 +176,7 @@ export class Recorder {
   /** Returns the runs of a session, oldest first, or without a session this agent's unfinished runs. */
   async runs(sessionId?: string, o: { status?: RunStatus | undefined } & CallOptions = {}): Promise<RunInfo[]> {
     const filter = { session_id: sessionId, agent: sessionId === undefined ? this.agent : undefined, status: o.status };
-    const runs: RunInfo[] = [];
-    let after: string | undefined;
-    do {
-      const page: RunPage = await callsOf(this.db).read("runs.list", { ...filter, after }, o);
-      runs.push(...page.runs.map(runInfo));
-      after = page.next ?? undefined;
-    } while (after !== undefined);
-    return runs;
+    return listRuns(callsOf(this.db), filter, o);
   }
 
   /** Ends a run and withdraws its approvals. Its worker throws `RunCancelled` at its next model call or guarded call. */
@@ -239,48 +213,12 @@ export class Recorder {
 
   /** Returns what the conversation had read when it planned a tool call, and what the tool read; newest first. */
   async explain(sessionId: string, callId: string): Promise<Source[]> {
-    const events = await runEvents(this.db, sessionId);
-    const calls = events.filter(({ type }) => type === "tool_called");
-    const call = calls.findLast(({ payload }) => payload.call_id === callId);
-    if (call === undefined) {
-      throw new NotFound(`session ${sessionId} has no tool call ${callId}`, "KEY_NOT_FOUND");
-    }
-    const plan = events.findLast(
-      ({ type, payload, sequence }) =>
-        type === "llm_response" && payload.parent === call.payload.parent && sequence < call.sequence,
-    );
-    const own = stepOf(call.payload.key);
-    const tools = new Map(calls.map(({ payload }) => [stepOf(payload.key), String(payload.name)]));
-    const sources = new Map<string, Source>();
-    for (const { payload, sequence } of events.toReversed()) {
-      const isCause = sequence < (plan ?? call).sequence || own === stepOf(payload.key) || own === payload.parent;
-      for (const read of (isCause && payload.reads) || []) {
-        const { namespace, agent, key, version } = read;
-        const name = JSON.stringify([namespace, agent, key, version]);
-        if (!sources.has(name)) {
-          const value = (await entryOf(this.db, read))?.value;
-          sources.set(name, { namespace, agent, key, version, value, sequence, tool: tools.get(stepOf(payload.key)) ?? "" });
-        }
-      }
-    }
-    return [...sources.values()];
+    return sourcesOf(this.db, sessionId, callId);
   }
 
   /** Returns the ids of the sessions that read a version of a key, or any of its versions. */
   async affected(value: Pick<Source, "namespace" | "agent" | "key"> & { version?: number | undefined }): Promise<string[]> {
-    const { namespace, agent, key } = value;
-    const db = this.db.with({ namespace });
-    const sessions = new Set<string>();
-    for await (const { version } of value.version ? [{ version: value.version }] : db.versions(agent, key)) {
-      for (const reader of (await db.explain({ agent, key, version }, { later: true })).later) {
-        // The commit may have written other keys too.
-        const isOfKey = (reader.namespace || namespace) === namespace && reader.agent === agent && reader.key === key;
-        if (isOfKey && reader.labels?.session !== undefined) {
-          sessions.add(reader.labels.session);
-        }
-      }
-    }
-    return [...sessions].sort();
+    return readersOf(this.db, value);
   }
 
   /** Awaits the release of ended runs and stores what an outage has buffered, or throws. Call it before the process exits. */
@@ -308,7 +246,18 @@ export class Recorder {
     }
     const step = { input, isRequired: this.settings.reserve !== undefined };
     await run.exclusively(() => run.open(this.settings.journals.get(sessionId), step));
-    return { run: run.ownership.info, previous: run.ownership.previous };
+    const { info, previous, stored, answered } = run.ownership;
+    return { run: info, previous, settings: stored, answered };
+  }
+
+  /** For bindings: applies this recorder's guards to a whole invocation, also before its own first step. */
+  guardScope(scope: RunScope): void {
+    scope.guardians.add(this.settings);
+  }
+
+  /** For bindings: returns an entry point for this recorder's runs that began under a name, or without one. */
+  entryPoint<P, C>(name: string | undefined, resume: Resume<P, unknown, C>): EntryPoint {
+    return { settings: this.settings, name, resume };
   }
 
   /** For bindings: returns the user messages with which a run began, or none if its events show that one was masked. */
@@ -368,38 +317,35 @@ export class Recorder {
     return new ToolCall(this.settings, sessionId, request);
   }
 
-  /** For bindings: runs the serve loop. */
-  protected serveWith<P, R, C>(resume: Resume<P, R, C>, options: ServeOptions<P, R, C>): Promise<void> {
-    return serve(this.settings, resume, options);
+  /** For bindings: runs the body of an entry function, whose model calls only the framework's patches can see. */
+  protected aroundEntry(task: () => unknown): unknown {
+    return task();
   }
 
-  /** Returns the sessions with a ready pause that is not in `seen`, and updates `seen`. */
-  private async newlyReady(seen: Map<string, number>): Promise<string[]> {
-    const ready = new Map<string, string>();
-    let after: string | undefined;
-    do {
-      const page = await this.db.query<PausePage>("events.list_pauses", { agent: this.agent, ready: true, after });
-      for (const { session_id: session, ref } of page.pauses) {
-        ready.set(JSON.stringify([session, ref]), session);
-      }
-      after = page.next ?? undefined;
-    } while (after !== undefined);
-    const listed = new Set(ready.values());
-    for (const { sessionId, id, attempt } of await this.runs(undefined, { status: "ready" })) {
-      if (!listed.has(sessionId)) {
-        ready.set(JSON.stringify([sessionId, id, attempt]), sessionId);
-      }
+  /** For bindings: declares an entry point. Throws `TypeError` if another target has its name. */
+  protected declare<P, C>(name: string, target: object, resume: Resume<P, unknown, C>): void {
+    if (typeof name !== "string" || name === "") {
+      throw new TypeError(`the name is '${name}'; it must be a non-empty string`);
     }
-    const now = performance.now();
-    for (const [name, since] of seen) {
-      if (!ready.has(name) || now - since > REPEAT_MS) {
-        seen.delete(name);
-      }
-    }
-    const unseen = [...ready].filter(([name]) => !seen.has(name));
-    for (const [name] of unseen) {
-      seen.set(name, now);
-    }
-    return [...new Set(unseen.map(([, session]) => session))].sort();
+    this.registry.add(this.entryPoint(name, resume), target);
+  }
+
+  /** For bindings: returns the entry points that have been declared for an agent. */
+  protected declaredFor(target: object): EntryPoint[] {
+    return this.registry.of(target);
+  }
+
+  /** For bindings: runs the serve loop. `resume` continues the runs that began at no entry point. */
+  protected serveWith<P, R, C>(
+    resume: Resume<P, R, C>,
+    options: ServeOptions<P, R, C>,
+    more: readonly EntryPoint[] = [],
+  ): Promise<void> {
+    return this.serveEntries([this.entryPoint(undefined, resume), ...more], options);
+  }
+
+  /** For bindings: runs the serve loop for some entry points. */
+  protected serveEntries<P, R, C>(entries: readonly EntryPoint[], options: ServeOptions<P, R, C>): Promise<void> {
+    return serve(this.settings, () => entries, options);
   }
 }

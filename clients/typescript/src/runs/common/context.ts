@@ -32,14 +32,16 @@ export interface RunningTool {
   readonly reads: Reads;
   /** The ids of its transactions. */
   readonly commits?: string[];
+  /** Returns whether its run has completed, so that a task which it started is no longer part of it. */
+  isLeft(): boolean;
 }
 
 const WAITING_SESSIONS_MAX = 1024;
 const WAITING_READS_MAX = 10_000;
 const TOOL_COMMITS_MAX = 32;
 
-export const runningTool = new AsyncLocalStorage<RunningTool>();
-export const namedSession = new AsyncLocalStorage<string>();
+export const runningTool = new AsyncLocalStorage<RunningTool | undefined>();
+export const namedSession = new AsyncLocalStorage<string | undefined>();
 
 const locators = new Set<() => string | undefined>();
 /** The reads outside tools, by session, until its next model request. */
@@ -54,11 +56,20 @@ export function currentCall(): CallInfo {
   return tool.info;
 }
 
+/** Returns the tool that the calling code is part of. */
+export function currentTool(): RunningTool | undefined {
+  const tool = runningTool.getStore();
+  return tool?.isLeft() ? undefined : tool;
+}
+
+/** For bindings: returns the session of the tool that the calling code is part of. */
+export function toolSession(): string | undefined {
+  return currentTool()?.info.sessionId;
+}
+
 /** For bindings: returns the session of the calling code. A subagent inside a tool records into that tool's session. */
 export function currentSession(): string | undefined {
-  return (
-    runningTool.getStore()?.info.sessionId ?? [...locators].map((locate) => locate()).find(Boolean) ?? namedSession.getStore()
-  );
+  return toolSession() ?? [...locators].map((locate) => locate()).find(Boolean) ?? namedSession.getStore();
 }
 
 /** For bindings: registers a function that returns the session of the calling code, or undefined outside a run. */
@@ -86,7 +97,7 @@ export function observeReads(isSuspended: () => boolean): void {
     if (session === undefined) {
       return;
     }
-    const tool = runningTool.getStore();
+    const tool = currentTool();
     const reads = tool?.reads ?? waitingOf(session);
     for (const { key, version, readTs } of entries) {
       const name = JSON.stringify([place.namespace, place.timelineNumber, agent, key, version]);

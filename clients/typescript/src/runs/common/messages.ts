@@ -45,6 +45,8 @@ export interface Bill {
 export interface ModelReply extends Bill {
   readonly message: Message;
   readonly native: unknown;
+  /** Whether the response ended at the token limit. Its guarded calls are then refused. */
+  readonly isTruncated?: boolean | undefined;
   readonly model?: string | undefined;
   readonly usage: Usage;
 }

@@ -42,6 +42,8 @@ export interface RunInfo {
   readonly crashes: number;
   /** The hold for which the run waits. */
   readonly hold?: Hold | undefined;
+  /** The name of the entry point at which the run began. */
+  readonly entry?: string | undefined;
   readonly cancellation?: Pick<Hold, "by" | "reason"> | undefined;
 }
 
@@ -91,6 +93,16 @@ export class RunSuperseded extends StatehouseError {
   }
 }
 
+/** The run id was used with other input, or the run began at another entry point. Nothing was changed. */
+export class RunConflict extends StatehouseError {
+  override name = "RunConflict";
+}
+
+/** A run cannot be continued as it began. It has failed, and can be retried. */
+export class RunNotRestorable extends TypeError {
+  override name = "RunNotRestorable";
+}
+
 /** Converts the server's form of a run. */
 export function runInfo(run: StoredRun): RunInfo {
   return {
@@ -107,6 +119,7 @@ export function runInfo(run: StoredRun): RunInfo {
     updated: new Date(run.updated_at),
     error: run.error ?? undefined,
     crashes: run.crashes,
+    entry: run.entry,
     hold: run.hold && holdOf(run.hold),
     cancellation: run.cancellation && { by: run.cancellation.by ?? undefined, reason: run.cancellation.reason ?? undefined },
   };

@@ -43,6 +43,14 @@ export interface ActiveRerun extends RerunEvents {
   join(settings: Settings): void;
   /** Throws unless an agent without a recorder may run a tool. */
   checkUnrecorded(tool: string): void;
+  /** Throws unless a tool may really run. */
+  requireLive(tool: string): void;
+  /** Returns whether the recording has a call with these masked arguments. */
+  hasRecorded(tool: string, args: Json): boolean;
+  /** Throws an error that ends the rerun, even if a tool or a framework catches it. */
+  abort(error: unknown): never;
+  /** The live tools that are running, each with the time at which it began. */
+  readonly executing: Map<object, number>;
   /** Returns whether a tool may really run. */
   permitTool(tool: string): boolean;
   /** Present in a live rerun: starts a call of the real model. `invocation` is given for the outermost agent. */
@@ -65,6 +73,32 @@ export interface ActiveRerun extends RerunEvents {
 }
 
 export const currentRerun = new AsyncLocalStorage<ActiveRerun>();
+/** The reruns of this process, each with the time at which it began. */
+export const rerunsInProgress = new Map<ActiveRerun, number>();
+const isReal = new AsyncLocalStorage<true>();
+
+/** Declares that the guarded calls of `task` are real, although the process is running a rerun. */
+export function outsideReruns<T>(task: () => T): T {
+  return isReal.run(true, task);
+}
+
+/**
+ * Throws `GuardError` if a guarded call outside any rerun, in a run that began at `began`, may belong to one.
+ *
+ * A callback of a queue or an event emitter has lost its caller's context, and looks like unrelated code. A guarded function,
+ * for which `args` is undefined, is refused throughout a rerun. A tool that is guarded by name is refused only if a live tool
+ * may have started it, or if the recording has the same call.
+ */
+export function refuseStray(tool: string, args: Json | undefined, began: number): void {
+  for (const [rerun, since] of isReal.getStore() ? [] : rerunsInProgress) {
+    const isInside = [...rerun.executing.values()].some((start) => start <= began);
+    if (since <= began && (args === undefined || isInside || rerun.hasRecorded(tool, args))) {
+      const remedy = "bind its callbacks with AsyncLocalStorage.bind, or put real work inside outsideReruns(() => ...)";
+      const error = new GuardError(`${tool} is guarded, and may have been called by a queue of a rerun; ${remedy}`);
+      throw isInside ? rerun.abort(error) : error;
+    }
+  }
+}
 
 /** For bindings: returns whether the calling code runs against a recording, and so must not touch stored conversations. */
 export function isRerun(): boolean {

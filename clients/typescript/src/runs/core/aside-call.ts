@@ -2,10 +2,12 @@
 
 import { Refused } from "../../errors.js";
 import type { Json } from "../../json.js";
-import type { ModelReply, ModelRequest } from "../common/messages.js";
+import { isSame } from "../common/digest.js";
+import type { Message, ModelReply, ModelRequest } from "../common/messages.js";
 import { settlement } from "../costs/charges.js";
 import type { Fields } from "../events/events.js";
 import type { Write } from "../events/journal.js";
+import { type Pause, RunPaused } from "../guards/guard.js";
 import { enclosingTools } from "./frames.js";
 import { ModelStep } from "./model-step.js";
 import type { Run } from "./run.js";
@@ -17,8 +19,7 @@ const OUTSIDE_TOOLS = "aside";
 
 /**
  * A call that is recorded, charged and rerun, but never starts a run and is no part of its path. A resumed run reuses
- * the response to an identical request. The server recognizes the guarded calls that it plans
- * by their arguments.
+ * the response to an identical request.
  */
 export class AsideCall extends ModelStep {
   /** Whether this attempt has reused a response to the same request, which this call therefore does not replace. */
@@ -74,6 +75,7 @@ export class AsideCall extends ModelStep {
       await this.live.finish(reply);
     } else if (this.settle()) {
       const write = await this.response(reply, {});
+      this.owner.path.takeFirst(write.events);
       await this.journal.locked(() => this.journal.append(write)).finally(() => this.close());
     }
     return undefined;
@@ -83,7 +85,8 @@ export class AsideCall extends ModelStep {
     const { owner, lane, journal } = this;
     const { isOwned, info } = owner.ownership;
     // The server takes a run's input from the events before the first request that names it.
-    const hasBegun = lane.parent !== OUTSIDE_TOOLS || (isOwned && journal.log.responsesOf(owner.id).length > 0);
+    const hasBegun =
+      lane.parent !== OUTSIDE_TOOLS || (isOwned && (owner.isFunction || journal.log.responsesOf(owner.id).length > 0));
     return {
       run: hasBegun ? owner.id : undefined,
       aside: true,
@@ -104,6 +107,10 @@ export class AsideCall extends ModelStep {
       owner.checkBoundary(this.enclosing, false);
     } catch (error) {
       return owner.halt.raise(error, this.enclosing);
+    }
+    const pause = owner.isFunction && owner.pauses.all.find((one) => followsPause(this.asked.messages, one));
+    if (pause) {
+      throw new RunPaused(pause);
     }
     // If the input of a failed run is sent again, the same response could fail it forever.
     if (!isResuming && (!owner.isResumed || owner.ownership.previous === "failed")) {
@@ -138,4 +145,11 @@ export function asideCall(describe: () => ModelRequest): AsideCall | undefined {
   const [[tool], [innermost]] = [enclosingTools(), enclosingRuns()];
   const run = tool?.run ?? innermost;
   return run && new AsideCall(tool?.settings ?? run.settings, run, describe());
+}
+
+/** Returns whether a request shows the model a pause as a tool's error, as an agent without a recorder does. */
+function followsPause(messages: readonly Message[], { id, tool, arguments: args }: Pause): boolean {
+  const [plan, ...results] = messages.slice(messages.findLastIndex(({ role }) => role !== "tool"));
+  const isPlanned = plan?.parts.some((part) => part.name === tool && isSame(part.arguments, args)) ?? false;
+  return results.length > 0 && (isPlanned || JSON.stringify(results).includes(id));
 }

@@ -1,10 +1,11 @@
-/** Finds the guard of a tool that is reached through a subagent, a nested run or another tool. */
+/** Finds the guards of a tool that is reached through a subagent, a nested run or another tool. */
 
+import { APPROVAL_TTL_MS, KEEP_MS, SETTLE_AFTER_MS } from "../guards/effect.js";
 import { type Guard, GuardError } from "../guards/guard.js";
 import { currentRerun } from "./active-rerun.js";
-import { enclosingTools } from "./frames.js";
-import { enclosingRuns } from "./scope.js";
-import type { Settings } from "./settings.js";
+import { enclosingTools, startingTools } from "./frames.js";
+import { ambientRecorders, enclosingRuns } from "./scope.js";
+import { isSameStore, type Settings } from "./settings.js";
 
 /** A guard, with the recorder and the session to which it belongs. */
 export interface EnclosingGuard {
@@ -18,8 +19,7 @@ export interface EnclosingGuard {
  * (`tool`) may run once without passing the guard again; a second time throws `GuardError`.
  */
 export function enclosingGuard(name: string, tool: object): EnclosingGuard | undefined {
-  const tools = enclosingTools();
-  const entered = tools.find((one) => one.name === name && one.entered !== undefined)?.entered;
+  const entered = startingTools().find((one) => one.name === name && one.entered !== undefined && !one.isOver)?.entered;
   if (entered?.has(tool)) {
     throw violation(`${name} was called again inside its own guarded call; remove the retry below the guard`);
   }
@@ -34,14 +34,74 @@ export function refuseIfGuarded(name: string, remedy: string): void {
   }
 }
 
+/** For bindings: ends a rerun in which a tool is about to run that no recorder sees, unless `live` names it. */
+export function refuseInRerun(name: string): void {
+  if (enclosingTools()[0]?.name !== name) {
+    currentRerun.getStore()?.requireLive(name);
+  }
+}
+
 /** For bindings: returns whether an enclosing recorder guards a tool. */
 export function hasEnclosingGuard(name: string): boolean {
-  return findGuard(name) !== undefined;
+  const isPassed = startingTools().some((one) => one.name === name && one.entered !== undefined && !one.isOver);
+  // The first implementation may run under the enclosing claim, but `enclosingGuard` must see a second one.
+  return isPassed || findGuard(name) !== undefined;
 }
 
 /** For bindings: returns whether the calling code is part of a recorded run. */
 export function isInsideRun(): boolean {
   return enclosingRuns().length > 0;
+}
+
+/** Returns the guards that the ambient recorders have for a tool, nearest first, unless an enclosing call has passed them. */
+export function ambientGuards(name: string): EnclosingGuard[] {
+  const tools = startingTools();
+  const passed = tools.findIndex((one) => one.name === name && one.entered !== undefined && !one.isOver);
+  const callers = tools
+    .slice(0, passed < 0 ? undefined : passed)
+    .map(({ settings, run }) => ({ settings, sessionId: run.sessionId }));
+  return [...callers, ...(passed < 0 ? ambientRecorders() : [])].flatMap((recorder) => {
+    const guard = recorder.settings.guards.get(name);
+    return guard === undefined ? [] : { ...recorder, guard };
+  });
+}
+
+/** Returns one guard that needs an approval if any of them does, and those whose keys must be claimed in addition. */
+export function combined(own: Guard, settings: Settings, others: readonly EnclosingGuard[]): [Guard, EnclosingGuard[]] {
+  const [seen, further] = [new Set([own]), [] as EnclosingGuard[]];
+  let first = own;
+  for (const other of others) {
+    const { guard } = other;
+    if (seen.has(guard)) {
+      continue;
+    }
+    seen.add(guard);
+    if (guard.key && !(isSameStore(other.settings, settings) && (first.key ?? guard.key) === guard.key)) {
+      further.push({ ...other, guard: { ...guard, approval: false } });
+    } else {
+      first = {
+        ...first,
+        key: first.key ?? guard.key,
+        reconcile: first.reconcile ?? guard.reconcile,
+        settleAfterMs: Math.max(first.settleAfterMs ?? SETTLE_AFTER_MS, guard.settleAfterMs ?? SETTLE_AFTER_MS),
+        keepMs: Math.max(first.keepMs ?? KEEP_MS, guard.keepMs ?? KEEP_MS),
+      };
+    }
+    if (guard.approval && guard.approval !== first.approval) {
+      const lifetimes = [first, guard].flatMap((one) => (one.approval ? (one.approvalTtlMs ?? APPROVAL_TTL_MS) : []));
+      first = { ...first, approval: either(first, guard), approvalTtlMs: Math.min(...lifetimes) };
+    }
+  }
+  return [first, further];
+}
+
+/** Passes on the first answer that is not false, so that one that is no boolean still throws. */
+function either(first: Guard, second: Guard): Guard["approval"] {
+  return async (args) => {
+    const ask = ({ approval = false }: Guard) => (typeof approval === "function" ? approval(args) : approval);
+    const answer = await ask(first);
+    return answer === false ? ask(second) : answer;
+  };
 }
 
 /** Returns an error that also fails the enclosing tool calls, since a subagent would show it to its model and continue. */
@@ -54,17 +114,12 @@ export function violation(message: string): GuardError {
 }
 
 function findGuard(name: string): EnclosingGuard | undefined {
-  const recorders = [
-    ...enclosingTools().map(({ settings, run }) => ({ settings, sessionId: run.sessionId })),
-    ...enclosingRuns(),
-  ];
-  for (const { settings, sessionId } of recorders) {
-    const guard = settings.guards.get(name);
-    if (guard !== undefined) {
-      return { guard, settings, sessionId };
-    }
+  const [found] = ambientGuards(name);
+  if (found !== undefined) {
+    return found;
   }
-  const [rerun, [nearest]] = [currentRerun.getStore(), recorders];
+  const [rerun, [tool], [run]] = [currentRerun.getStore(), enclosingTools(), enclosingRuns()];
+  const nearest = tool ? { settings: tool.settings, sessionId: tool.run.sessionId } : run;
   // No recorder may see this call, and the tool would then be reported as unused.
   rerun?.permitTool(name);
   if (nearest === undefined) {

@@ -12,15 +12,51 @@ export interface Frame {
   readonly lane: Lane;
   readonly run: Run;
   readonly settings: Settings;
+  /** The response that planned the call, or else an enclosing one. */
+  readonly plan: string | undefined;
   /** For a guarded call, the implementations of the tool that have run under its claim. */
   readonly entered: Set<object> | undefined;
+  /** The guarded functions that are running inside the call. Its own claim lasts until they have ended. */
+  readonly functions: Set<Promise<unknown>>;
+  /** The calls of guarded functions with its own name, which may share its claim. */
+  readonly sharers: Sharer[];
+  /** The guarded functions that have succeeded inside it, each with its masked arguments. */
+  readonly succeeded: Set<string>;
   /** Set if a guarded tool or the whole run was stopped inside this one. */
   violation?: Error;
+  /** The error with which another guard of the same call has reported that the tool had no unrecorded effect. */
+  harmless?: { readonly error: unknown };
+  /** The latest refusal of a guarded function inside it. */
+  refusal?: Error;
+  /** The executions under its claim that may have had an effect. The claim is then never released as failed. */
+  sharedEffects: number;
+  /** Set once the tool has ended. A task that it started may still have it in its context. */
+  isOver?: boolean;
+}
+
+/** The equal calls of one function under a claim. */
+export interface Sharer {
+  readonly origin: object;
+  readonly id: string;
+  /** The server lets one token execute under a claim. */
+  readonly token: string;
+  /** Set while a call runs, and from when one may have had the effect. */
+  result?: Promise<unknown> | undefined;
 }
 
 export const frames = new AsyncLocalStorage<readonly Frame[]>();
 
-/** Returns the tool calls that enclose the calling code, innermost first. */
+/** Returns the tool calls that the calling code is part of, innermost first. */
 export function enclosingTools(): readonly Frame[] {
+  return startingTools().filter((tool) => !isLeft(tool));
+}
+
+/** Returns the tool calls from which the calling code was started, even if their run has completed. Their guards still apply. */
+export function startingTools(): readonly Frame[] {
   return frames.getStore() ?? [];
+}
+
+/** Only a guarded tool that is still executing outlives its run. */
+export function isLeft({ run, isOver, entered }: Frame): boolean {
+  return (run.ended ?? run.suspended) === "completed" && (isOver === true || entered === undefined);
 }

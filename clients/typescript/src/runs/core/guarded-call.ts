@@ -1,32 +1,58 @@
 /** Asks the server what to do with a guarded call, and does it. */
 
 import type { Params } from "../../calls.js";
+import { StatehouseError } from "../../errors.js";
+import { newId } from "../../ids.js";
 import { loadResult } from "../../tool-results.js";
 import { digest, toJson } from "../common/digest.js";
 import { errorText, type ToolResult } from "../common/messages.js";
-import { resultOf } from "../events/events.js";
+import { callDigests, resultOf } from "../events/events.js";
 import { type Decision, SERVER_WAIT_MS } from "../events/protocol.js";
 import type { Arguments } from "../guards/arguments.js";
 import { Effect } from "../guards/effect.js";
-import { ErrorResult, type Guard, NOT_DONE, NotStarted, type Pause, RunPaused, UNKNOWN } from "../guards/guard.js";
+import {
+  CallRefused,
+  ErrorResult,
+  type Guard,
+  NOT_DONE,
+  NotStarted,
+  type Pause,
+  ResultUnavailable,
+  RunPaused,
+  UNKNOWN,
+} from "../guards/guard.js";
+import { holders, type KeyedCall, OwnClaim } from "./detached.js";
 import type { ToolEvents } from "./tool-events.js";
-import type { Execution, ToolOutcome, Verdict } from "./tool-request.js";
+import { type Execution, Reused, type ToolOutcome, type Verdict } from "./tool-request.js";
+
+const OLD_NODE = "a guard without a key needs nodes of release 0.4; upgrade the nodes before the clients";
 
 /** A decision that needs no further request. */
 type Final = Exclude<Decision, { verdict: "wait" | "reconcile" | "revise" }>;
 
 /** The client's side of `guard.begin` and `guard.finish`. */
 export class GuardedCall {
+  /** Set if the tool may have had an effect whose outcome this call has not stored. */
+  isUnaccounted = false;
+  isStarted = false;
+  private holder: KeyedCall | undefined;
   private effect: Effect;
+  /** The idempotency key that the effect's first claim has stored. */
+  private firstKey: string | undefined;
+  private readonly token = newId();
 
   constructor(
     private readonly events: ToolEvents,
     private readonly guard: Guard,
     args: Arguments,
-    /** The key of the response that planned the call. */
-    private readonly plan: string | undefined,
+    private readonly recorded: ToolResult | undefined,
   ) {
     this.effect = this.effectOf(args);
+  }
+
+  /** The arguments, with the defaults that were stored. */
+  get args(): Arguments {
+    return this.effect.args;
   }
 
   /** Requests the approval if the call needs one, and returns the pause while it is pending. */
@@ -44,11 +70,16 @@ export class GuardedCall {
     events.ledger = decision.key;
     switch (decision.verdict) {
       case "execute":
-        return this.execute(execution, decision.key, { ...closing, claim: decision.claim }).finally(
-          this.effect.heartbeat(decision.key, decision.claim),
-        );
+        if (this.guard.key === undefined && !decision.is_identified) {
+          return this.failed(new NotStarted(OLD_NODE), decision.key, { ...closing, claim: decision.claim });
+        }
+        return decision.claim === undefined
+          ? this.execute(execution, decision.key, undefined)
+          : this.execute(execution, decision.key, { ...closing, claim: decision.claim }).finally(
+              this.effect.heartbeat(decision.key, decision.claim),
+            );
       case "reuse":
-        return { substitute: await this.reuse(decision.output, closing) };
+        return { substitute: this.recorded ?? (await this.reuse(decision.output, closing)) };
       case "refuse":
         return { substitute: await events.done({ content: decision.text, status: decision.status }, closing) };
       case "pause":
@@ -63,6 +94,7 @@ export class GuardedCall {
     let waitMs = 0;
     while (true) {
       const decision = await this.begin({ ...request, ...answers, check_only: isCheckOnly || undefined }, waitMs);
+      this.firstKey = decision.idempotency_key ?? this.firstKey;
       waitMs = decision.verdict === "wait" ? SERVER_WAIT_MS : 0;
       if (decision.verdict === "reconcile") {
         const finding = { claim: decision.claim, asked_at_ms: decision.asked_at_ms, ...(await this.finding(decision.key)) };
@@ -84,13 +116,15 @@ export class GuardedCall {
   private async begin(request: Params, waitMs: number): Promise<Decision> {
     const { journal, run, call, key } = this.events;
     const send = (): Promise<Decision> => {
-      const displaced = journal.log.displaced(run.id, run.path.rivals);
+      const id = `${call.name}@${digest([journal.id, key])}`;
       const params = {
         ...this.identity(),
         ...request,
-        id: `${call.name}@${digest([journal.id, key])}`,
-        plan: this.plan,
-        displaced: displaced.length > 0 ? displaced : undefined,
+        id,
+        idempotency_key: this.effect.idempotencyKey(id),
+        plan: this.events.plan,
+        within: this.within(),
+        has_result: this.recorded && true,
         wait_ms: waitMs || undefined,
       };
       return this.events.commit<Decision>("guard.begin", params, waitMs);
@@ -106,6 +140,23 @@ export class GuardedCall {
     }
   }
 
+  /** Names the enclosing calls, whose claims and approvals this one shares. */
+  private within(): Params | undefined {
+    const { outer, run } = this.events;
+    const steps = outer.filter((tool) => tool.run === run && tool.entered && !tool.isOver).map(({ key }) => key);
+    const plan = this.events.plan ?? this.unrecordedPlan() ?? outer[0]?.plan;
+    return steps.length > 0 || plan !== this.events.plan
+      ? { steps, plan, token: this.events.call.token ?? this.token }
+      : undefined;
+  }
+
+  /** Returns the response with which an agent without a recorder may have planned the call. */
+  private unrecordedPlan(): string | undefined {
+    const { journal, run, lane } = this.events;
+    const last = journal.log.events.get(journal.log.lastNested.get(lane.parent ?? "aside") ?? "");
+    return last?.payload.aside && last.payload.run === run.id && callDigests(last).length > 0 ? last.payload.key : undefined;
+  }
+
   private async finding(key: string): Promise<Params> {
     const found = await this.lookUp(key);
     if (found === UNKNOWN || found === NOT_DONE) {
@@ -114,56 +165,109 @@ export class GuardedCall {
     return this.effect.succeeded(found);
   }
 
-  /** Runs the tool under a claim. Its outcome is buffered if need be: until it is stored, the ledger says unknown. */
-  private async execute<T>({ execute, describe }: Execution<T>, key: string, claimed: Params): Promise<ToolOutcome<T>> {
+  /**
+   * Runs the tool. `claimed` is undefined if an enclosing call holds the claim. The outcome is buffered if need be: until it
+   * is stored, the ledger says unknown.
+   */
+  private async execute<T>(
+    { execute, describe }: Execution<T>,
+    key: string,
+    claimed: Params | undefined,
+  ): Promise<ToolOutcome<T>> {
     const { events, effect } = this;
     let output: T;
+    [this.isStarted, this.isUnaccounted] = [true, true];
+    this.share(claimed, 1);
+    this.holder = { settings: events.settings, name: events.call.name, key: effect.businessKey, origin: events.call.origin };
+    holders.add(this.holder);
     try {
-      output = await events.inside(() => execute(effect.args.checked), effect.idempotencyKey(key));
+      output = await events.inside(() => execute(effect.args.checked), this.idempotencyKey(key));
     } catch (error) {
-      return this.failed(error, key, claimed);
+      return error instanceof Reused
+        ? { substitute: await this.succeeded(error.result, claimed) }
+        : this.failed(error, key, claimed);
+    } finally {
+      holders.delete(this.holder);
     }
     const result = describe(output);
     if (result.status !== "error") {
-      await events.done(result, { ...claimed, ...(await effect.succeeded(result.content)) });
+      await this.succeeded(result, claimed);
       return { output };
     }
     const error = new ErrorResult(result.content);
-    if (!this.effect.isSafe(error)) {
+    if (!this.effect.isSafe(error) || events.frame?.sharedEffects) {
       events.stageError(error);
-      return this.inDoubt(this.text(error), key, { ...claimed, is_error_result: true });
+      const verdict = await this.inDoubt(this.text(error), key, claimed && { ...claimed, is_error_result: true });
+      return verdict ?? { output };
     }
-    await events.done(result, { ...claimed, outcome: "failed", error: this.text(error) });
+    this.share(claimed, -1);
+    await events.done(result, claimed && { ...claimed, outcome: "failed", error: this.text(error) });
     return { output };
   }
 
-  private async failed(error: unknown, key: string, claimed: Params): Promise<Verdict> {
+  /** Counts an execution without a claim in the enclosing calls of the same tool, one of which holds it. */
+  private share(claimed: Params | undefined, count: 1 | -1): void {
+    const { outer, call } = this.events;
+    for (const tool of claimed ? [] : outer.filter(({ name }) => name === call.name)) {
+      tool.sharedEffects += count;
+    }
+  }
+
+  private async succeeded(result: ToolResult, claimed: Params | undefined): Promise<ToolResult> {
+    return this.events.done(result, claimed && { ...claimed, ...(await this.effect.succeeded(result.content)) });
+  }
+
+  private async failed(error: unknown, key: string, claimed: Params | undefined): Promise<Verdict> {
     const { events } = this;
     const text = this.text(error);
     const isControlFlow = error instanceof RunPaused || (events.call.isControlFlow?.(error) ?? false);
-    const failure = { ...claimed, outcome: "failed", error: text };
-    if (error instanceof NotStarted || (isControlFlow && this.effect.isSafe(error))) {
+    const failure = claimed && { ...claimed, outcome: "failed", error: text };
+    if (events.frame?.sharedEffects || !(error instanceof NotStarted || this.effect.isSafe(error) || this.isHarmless(error))) {
+      events.stageError(error);
+      const hint = " (if the tool throws this before its effect, add its class to safeErrors)";
+      return (await this.inDoubt(isControlFlow ? text + hint : text, key, claimed)) ?? Promise.reject(error);
+    }
+    this.isUnaccounted = false;
+    this.share(claimed, -1);
+    // The errors of an inner guard, such as a lost run, are not results for the model.
+    const isStop =
+      isControlFlow || error instanceof NotStarted || (error instanceof StatehouseError && !this.effect.isSafe(error));
+    if (error instanceof CallRefused && !events.call.isFunction) {
+      return { substitute: await events.done({ content: error.message, status: error.status }, failure) };
+    }
+    if (!isStop) {
+      events.stageError(error);
+    }
+    if (isStop || events.call.isFunction) {
       await events.append(failure);
       throw error;
     }
-    events.stageError(error);
-    if (this.effect.isSafe(error)) {
-      return { substitute: await events.done({ content: errorText(error), status: "error" }, failure) };
-    }
-    const hint = " (if the tool throws this before its effect, add its class to safeErrors)";
-    return this.inDoubt(isControlFlow ? text + hint : text, key, claimed);
+    return { substitute: await events.done({ content: errorText(error), status: "error" }, failure) };
   }
 
-  private async inDoubt(error: string, key: string, claimed: Params): Promise<Verdict> {
+  /** Returns whether another guard of the same call answers for whatever preceded an error. */
+  private isHarmless(error: unknown): boolean {
+    if (error instanceof OwnClaim) {
+      return error.isOf(this.holder);
+    }
+    const harmless = this.events.frame?.harmless;
+    return (
+      harmless !== undefined && (harmless.error === error || [harmless.error, error].every((one) => one instanceof RunPaused))
+    );
+  }
+
+  /** Returns undefined if the outcome stays unknown, and an enclosing call must store that. */
+  private async inDoubt(error: string, key: string, claimed: Params | undefined): Promise<Verdict | undefined> {
     const { events } = this;
     const found = await this.lookUp(key);
     // NOT_DONE is not trusted here, because the request that just failed may still be in flight.
     if (found === UNKNOWN || found === NOT_DONE) {
-      await events.append({ ...claimed, outcome: "unknown", error });
-      return { pause: events.pause("outcome_unknown", key) };
+      await events.append(claimed && { ...claimed, outcome: "unknown", error });
+      this.isUnaccounted = claimed === undefined;
+      return claimed && { pause: events.pause("outcome_unknown", key) };
     }
-    const finish = { ...claimed, is_error_result: undefined, ...(await this.effect.succeeded(found)) };
-    return { substitute: await events.done({ content: toJson(found), status: "reused" }, finish) };
+    const result = { content: toJson(found), status: "reused" } as const;
+    return { substitute: await this.succeeded(result, claimed && { ...claimed, is_error_result: undefined }) };
   }
 
   /** Prefers the event of a worker that ran this same step, since it has the framework's whole result. */
@@ -171,14 +275,21 @@ export class GuardedCall {
     const { events } = this;
     const { journal } = events;
     await journal.locked(() => journal.catchUp());
-    const recorded = journal.log.events.get(`${events.key}/result`);
+    const recorded = events.call.isFunction ? undefined : journal.log.events.get(`${events.key}/result`);
     const content = recorded ? undefined : await loadResult(events.settings.journals.calls, output);
-    return events.done(recorded ? resultOf(recorded) : { content, status: "reused" }, closing);
+    const result = await events.done(recorded ? resultOf(recorded) : { content, status: "reused" }, closing);
+    return events.call.isFunction && this.effect.isMissing(content)
+      ? Promise.reject(new ResultUnavailable(String(content)))
+      : result;
   }
 
   private lookUp(key: string): Promise<unknown> {
     this.events.run.pauses.onStep(this.events.key);
-    return this.events.inside(() => this.effect.lookUp(key), this.effect.idempotencyKey(key));
+    return this.events.inside(() => this.effect.lookUp(key), this.idempotencyKey(key));
+  }
+
+  private idempotencyKey(ledgerKey: string): string {
+    return this.firstKey ?? this.effect.idempotencyKey(ledgerKey);
   }
 
   private text(error: unknown): string {

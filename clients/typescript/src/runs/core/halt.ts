@@ -1,4 +1,4 @@
-/** Stops an attempt at a step boundary: for a hand-back, a cancellation, or a hold on its model calls. */
+/** Stops an attempt at a step boundary: for a hand-back, a cancellation, a hold on its model calls, or an outage. */
 
 import { pause } from "../../calls.js";
 

@@ -32,6 +32,7 @@ export class ModelCall extends ModelStep {
       return this.live ? this.live.begin() : this.rerun.model(this.lane, this.whole);
     }
     this.leave = this.owner.hold();
+    this.owner.hasAnswered = false;
     let recorded: RunEvent | undefined;
     try {
       this.owner.checkBoundary(this.enclosing);
@@ -103,6 +104,7 @@ export class ModelCall extends ModelStep {
   /** Hands a response to the agent, and returns its native form. */
   private async give(response: RunEvent, isRecorded: boolean): Promise<Json> {
     this.owner.path.give(this.lane, response, isRecorded);
+    this.owner.hasAnswered = this.lane.parent === undefined && callDigests(response).length === 0;
     await this.close(callDigests(response).length === 0 ? {} : undefined);
     return isRecorded ? structuredClone(response.payload.native ?? null) : null;
   }
@@ -166,7 +168,7 @@ export class ModelCall extends ModelStep {
 
   private origin(): OriginNote | undefined {
     const { request, owner, asked, settings } = this;
-    const { history, context } = owner.invocation.origin ?? {};
+    const { history, context, tools } = owner.invocation.origin ?? {};
     const { instructions = "" } = request;
     const masked = [
       ...(isAltered(asked.messages, request.messages) ? ["messages"] : []),
@@ -174,6 +176,7 @@ export class ModelCall extends ModelStep {
     ];
     const note: OriginNote = {
       ...(history !== undefined && { history }),
+      ...(tools !== undefined && { tools }),
       ...(context !== undefined && { context: isDeepStrictEqual(context, owner.ownership.info.context) ? "stored" : "other" }),
       ...(masked.length > 0 && { masked }),
     };

@@ -42,6 +42,7 @@ export abstract class ModelStep {
   ) {
     this.journal = settings.journals.get(owner.sessionId);
     this.model = request.model;
+    owner.members.add(settings);
     this.rerun?.join(settings);
     this.live = this.rerun?.liveCall?.(settings, request, lane.parent === undefined ? owner : undefined);
     this.setup = maskFields(settings.masked, {
@@ -179,7 +180,7 @@ export abstract class ModelStep {
       usage: charge.usage ?? {},
       ...more,
     };
-    const metadata = { ...charge.metadata, duration_ms: duration };
+    const metadata = { ...charge.metadata, duration_ms: duration, ...(reply.isTruncated && { finish_reason: "length" }) };
     return {
       events: [newEvent("llm_response", `${this.key}/response`, this.lane, fields, metadata, [this.key])],
       call: settlement(this.takeReservation(), charge),

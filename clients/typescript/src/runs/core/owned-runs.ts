@@ -1,13 +1,14 @@
 /** The runs that this process is executing, and whether their recorder serves. */
 
 import type { Calls } from "../../calls.js";
+import { Duplicates } from "./duplicates.js";
 
 interface Run {
   readonly id: string;
   readonly sessionId: string;
   readonly isBusy: boolean;
   readonly settings: { readonly ownedRuns: OwnedRuns };
-  readonly ownership: { readonly isOwned: boolean };
+  readonly ownership: { readonly isOwned: boolean; readonly released: AbortSignal };
   handBack(): Promise<void>;
 }
 
@@ -20,6 +21,7 @@ export class OwnedRuns {
   loops = 0;
   /** Whether its runs are handed back at their next step. */
   isDraining = false;
+  readonly duplicates = new Duplicates();
   private readonly ofClient: Set<Run>;
 
   constructor({ options: { nodes } }: Calls) {
@@ -36,8 +38,8 @@ export class OwnedRuns {
     this.ofClient[run.isBusy || run.ownership.isOwned ? "add" : "delete"](run);
   }
 
-  /** Returns whether any recorder of the client owns a run, even if its lease has expired. */
-  owns(sessionId: string, id: string): boolean {
-    return [...this.ofClient].some((run) => run.sessionId === sessionId && run.id === id && run.ownership.isOwned);
+  /** Returns a run if any recorder of the client owns it, even if its lease has expired. */
+  find(sessionId: string, id: string | undefined): Run | undefined {
+    return [...this.ofClient].find((run) => run.sessionId === sessionId && run.id === id && run.ownership.isOwned);
   }
 }

@@ -1,20 +1,35 @@
 /** Starts, acquires and releases the record of a run. */
 
+import { onAbort } from "../../aborts.js";
+import { pause } from "../../calls.js";
 import type { AcquireMode, AcquireRun, ReleaseStatus, RunStart, RunStatus } from "../../contract.js";
 import { Fenced, Refused } from "../../errors.js";
 import { newId } from "../../ids.js";
 import type { Json } from "../../json.js";
 import { digest, toJson } from "../common/digest.js";
 import { errorText, type ModelRequest } from "../common/messages.js";
-import { RunCancelled, type RunInfo, RunLost, type RunOptions, RunSuperseded, runInfo } from "../common/run-info.js";
+import {
+  RunCancelled,
+  RunConflict,
+  type RunInfo,
+  RunLost,
+  RunNotRestorable,
+  type RunOptions,
+  RunSuperseded,
+  runInfo,
+} from "../common/run-info.js";
 import { isUnreachable, type Journal, type Write } from "../events/journal.js";
 import { type Acquisition, SERVER_WAIT_MS } from "../events/protocol.js";
-import { RunPaused } from "../guards/guard.js";
+import { type Pause, RunPaused } from "../guards/guard.js";
+import { type Declaration, type DeclaredMembers, membersOf, type StoredSettings } from "./declaration.js";
 import type { Halt } from "./halt.js";
 import type { Settings } from "./settings.js";
 import { Worker } from "./worker.js";
 
+const AWAITED_MAX = 16;
 const ERROR_CHARS_MAX = 2000;
+/** How often an invocation that waits for an owner in its own process asks the server anyway. */
+const LOCAL_WAIT_MS = 15_000;
 
 /** Which unfinished runs an invocation may continue: one with equal input, any, or also one that has just ended. */
 export type Mode = AcquireMode;
@@ -29,7 +44,11 @@ export interface OwnershipOptions extends RunOptions {
   /** Ends the wait for a run that another worker owns. */
   readonly signal?: AbortSignal | undefined;
   /** Where the framework keeps the conversation, and the context that it was given. `serve` gets them as `Origin`. */
-  readonly origin?: { readonly history?: Json | undefined; readonly context?: unknown } | undefined;
+  readonly origin?:
+    | { readonly history?: Json | undefined; readonly context?: unknown; readonly tools?: readonly string[] | undefined }
+    | undefined;
+  /** It is read when the scope gets its run, so it can be completed until then. */
+  readonly declared?: Declaration | undefined;
 }
 
 /** The part of a model request by which the server recognizes a repeated invocation. */
@@ -53,6 +72,13 @@ export class Ownership {
   /** The run's status before this invocation acquired it; undefined if this invocation started it. */
   previous: RunStatus | undefined;
   isOwned = false;
+  /** The settings with which the run began, once it has been acquired. */
+  stored: StoredSettings = { values: {}, lost: [] };
+  /** The question of the first delivery, if this invocation repeats an answer. */
+  answered: string | undefined;
+  private answer: AcquireRun["answer"];
+  private readonly declared: DeclaredMembers;
+  private ending = new AbortController();
   /** Set if the run began during an outage, and turned out to repeat another one. */
   private isDuplicate = false;
   private invocation = newId();
@@ -68,6 +94,10 @@ export class Ownership {
   ) {
     const { journals, version, leaseMs, masked } = settings;
     this.isNamed = options.runId !== undefined;
+    const { declared = {} } = options;
+    this.declared = membersOf(this.isNamed ? declared : { ...declared, input: undefined }, masked);
+    const answer = this.isNamed ? declared.answer : undefined;
+    this.answer = answer && { digest: digest(toJson(answer.value)), question: answer.question };
     this.worker = Worker.of(journals.calls, leaseMs);
     this.info = {
       id: options.runId ?? newId(),
@@ -83,12 +113,23 @@ export class Ownership {
       updated: new Date(),
       error: undefined,
       crashes: 0,
+      entry: declared.entry,
     };
   }
 
   /** Whether the first model request can start the run in its own commit. */
   get canStart(): boolean {
     return !this.isNamed;
+  }
+
+  /** Aborts when the run has been released. */
+  get released(): AbortSignal {
+    return this.ending.signal;
+  }
+
+  /** Whether the next acquisition delivers an answer, which only the server can tell from a repeated one. */
+  get isAnswering(): boolean {
+    return this.answer !== undefined;
   }
 
   get fence(): { id: string; invocation: string } {
@@ -101,7 +142,7 @@ export class Ownership {
       this.isDuplicate = true;
     };
     // Forcing the start of a message that was sent again would repeat its guarded calls.
-    const mayBeForced = this.settings.guards.size === 0;
+    const mayBeForced = !this.settings.hasGuards;
     return {
       run: { ...this.fence, start: this.isOwned ? undefined : this.spec() },
       onRunExists: mayBeForced ? undefined : onRunExists,
@@ -124,27 +165,12 @@ export class Ownership {
   /** Acquires or starts a run, waiting while another worker owns it. Throws `RunPaused` or `RunSuperseded`. */
   async acquire(mode: Mode, mayWait = true): Promise<void> {
     const { journal } = this;
-    const { signal } = this.options;
     await journal.locked(() => journal.flush());
     if (this.isDuplicate) {
       const remedy = "resume the session, or send the message again";
       throw new RunLost(`this run began during an outage, but session ${journal.id} has one to continue; ${remedy}`, "FENCED");
     }
-    let answer: Acquisition = { verdict: "wait" };
-    for (let waitMs = 0; answer.verdict === "wait"; waitMs = SERVER_WAIT_MS) {
-      signal?.throwIfAborted();
-      if (waitMs > 0 && !mayWait) {
-        throw new RunLost(`another worker owns run ${this.info.id}`, "FENCED");
-      }
-      const params = {
-        ...this.request(mode),
-        wait_ms: waitMs,
-        if_ready: (mode === "resume" && this.options.isServed) || undefined,
-      };
-      answer = await this.settings.journals.calls
-        .execute<Acquisition>("runs.acquire", params, {}, { serverWaitMs: waitMs })
-        .catch((error: unknown) => Promise.reject(this.failed(error)));
-    }
+    const answer = await this.admission(mode, mayWait);
     if (answer.verdict === "skipped") {
       throw new RunLost(`run ${this.info.id} is no longer ready`, "FENCED");
     }
@@ -164,7 +190,32 @@ export class Ownership {
     }
     this.info = runInfo(answer.run);
     this.previous ??= answer.previous ?? undefined;
+    this.stored = { values: {}, lost: [], ...Object(answer.run.settings) };
+    this.answered ??= answer.answered;
+    this.answer = undefined;
     this.own();
+  }
+
+  /**
+   * Throws if the run was cancelled or taken over after its last fenced request. If it is about to complete, also throws if
+   * it has not reached a call that was approved.
+   */
+  async requireDeliverable(isComplete: boolean): Promise<void> {
+    const { id, sessionId } = this.info;
+    const now = await this.settings.journals.calls.read("runs.get", { session_id: sessionId, id });
+    if (now.status === "cancelled") {
+      throw new RunCancelled(sessionId, id);
+    }
+    if (now.status === "superseded" || now.attempt > this.info.attempt) {
+      throw new RunLost(`run ${id} of session ${sessionId} was superseded, or another worker has taken it over`, "FENCED");
+    }
+    const [unused] = (isComplete && now.unused_approvals) || [];
+    if (unused !== undefined) {
+      const remedy = "continue it with the code that paused it, or cancel it";
+      throw new RunNotRestorable(
+        `run ${id} of session ${sessionId} ended without reaching its approved call ${unused}; ${remedy}`,
+      );
+    }
   }
 
   /** Takes the run as a new one, and buffers its creation until the cluster is reachable. */
@@ -184,6 +235,9 @@ export class Ownership {
     if (error instanceof Fenced && error.details.cause === "cancelled") {
       return this.cancelled(this.info.id);
     }
+    if (error instanceof Refused && (error.details.reason === "other_input" || error.details.reason === "other_entry")) {
+      return new RunConflict(`in session ${this.info.sessionId}, ${error.message}`);
+    }
     return error instanceof Fenced && error.details.reason === "run_lost"
       ? new RunLost(error.message, error.code, error.details)
       : error;
@@ -199,16 +253,72 @@ export class Ownership {
     return error instanceof Refused && error.details.reason === "run_missing";
   }
 
-  async release(status: FinalStatus, error?: unknown): Promise<void> {
+  async release(status: FinalStatus, error: unknown, pauses: readonly Pause[]): Promise<void> {
     if (!this.isOwned) {
       return;
     }
     const { journal, worker } = this;
     const text = status === "failed" ? String(this.settings.masked(errorText(error))).slice(0, ERROR_CHARS_MAX) : undefined;
-    const call = { method: "runs.release", params: { session_id: journal.id, ...this.fence, status, error: text } };
+    const awaits = status === "paused" && pauses.length > 0 ? awaitedCalls(pauses, journal.id) : undefined;
+    const call = { method: "runs.release", params: { session_id: journal.id, ...this.fence, status, error: text, awaits } };
     [this.isOwned, this.invocation] = [false, newId()];
     const released = journal.locked(() => journal.append({ events: [], call, canWait: true }));
-    await this.settings.journals.track(released).finally(() => worker.remove());
+    const { ending } = this;
+    this.ending = new AbortController();
+    await this.settings.journals.track(released).finally(() => {
+      worker.remove();
+      ending.abort();
+    });
+  }
+
+  /** Returns the first verdict that is not to wait. */
+  private async admission(mode: Mode, mayWait: boolean): Promise<Exclude<Acquisition, { verdict: "wait" }>> {
+    let answer = await this.requestAdmission(mode, 0);
+    if (answer.verdict !== "wait") {
+      return answer;
+    }
+    if (!mayWait) {
+      throw new RunLost(`another worker owns run ${this.info.id}`, "FENCED");
+    }
+    const { duplicates } = this.settings.ownedRuns;
+    const endTurn = await duplicates.turn(this.info.sessionId, answer.run?.id ?? this.info.id, this.options.signal);
+    try {
+      while (answer.verdict === "wait") {
+        await this.awaitLocalOwner(answer.run?.id);
+        answer = await this.requestAdmission(mode, SERVER_WAIT_MS);
+      }
+      return answer;
+    } finally {
+      // By then, the next duplicate finds this one among the local owners.
+      setImmediate(endTurn);
+    }
+  }
+
+  private requestAdmission(mode: Mode, waitMs: number): Promise<Acquisition> {
+    this.options.signal?.throwIfAborted();
+    const params = {
+      ...this.request(mode),
+      answer: mode === "continue" ? this.answer : undefined,
+      wait_ms: waitMs,
+      if_ready: (mode === "resume" && this.options.isServed) || undefined,
+    };
+    return this.settings.journals.calls
+      .execute<Acquisition>("runs.acquire", params, {}, { serverWaitMs: waitMs })
+      .catch((error: unknown) => Promise.reject(this.failed(error)));
+  }
+
+  /** Many duplicates that polled the server would use up the requests that their originals need. */
+  private async awaitLocalOwner(id: string | undefined): Promise<void> {
+    const owner = id === undefined ? undefined : this.settings.ownedRuns.find(this.info.sessionId, id);
+    if (owner !== undefined) {
+      const wake = new AbortController();
+      const listeners = [owner.ownership.released, this.options.signal].map((one) => onAbort(one, () => wake.abort()));
+      await pause(Math.min(LOCAL_WAIT_MS, this.settings.leaseMs), wake.signal);
+      for (const forget of listeners) {
+        forget();
+      }
+      this.options.signal?.throwIfAborted();
+    }
   }
 
   private cancelled(id: string): Error {
@@ -232,6 +342,13 @@ export class Ownership {
     this.worker = this.isOwned ? this.worker : Worker.of(journals.calls, leaseMs);
     const policy = { supersede: this.options.supersede, on_message: onMessage };
     const owner = { worker: this.worker.id, lease_ms: leaseMs };
-    return { agent, labels, context: context ?? undefined, version, ...this.digests, ...policy, ...owner };
+    return { agent, labels, context: context ?? undefined, version, ...this.digests, ...this.declared, ...policy, ...owner };
   }
+}
+
+/** The calls of other sessions come first. The server knows the others, unless a parallel call has removed their pause. */
+function awaitedCalls(pauses: readonly Pause[], sessionId: string): Pick<Pause, "kind" | "id">[] {
+  const own = pauses.filter(({ session, kind }) => session === sessionId && kind !== "hold");
+  const all = [...pauses.filter(({ session }) => session !== sessionId), ...own];
+  return [...new Map(all.map(({ kind, id }) => [id, { kind, id }])).values()].slice(0, AWAITED_MAX);
 }

@@ -15,7 +15,7 @@ export class OpenPauses {
   private readonly open = new Map<string, OpenPause>();
 
   get all(): Pause[] {
-    return [...this.open.values()].map(({ pause }) => pause);
+    return [...new Set([...this.open.values()].map(({ pause }) => pause))];
   }
 
   add(step: string, lane: Lane, enclosing: readonly { key: string; lane: Lane }[], pause: Pause): void {

@@ -25,8 +25,8 @@ export class RunPath {
   private readonly replayed = new Set<string>();
   /** The responses that this attempt was given, or has run a tool of. */
   private readonly reached = new Set<string>();
-  /** The responses that followed another answer to the request of a restored plan. */
-  private readonly passedOver = new Set<string>();
+  /** The started calls of agents without a recorder, by plan and digest. */
+  private readonly started = new Set<string>();
   /** The responses that the model gave to this attempt. */
   private readonly fresh = new Set<string>();
   /** By track and call digest, the response that planned the call. */
@@ -83,12 +83,18 @@ export class RunPath {
     // A call before the run's first response names no run.
     const first = events.findIndex(({ payload }) => payload.run === id);
     const start = events.slice(0, first < 0 ? undefined : first).findLastIndex(({ payload }) => payload.run) + 1;
-    return events
+    const errors = events.slice(start).filter(({ type }) => type === "error");
+    const hasFailed = errors.some(
+      ({ payload }) => (payload.aside ? payload.parent : stepOf(payload.key)) === asked.lane.parent,
+    );
+    const responses = events
       .slice(start)
       .filter(
         ({ payload }) => payload.aside && payload.request === asked.digest && !payload.masked && (payload.run ?? id) === id,
-      )
-      .sort((one, other) => (other.payload.attempt ?? 1) - (one.payload.attempt ?? 1));
+      );
+    // A subagent that was retried went on with its later plan.
+    const ordered = hasFailed && !responses.some(isFinal) ? responses.reverse() : responses;
+    return ordered.sort((one, other) => (other.payload.attempt ?? 1) - (one.payload.attempt ?? 1));
   }
 
   /** Returns the first response that this attempt has not used, and marks it as used. */
@@ -117,9 +123,21 @@ export class RunPath {
     this.broken.add(trackName(lane));
   }
 
-  /** The responses that the attempt has left for a plan that the framework restored. */
-  get rivals(): string[] {
-    return [...this.passedOver].filter((key) => !this.reached.has(key));
+  /**
+   * Numbers a call that an agent without a recorder has planned, since some providers reuse call ids. Parallel agents take
+   * their plans in order. If the framework has restored the plan, it and the earlier responses are in the past.
+   */
+  reachAside(log: Log, { parent = "aside" }: Lane, call: string): number {
+    const responses = [...log.events.values()].filter((one) => one.type === "llm_response" && one.payload.parent === parent);
+    const plans = responses.filter((one) => callDigests(one).includes(call)).map(({ payload }) => payload.key);
+    const given = plans.filter((key) => this.reached.has(key));
+    const plan = given.find((key) => !this.started.has(key + call)) ?? given.at(-1) ?? plans.at(-1) ?? "";
+    const keys = given.length > 0 ? [plan] : responses.map(({ payload }) => payload.key);
+    for (const key of keys.slice(0, keys.indexOf(plan) + 1)) {
+      this.reached.add(key);
+      this.started.add(key + call);
+    }
+    return Math.max(plans.indexOf(plan), 0);
   }
 
   isReplayed(response: string | undefined): boolean {
@@ -145,7 +163,6 @@ export class RunPath {
       const isPast = (one: RunEvent): boolean =>
         isOnTrack(one, lane) || (isFinal(one) && laneName(one.payload) === laneName(lane));
       this.keep(responses.filter((one, at) => at >= position || !isPast(one)));
-      this.passOverRivals(log, run, lane, plan);
     }
     return plan;
   }
@@ -162,18 +179,7 @@ export class RunPath {
     // A message that is sent again may follow the stored turn. The model then plans the same calls again.
     const startsOver = this.isResent && endsInUserMessage(asked);
     const last = earlier.findLastIndex((one) => isReached(one) || (!startsOver && positionOf(log, one, asked) >= 0));
-    return [...new Set([...ofTrack(this.rivals), ...earlier.slice(last + 1)].map(({ payload }) => payload.key))];
-  }
-
-  /** An overtaken worker can still checkpoint its plan, after its successor has asked again and run the tools. */
-  private passOverRivals(log: Log, run: string, lane: Lane, plan: string): void {
-    const later = this.eventsOf(log, log.responsesOf(run)).filter(
-      (one) => isOnTrack(one, lane) && one.payload.key !== plan && !log.isAskedBefore(one.payload.key, plan),
-    );
-    const first = later.findIndex((one) => log.answers(one, log.digests(stepOf(plan))));
-    for (const { payload } of first < 0 ? [] : later.slice(first)) {
-      this.passedOver.add(payload.key);
-    }
+    return earlier.slice(last + 1).map(({ payload }) => payload.key);
   }
 
   /** A new plan would repeat the effects of one that has started. */

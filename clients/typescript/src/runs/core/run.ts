@@ -6,8 +6,10 @@ import { endsInUserMessage, errorText } from "../common/messages.js";
 import { RunHandedBack, RunLost } from "../common/run-info.js";
 import { warn } from "../common/warn.js";
 import { isOutage } from "../costs/failures.js";
+import type { Lane } from "../events/events.js";
 import { isUnreachable, type Journal } from "../events/journal.js";
 import { RunPaused } from "../guards/guard.js";
+import { detachedPause } from "./detached.js";
 import { type Enclosing, Halt, type Step } from "./halt.js";
 import { type FinalStatus, inputDigests, type Mode, Ownership, type OwnershipOptions, type RunInput } from "./ownership.js";
 import { OpenPauses } from "./pauses.js";
@@ -54,6 +56,15 @@ export class Run {
   readonly halt = new Halt();
   /** Whether this invocation has recorded a model request. */
   hasAsked = false;
+  /** Whether the outermost agent's latest model call has returned a final response. */
+  hasAnswered = false;
+  /** Whether this invocation has begun a model call or a tool call. */
+  hasStepped = false;
+  /** Whether an entry function has opened the run. */
+  isFunction = false;
+  readonly began = performance.now();
+  /** The recorders whose guards apply to all of the run's tool calls. */
+  readonly members = new Set<Settings>();
   /** How the framework's invocation of a served run ended. */
   reported: Ending = {};
   pauses = new OpenPauses();
@@ -76,6 +87,7 @@ export class Run {
     readonly sessionId: string,
     readonly invocation: Invocation,
   ) {
+    this.members.add(settings);
     this.ownership = new Ownership(settings, sessionId, invocation, this.halt);
   }
 
@@ -94,6 +106,7 @@ export class Run {
 
   /** Counts a step as in progress until the returned function is called. */
   hold(step: Step = {}): () => void {
+    this.hasStepped = true;
     this.halt.steps.add(step);
     this.watchIdle();
     return () => {
@@ -155,7 +168,7 @@ export class Run {
     const { ownership, settings } = this;
     const { isResuming } = this.invocation;
     // Without the log, a repeated turn would plan its guarded calls again.
-    const mustSucceed = isRequired || settings.journals.isStrict || settings.guards.size > 0;
+    const mustSucceed = isRequired || settings.journals.isStrict || settings.hasGuards || ownership.isAnswering;
     this.suspended = undefined;
     try {
       await (settings.journals.isDown && !mustSucceed ? ownership.assume(mode) : ownership.acquire(mode));
@@ -165,6 +178,7 @@ export class Run {
       }
       await ownership.assume(mode);
     }
+    settings.ownedRuns.update(this);
     if (ownership.previous !== undefined || mode !== "new") {
       const journal = settings.journals.get(this.sessionId);
       await journal.locked(() => journal.catchUp(mustSucceed));
@@ -218,16 +232,27 @@ export class Run {
   /** Ends the run, unless a serve loop must deliver its result first. */
   async report(ending: Ending): Promise<void> {
     this.reported = ending;
+    this.awaitDetached(ending.error, []);
     await (this.invocation.isServed || this.end(ending));
+  }
+
+  /** Makes the run wait, if the error is the pause of a function that it has called without its context. */
+  awaitDetached(error: unknown, enclosing: readonly { key: string; lane: Lane }[]): void {
+    const pause = detachedPause(error, this.settings, this.sessionId);
+    if (pause !== undefined) {
+      const step = `${enclosing[0]?.key}/${pause.id}`;
+      this.pauses.add(step, { agent: this.settings.journals.agent, parent: undefined, branch: step }, enclosing, pause);
+    }
   }
 
   /** Another worker needs the recorded input. */
   private get canHandBack(): boolean {
-    return this.ownership.isOwned && (this.hasAsked || (this.ownership.previous ?? "completed") !== "completed");
+    const isRecorded = this.hasAsked || this.invocation.declared?.isSelfContained === true;
+    return this.ownership.isOwned && (isRecorded || (this.ownership.previous ?? "completed") !== "completed");
   }
 
   private release(status: FinalStatus, { error }: Ending): Promise<void> {
-    return this.ownership.release(status, error).finally(() => this.settings.ownedRuns.update(this));
+    return this.ownership.release(status, error, this.pauses.all).finally(() => this.settings.ownedRuns.update(this));
   }
 
   private modeOf(journal: Journal, { input, asked }: FirstStep): Mode {
@@ -243,16 +268,16 @@ export class Run {
   /** Returns the status with which an ending releases the run. */
   statusOf(ending: Ending): FinalStatus {
     const { error } = this.halt;
-    if (error !== undefined) {
+    if (error !== undefined && !isUnreachable(error)) {
       return error instanceof RunHandedBack ? "ready" : error instanceof RunPaused ? "paused" : "failed";
     }
-    if (this.settings.ownedRuns.loops > 0 && this.canHandBack && isOutage(ending.error)) {
+    if (this.settings.ownedRuns.loops > 0 && this.canHandBack && isOutage(error ?? ending.error)) {
       return "ready";
     }
     if (this.pauses.all.length > 0 || ending.isInterrupted) {
       return "paused";
     }
-    return "error" in ending ? "failed" : "completed";
+    return error !== undefined || "error" in ending ? "failed" : "completed";
   }
 
   private watchIdle(): void {

@@ -1,13 +1,14 @@
 /** Ties the steps of an invocation to their run. */
 
 import { AsyncLocalStorage } from "node:async_hooks";
+import { namedSession, runningTool } from "../common/context.js";
 import type { RunInfo } from "../common/run-info.js";
 import type { Pause } from "../guards/guard.js";
 import { currentRerun, refuseOutsideRerun } from "./active-rerun.js";
-import { enclosingTools } from "./frames.js";
+import { enclosingTools, frames, startingTools } from "./frames.js";
 import type { OwnershipOptions } from "./ownership.js";
 import { type Ending, type Invocation, Run } from "./run.js";
-import type { Settings } from "./settings.js";
+import { isSameStore, type Settings } from "./settings.js";
 
 /** Options of a run scope. */
 export interface ScopeOptions extends OwnershipOptions {
@@ -24,22 +25,24 @@ export interface ScopeOptions extends OwnershipOptions {
   readonly isInferred?: boolean | undefined;
   /** Called when the scope gets a run of its own. */
   readonly onRun?: (() => void) | undefined;
+  /** Throws the framework's interrupt for a guarded function that is called outside tools. Default: `RunPaused`. */
+  readonly onPause?: ((pause: Pause) => void) | undefined;
   /** Called before a step throws a hand-back, a cancellation or a hold, for a framework that would catch that error. */
   readonly onHalt?: ((error: Error) => void) | undefined;
 }
 
 /** Set while a serve loop resumes a run. The framework's invocation adopts it. */
-export const servedRun = new AsyncLocalStorage<Run>();
-const scopes = new AsyncLocalStorage<RunScope>();
+export const servedRun = new AsyncLocalStorage<Run | undefined>();
+const scopes = new AsyncLocalStorage<RunScope | undefined>();
 /** Set inside `resuming()`: the number of tools that enclose its call. */
-const resumed = new AsyncLocalStorage<number>();
+const resumed = new AsyncLocalStorage<number | undefined>();
 
 /**
  * Marks the invocations inside `run` as continuations: each acquires its run, waiting while another worker owns it, and
  * reuses its recorded responses and results.
  */
 export function resuming<T>(run: () => T): T {
-  return resumed.run(enclosingTools().length, run);
+  return resumed.run(startingTools().length, run);
 }
 
 /**
@@ -55,6 +58,8 @@ export class RunScope {
   /** The runs of enclosing invocations that this one has joined. */
   private readonly joined = new Set<Run>();
   private hasEnded = false;
+  /** @internal The recorders whose guards apply, although they may have made no step. */
+  readonly guardians = new Set<Settings>();
 
   constructor(readonly options: ScopeOptions = {}) {
     refuseOutsideRerun(options.session ?? "");
@@ -63,6 +68,16 @@ export class RunScope {
   /** The open pauses of the scope's own runs. */
   get pauses(): Pause[] {
     return this.owned.flatMap((run) => run.pauses.all);
+  }
+
+  /** Whether the outermost agent has given a final response, and no step has followed. */
+  get isAnswered(): boolean {
+    return this.owned.length > 0 && this.owned.every((run) => run.hasAnswered && !run.isBusy);
+  }
+
+  /** The hand-back, the cancellation or the hold that has ended the attempt, even if its error was caught. */
+  get stop(): Error | undefined {
+    return this.owned.find((run) => run.halt.error)?.halt.error;
   }
 
   /** Whether `end` has not been called. */
@@ -92,6 +107,15 @@ export class RunScope {
   async end(ending: Ending = {}): Promise<void> {
     this.hasEnded = true;
     await Promise.all(this.owned.map((run) => run.report(ending)));
+  }
+
+  /** Throws `RunNotRestorable` if a resumed run is about to complete without any step, although a call of it was approved. */
+  async requireApprovedCalls(): Promise<void> {
+    for (const run of this.owned.filter(
+      (one) => !(one.invocation.isServed || one.hasStepped) && one.statusOf({}) === "completed",
+    )) {
+      await (run.ownership.isOwned && run.ownership.requireDeliverable(true));
+    }
   }
 
   /** Releases the run like `end`, if the invocation is probably over. Another step acquires the run again. */
@@ -133,7 +157,8 @@ export class RunScope {
     return this.chain().flatMap((scope) => [...scope.owned, ...scope.joined]);
   }
 
-  private chain(): RunScope[] {
+  /** @internal Returns this scope and the enclosing ones, innermost first. */
+  chain(): RunScope[] {
     return [this, ...(this.parent?.chain() ?? [])];
   }
 
@@ -144,7 +169,7 @@ export class RunScope {
 
 /** Returns whether an invocation that begins here is a resumption. One that a resumed tool makes is not. */
 export function isResuming(): boolean {
-  return resumed.getStore() === enclosingTools().length;
+  return resumed.getStore() === startingTools().length;
 }
 
 /** Returns the run that a serve loop is resuming here, if it belongs to the session. */
@@ -158,16 +183,43 @@ function activeScope(): RunScope | undefined {
   return scope?.isActive ? scope : undefined;
 }
 
-/** Returns whether two recorders write to the same namespace of the same cluster. */
-export function isSameStore(one: Settings, other: Settings): boolean {
-  const [first, second] = [one.journals.calls.options, other.journals.calls.options];
-  return first.namespace === second.namespace && first.nodes.inOrder().some((url) => second.nodes.inOrder().includes(url));
-}
-
 /** Returns the unfinished runs that enclose the calling code, innermost first. */
 export function enclosingRuns(): Run[] {
   const runs = [...enclosingTools().map(({ run }) => run), ...(scopes.getStore()?.runs() ?? [])];
   return runs.filter((run) => run.ended !== "completed");
+}
+
+/** Returns the recorders of the invocations that enclose the calling code, innermost first, each with its session. */
+export function ambientRecorders(): { readonly settings: Settings; readonly sessionId: string }[] {
+  const members = enclosingRuns().flatMap(({ members: all, sessionId }) =>
+    [...all].map((settings) => ({ settings, sessionId })),
+  );
+  const guardians = (activeScope()?.chain() ?? []).flatMap(({ guardians: all, options: { session: sessionId } }) =>
+    sessionId === undefined ? [] : [...all].map((settings) => ({ settings, sessionId })),
+  );
+  return [...members, ...guardians];
+}
+
+/** Returns the session in which a guarded function is called, or undefined outside the runs of its recorder's namespace. */
+export function ambientSession(settings: Settings): string | undefined {
+  const runs = enclosingRuns();
+  if (runs.length > 0) {
+    return runs.find((run) => isSameStore(run.settings, settings))?.sessionId;
+  }
+  return activeScope()
+    ?.chain()
+    .find(({ options }) => options.session)?.options.session;
+}
+
+/** Throws the framework's interrupt, if the enclosing invocation has one. */
+export function interrupt(pause: Pause): void {
+  activeScope()?.options.onPause?.(pause);
+}
+
+/** Runs a task as if no run enclosed it. */
+export function outsideRuns<T>(task: () => T): T {
+  const detached = (): T => scopes.run(undefined, () => resumed.run(undefined, () => namedSession.run(undefined, task)));
+  return frames.run([], () => runningTool.run(undefined, () => servedRun.run(undefined, detached)));
 }
 
 /** Returns the run of a step if an invocation encloses it, and otherwise the options for an inferred one. */
@@ -184,7 +236,7 @@ export function findRun(settings: Settings, session: string): Run | ScopeOptions
 
 /** Returns the run of the calling code. Throws if it is called outside a recorded run, or before its first step. */
 export function currentRun(): RunInfo {
-  const run = enclosingTools()[0]?.run ?? enclosingRuns()[0];
+  const run = enclosingTools()[0]?.run ?? enclosingRuns()[0] ?? startingTools()[0]?.run;
   if (run === undefined) {
     throw new Error("currentRun() is available only inside a run of a recorded agent");
   }

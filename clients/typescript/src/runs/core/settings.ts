@@ -1,6 +1,6 @@
 /** The configuration that model calls and tool calls share. */
 
-import { runningTool } from "../common/context.js";
+import { currentTool } from "../common/context.js";
 import type { CostSettings } from "../costs/charges.js";
 import type { Lane } from "../events/events.js";
 import type { EffectSettings } from "../guards/effect.js";
@@ -11,6 +11,8 @@ import type { OwnedRuns } from "./owned-runs.js";
 export interface Settings extends CostSettings, EffectSettings {
   readonly ownedRuns: OwnedRuns;
   readonly guards: ReadonlyMap<string, Guard>;
+  /** Whether the recorder guards a tool by name, or has guarded a function. */
+  hasGuards: boolean;
   readonly leaseMs: number;
   readonly onMessage: "supersede" | "refuse";
   readonly version: string | undefined;
@@ -18,5 +20,11 @@ export interface Settings extends CostSettings, EffectSettings {
 
 /** Returns the lane of the calling code. */
 export function currentLane({ journals }: Settings, branch: string | undefined): Lane {
-  return { agent: journals.agent, parent: runningTool.getStore()?.key, branch };
+  return { agent: journals.agent, parent: currentTool()?.key, branch };
+}
+
+/** Returns whether two recorders write to the same namespace of the same cluster. */
+export function isSameStore(one: Settings, other: Settings): boolean {
+  const [first, second] = [one.journals.calls.options, other.journals.calls.options];
+  return first.namespace === second.namespace && first.nodes.inOrder().some((url) => second.nodes.inOrder().includes(url));
 }

@@ -3,24 +3,41 @@
 import type { Json } from "../../json.js";
 import { digest, toJson } from "../common/digest.js";
 import type { Masker } from "../common/masker.js";
-import type { ToolResult } from "../common/messages.js";
+import { isError, type ToolResult } from "../common/messages.js";
 import { orPlaceholder } from "../common/placeholders.js";
 import { resultOf } from "../events/events.js";
+import { isUnreachable } from "../events/journal.js";
 import { recordedError } from "../events/recorded-error.js";
 import { Arguments, type CheckedArguments, requireComparable, requireRecordable } from "../guards/arguments.js";
-import { type Guard, type Pause, RunPaused } from "../guards/guard.js";
-import { type ActiveRerun, currentRerun } from "./active-rerun.js";
-import { enclosingGuard, violation } from "./enclosing.js";
-import { enclosingTools } from "./frames.js";
+import {
+  CallRefused,
+  CallRejected,
+  type Guard,
+  GuardError,
+  KeyConflict,
+  NotStarted,
+  type Pause,
+  RunPaused,
+} from "../guards/guard.js";
+import { keyOf } from "../guards/keys.js";
+import { type ActiveRerun, currentRerun, refuseStray } from "./active-rerun.js";
+import { ambientGuards, combined, type EnclosingGuard, enclosingGuard, refuseInRerun, violation } from "./enclosing.js";
+import { enclosingTools, startingTools } from "./frames.js";
 import { GuardedCall } from "./guarded-call.js";
 import { afterStep, runOfStep } from "./inferred.js";
-import { enclosingRuns, isSameStore } from "./scope.js";
-import { currentLane, type Settings } from "./settings.js";
+import { enclosingRuns } from "./scope.js";
+import { currentLane, isSameStore, type Settings } from "./settings.js";
+import { withSharedReconcile } from "./shared-claims.js";
 import { ToolEvents } from "./tool-events.js";
-import type { Execution, ToolOutcome, ToolRequest, Verdict } from "./tool-request.js";
+import { type Execution, Reused, type ToolOutcome, type ToolRequest, type Verdict } from "./tool-request.js";
 
 /** One tool call. */
 export class ToolCall {
+  /** All guards that apply to the call, as one. It may gain a `reconcile` once the arguments have been validated. */
+  guard: Guard | undefined;
+  /** The guards whose keys are claimed in addition, each inside the one before it. */
+  private readonly further: readonly EnclosingGuard[];
+  private guarded: GuardedCall | undefined;
   private readonly events: ToolEvents;
   private readonly rerun = currentRerun.getStore();
   private readonly enclosing = enclosingTools();
@@ -32,11 +49,14 @@ export class ToolCall {
     private readonly settings: Settings,
     sessionId: string,
     private readonly request: ToolRequest,
-    /** The recorder's own guard for the tool, or else that of an enclosing recorder. */
-    readonly guard: Guard | undefined = settings.guards.get(request.name) ?? inheritedGuard(settings, request.name),
+    /** The function's or the recorder's own guard, or else that of an enclosing recorder. */
+    first: Guard | undefined = settings.guards.get(request.name) ?? inheritedGuard(settings, request.name),
+    others: readonly EnclosingGuard[] = ambientGuards(request.name),
   ) {
+    [this.guard, this.further] = first ? combined(first, settings, others) : [undefined, []];
     const lane = currentLane(settings, request.branch);
     this.events = new ToolEvents(settings, settings.journals.get(sessionId), runOfStep(settings, sessionId), lane, request);
+    this.events.run.members.add(settings);
     this.rerun?.join(settings);
     this.masked = settings.masked;
     this.shown = settings.masked(request.arguments);
@@ -65,7 +85,7 @@ export class ToolCall {
       const opened = await this.open();
       try {
         return opened instanceof GuardedCall
-          ? await opened.run({ execute, describe })
+          ? await opened.run({ execute: this.stacked(opened, execute, convert), describe })
           : (opened ?? (await this.unguarded({ execute, describe })));
       } catch (error) {
         const pause =
@@ -77,6 +97,48 @@ export class ToolCall {
     });
   }
 
+  /**
+   * @internal Runs a guarded function. Returns its output or a stored result, and throws `RunPaused`, `CallRefused` or the
+   * function's own safe error.
+   */
+  async invoke<T>(execute: Execution<T>["execute"], convert: Execution<T>["describe"]): Promise<{ output: T } | Reused> {
+    const [outer] = this.enclosing;
+    const running = this.run(execute, convert);
+    for (const tool of this.enclosing) {
+      tool.functions.add(running);
+    }
+    try {
+      const outcome = await running;
+      if ("pause" in outcome) {
+        throw new RunPaused(outcome.pause);
+      }
+      if ("substitute" in outcome && isError(outcome.substitute)) {
+        const { status, content } = outcome.substitute;
+        throw new (status === "rejected" ? CallRejected : status === "conflict" ? KeyConflict : CallRefused)(String(content));
+      }
+      for (const tool of this.enclosing) {
+        tool.succeeded.add(`${this.request.name}(${JSON.stringify(this.shown)})`);
+      }
+      return "output" in outcome ? outcome : new Reused(outcome.substitute);
+    } catch (thrown) {
+      // An enclosing call has started, and may have had an effect of its own.
+      const error = thrown instanceof NotStarted ? new GuardError(thrown.message) : thrown;
+      if (outer !== undefined && error instanceof CallRefused) {
+        outer.refusal = error;
+      }
+      // An enclosing call of the same tool is the same call. It may release its claim if this one answers for the effect.
+      if (outer?.name === this.request.name && !this.guarded?.isUnaccounted) {
+        outer.harmless = { error };
+      }
+      throw error;
+    }
+  }
+
+  /** The refusal of a guarded function inside the tool, for a framework that hides the errors of tools. */
+  get refusal(): Error | undefined {
+    return this.events.frame?.refusal;
+  }
+
   /** The text that the model got for the call's recorded result, which a layer above the binding may have replaced. */
   get seen(): string | undefined {
     const { log } = this.rerun ?? this.events.journal;
@@ -86,7 +148,15 @@ export class ToolCall {
 
   /** Records, with the call's result, an exception of the tool that the framework turns into that result. */
   noteError(error: unknown): void {
-    if (!(error instanceof RunPaused || this.events.run.halt.error || this.request.isControlFlow?.(error))) {
+    this.events.awaitDetached(error);
+    if (
+      !(
+        error instanceof RunPaused ||
+        error instanceof CallRefused ||
+        this.events.run.halt.error ||
+        this.request.isControlFlow?.(error)
+      )
+    ) {
       this.events.stageError(error);
     }
   }
@@ -101,6 +171,29 @@ export class ToolCall {
     return verdict && "pause" in verdict && verdict.pause?.kind === "approval" ? verdict.pause : undefined;
   }
 
+  /** Returns the execution that passes the further guards before it runs the tool. */
+  private stacked<T>(
+    guarded: GuardedCall,
+    execute: Execution<T>["execute"],
+    convert: Execution<T>["describe"],
+  ): Execution<T>["execute"] {
+    const [next, ...rest] = this.further;
+    if (next === undefined) {
+      return execute;
+    }
+    return async (checked) => {
+      const { args } = guarded;
+      // Another id keeps the call apart from the enclosing one.
+      const id = digest([this.events.key, rest.length]);
+      const request = { ...this.request, id, branch: id, arguments: args.real, validate: undefined, isFunction: true };
+      const outcome = await new ToolCall(next.settings, next.sessionId, request, next.guard, rest).invoke(
+        () => execute(checked),
+        convert,
+      );
+      return outcome instanceof Reused ? Promise.reject(outcome) : outcome.output;
+    };
+  }
+
   /** Counts a task as a step of the run, and keeps the pause with which it ends open. */
   private async step<T extends object>(task: () => Promise<T>): Promise<T> {
     const { events } = this;
@@ -109,6 +202,9 @@ export class ToolCall {
       .finally(run.hold(events))
       .catch(async (error: unknown) => {
         run.path.breakOff(events.lane);
+        if (isUnreachable(error) && this.wouldHideOutage) {
+          run.halt.error ??= error as Error;
+        }
         await (run.halt.error && afterStep(run, { error }));
         return run.halt.raise(error, this.enclosing);
       });
@@ -120,6 +216,12 @@ export class ToolCall {
     return outcome;
   }
 
+  /** A model that is shown an outage as a tool's error moves on, and no later attempt could reach the call again. */
+  private get wouldHideOutage(): boolean {
+    const { isFunction, areErrorsShown = false } = this.request;
+    return this.guard !== undefined && !this.guarded?.isStarted && (isFunction ? this.enclosing.length > 0 : areErrorsShown);
+  }
+
   private async replay<T>(rerun: ActiveRerun, { execute, describe }: Execution<T>): Promise<ToolOutcome<T>> {
     const { key, recorded } = rerun.tool(this.digest, this.planned(), this.guard !== undefined);
     this.events.key = key;
@@ -129,23 +231,42 @@ export class ToolCall {
     if (recorded !== undefined) {
       return recorded;
     }
-    const output = await this.events.inside(execute).catch((error: unknown) => {
+    let output: T;
+    try {
+      rerun.executing.set(this, performance.now());
+      output = await this.events.inside(execute);
+    } catch (error) {
+      if (error instanceof CallRefused) {
+        rerun.compare(key, this.request.name, this.refusalText(error));
+        return { substitute: { content: this.refusalText(error), status: error.status } };
+      }
       rerun.toolFailed?.(key, this.request.name);
       throw error;
-    });
+    } finally {
+      rerun.executing.delete(this);
+    }
     rerun.compare(key, this.request.name, this.settings.masked(describe(output).content));
     return { output };
   }
 
-  /** Identifies the call. Returns a result if the tool must not run: a recorded one, or a validation error. */
+  /** Identifies the call. Returns a result if the tool must not run: an unguarded one's, or a validation error. */
   private async open(): Promise<Verdict | GuardedCall | undefined> {
     const { events, request, guard } = this;
     const { journal, run, lane } = events;
     if (guard !== undefined) {
       requireRecordable(this.shown);
+      if (!run.invocation.isServed) {
+        refuseStray(request.name, request.isFunction ? undefined : this.shown, run.began);
+      }
     }
     await run.exclusively(() => run.open(journal, { isRequired: guard !== undefined }));
     const plan = await journal.locked(async () => {
+      if (guard && request.isFunction) {
+        await (journal.isLoaded || journal.catchUp(true));
+        const place = [run.id, lane.parent, keyOf(guard, request.name, toJson(request.arguments), run.ownership.info)];
+        events.key = `tool/${this.digest}/${Number.parseInt(digest(place).slice(0, 12), 16)}`;
+        return undefined;
+      }
       const given = run.path.given(lane, this.digest);
       const isUntouched = given !== undefined && !journal.log.events.has(`${journal.log.callKey(this.digest, given)}/called`);
       if (!(journal.isLoaded && isUntouched)) {
@@ -153,17 +274,22 @@ export class ToolCall {
         this.adoptReleasedIdentity();
       }
       const found = run.path.reach(journal.log, run.id, lane, this.digest);
-      events.key = journal.log.callKey(this.digest, found);
+      const unplaced = (): string => digest([request.id.replace(/@\w+$/, ""), request.name, this.shown]);
+      events.key = found
+        ? journal.log.callKey(this.digest, found)
+        : `tool/${this.digest}/${run.path.reachAside(journal.log, lane, unplaced())}`;
       return found;
     });
+    events.plan = plan;
     run.pauses.onStep(events.key);
-    const recorded = journal.log.events.get(`${events.key}/result`);
+    // Only the ledger knows whether the result of a function is still kept.
+    const recorded = request.isFunction ? undefined : journal.log.events.get(`${events.key}/result`);
     // A different result would change the next request, and with it the rest of the run.
-    if (recorded && (guard || ((run.isResumed || run.path.isReplayed(plan)) && !recorded.payload.masked))) {
+    if (recorded && !guard && (run.isResumed || run.path.isReplayed(plan)) && !recorded.payload.masked) {
       return { substitute: resultOf(recorded) };
     }
     events.stage("tool_called", "called", { name: request.name, arguments: this.shown }, plan);
-    return guard && this.validate(guard, plan);
+    return guard && this.validate(guard, recorded && resultOf(recorded));
   }
 
   /** Continues a call that version 0.2 planned, if masking inside strings has changed its digest since. */
@@ -176,20 +302,28 @@ export class ToolCall {
     }
   }
 
-  private async validate(guard: Guard, plan: string | undefined): Promise<Verdict | GuardedCall> {
+  private async validate(guard: Guard, recorded: ToolResult | undefined): Promise<Verdict | GuardedCall> {
     const { request } = this;
     let validated: unknown;
     try {
       validated = request.validate ? await request.validate() : request.arguments;
     } catch (error) {
-      return this.invalid(error instanceof Error ? error.message : String(error));
+      return recorded ? { substitute: recorded } : this.invalid(error instanceof Error ? error.message : String(error));
     }
     const json = toJson(validated);
     if (typeof json !== "object" || json === null || Array.isArray(json)) {
       return this.invalid("they must be a JSON object");
     }
     requireComparable(request.name, validated);
-    return new GuardedCall(this.events, guard, new Arguments(this.masked, toJson(request.arguments), validated), plan);
+    const outer = { name: request.name, guard, settings: this.settings };
+    this.guard = withSharedReconcile(outer, this.further, json, this.events.run.ownership.info);
+    this.guarded = new GuardedCall(
+      this.events,
+      this.guard,
+      new Arguments(this.masked, toJson(request.arguments), validated),
+      recorded,
+    );
+    return this.guarded;
   }
 
   private async invalid(reason: string): Promise<Verdict> {
@@ -204,12 +338,21 @@ export class ToolCall {
     try {
       output = await events.inside(execute);
     } catch (error) {
+      if (error instanceof CallRefused) {
+        return { substitute: await events.done({ content: this.refusalText(error), status: error.status }) };
+      }
       this.noteError(error);
       await events.append();
       throw error;
     }
     await events.done(describe(output));
     return { output };
+  }
+
+  /** Without the calls that preceded it, an inner function's refusal would tell the model that nothing was done. */
+  private refusalText({ message }: CallRefused): string {
+    const done = [...(this.events.frame?.succeeded ?? [])].sort().join(", ");
+    return done ? `Partly executed. These calls succeeded: ${done}. Then: ${message}` : message;
   }
 
   /** Throws the errors of an earlier attempt in their order, if the model has seen them. */
@@ -246,6 +389,7 @@ export function nestedToolCall(
 ): ToolCall | undefined {
   const found = enclosingGuard(request.name, tool);
   if (found === undefined) {
+    refuseInRerun(request.name);
     return undefined;
   }
   // No recorded response planned this call, so only its place tells it from an equal call of another run.
@@ -259,7 +403,7 @@ function inheritedGuard(settings: Settings, name: string): Guard | undefined {
     return {};
   }
   // This call has a recorder even if no run encloses it, so a rerun must not refuse it as unrecorded.
-  const isEnclosed = enclosingTools().length > 0 || enclosingRuns().length > 0;
+  const isEnclosed = startingTools().length > 0 || enclosingRuns().length > 0 || ambientGuards(name).length > 0;
   const found = isEnclosed ? enclosingGuard(name, {}) : undefined;
   if (found !== undefined && !isSameStore(found.settings, settings)) {
     throw violation(`an enclosing agent guards ${name} in another namespace; give ${settings.journals.agent} a guard for it`);

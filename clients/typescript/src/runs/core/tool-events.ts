@@ -10,7 +10,7 @@ import { activeTraceId } from "../common/trace.js";
 import { type Fields, type Lane, newEvent, type RunEvent } from "../events/events.js";
 import type { Journal, WithRecord } from "../events/journal.js";
 import { type Pause, RunPaused } from "../guards/guard.js";
-import { enclosingTools, type Frame, frames } from "./frames.js";
+import { enclosingTools, type Frame, frames, isLeft, startingTools } from "./frames.js";
 import type { Run } from "./run.js";
 import type { Settings } from "./settings.js";
 import type { ToolRequest } from "./tool-request.js";
@@ -21,10 +21,15 @@ export class ToolEvents {
   key = "";
   /** The key in the tool ledger, if the call is guarded. */
   ledger: string | undefined;
+  /** The response that planned the call. */
+  plan: string | undefined;
+  /** The call's latest execution. */
+  frame: Frame | undefined;
+  readonly outer = enclosingTools();
+  private readonly starting = startingTools();
   private readonly began = performance.now();
   private readonly reads: Reads = new Map();
   private readonly commits: string[] = [];
-  private readonly outer = enclosingTools();
   private readonly traceId = activeTraceId();
   private unsent: RunEvent[] = [];
 
@@ -111,11 +116,37 @@ export class ToolEvents {
    * `GuardError` of a call inside it, even if the function has caught that.
    */
   async inside<T>(task: () => PromiseLike<T> | T, guardedKey?: string): Promise<T> {
-    const { settings, journal, run, lane, key, call, reads, commits, outer } = this;
+    const { settings, journal, run, lane, key, call, reads, commits, outer, starting } = this;
     const idempotencyKey = guardedKey ?? digest([settings.journals.calls.options.namespace, journal.id, this.unmaskedKey()]);
     const info = { sessionId: journal.id, callId: call.id, tool: call.name, idempotencyKey };
     const entered = guardedKey === undefined ? undefined : new Set<object>();
-    const tool: Frame = { key, name: call.name, lane, run, settings, entered };
+    const plan = this.plan ?? outer[0]?.plan;
+    const tool: Frame = {
+      key,
+      name: call.name,
+      lane,
+      run,
+      settings,
+      plan,
+      entered,
+      functions: new Set(),
+      sharers: [],
+      succeeded: new Set(),
+      sharedEffects: 0,
+    };
+    const running = { key, info, reads, commits, isLeft: () => isLeft(tool) };
+    const perform = async (): Promise<T> => {
+      try {
+        return await runningTool.run(running, task);
+      } finally {
+        // A framework's timeout ends the tool, but not the function that it has called.
+        for (const inner of entered ? tool.functions : []) {
+          await Promise.allSettled([inner]);
+        }
+        tool.isOver = true;
+      }
+    };
+    this.frame = tool;
     const throwHidden = (): void => {
       const pause = run.pauses.inside(key);
       if (tool.violation !== undefined || pause !== undefined) {
@@ -124,8 +155,9 @@ export class ToolEvents {
     };
     let result: T;
     try {
-      result = await frames.run([tool, ...outer], () => runningTool.run({ key, info, reads, commits }, task));
+      result = await frames.run([tool, ...starting], perform);
     } catch (error) {
+      this.awaitDetached(error);
       if (!call.isControlFlow?.(error)) {
         throwHidden();
       }
@@ -133,6 +165,11 @@ export class ToolEvents {
     }
     throwHidden();
     return result;
+  }
+
+  /** Pauses the call if the error is the pause of a function that it has called without its context. */
+  awaitDetached(error: unknown): void {
+    this.run.awaitDetached(error, [this, ...this.outer]);
   }
 
   /** Returns the key that the call would have if the mask had not changed its arguments. */

@@ -13,6 +13,14 @@ export interface ToolRequest {
   readonly validate?: (() => unknown) | undefined;
   /** Recognizes the errors with which the framework interrupts a tool. They are not recorded as errors. */
   readonly isControlFlow?: ((error: unknown) => boolean) | undefined;
+  /** @internal Set for a guarded function, which ends with a value or an exception and not with a result for the model. */
+  readonly isFunction?: boolean | undefined;
+  /** @internal The guarded function that makes the call. */
+  readonly origin?: object | undefined;
+  /** Set if the framework shows the model any error of the call. An outage then halts the run. */
+  readonly areErrorsShown?: boolean | undefined;
+  /** @internal Identifies the execution under an enclosing claim. */
+  readonly token?: string | undefined;
   /** Tells apart the parallel branches of a graph that share an agent. */
   readonly branch?: string | undefined;
 }
@@ -28,4 +36,9 @@ export interface Execution<T> {
   /** Runs the tool. `checked` is given if the tool is guarded and its schema added defaults. */
   readonly execute: (checked?: CheckedArguments) => PromiseLike<T> | T;
   readonly describe: (output: T) => ToolResult;
+}
+
+/** Carries the stored result with which one of a call's further guards has replaced its execution. */
+export class Reused {
+  constructor(readonly result: ToolResult) {}
 }

@@ -1,19 +1,17 @@
 /** Supplies results for the tool calls that a paused or crashed run left in a conversation. */
 
+import { loadResult } from "../../tool-results.js";
 import { digest, isSame } from "../common/digest.js";
-import { type Masker, maskMessage } from "../common/masker.js";
-import { type Message, type Part, type ToolResult, toolMessage } from "../common/messages.js";
-import { callDigests, callIds, type RunEvent, resultOf } from "./events.js";
+import type { Masker } from "../common/masker.js";
+import type { Message, Part, ToolResult } from "../common/messages.js";
+import { type RunEvent, resultOf, stepOf } from "./events.js";
+import { isUnreachable } from "./journal.js";
 import type { Journals } from "./journals.js";
 import type { Log } from "./log.js";
 
-const WAITED =
-  "Not executed: the user sent another message while this call waited for approval. Call the tool again if it is still needed.";
-const UNKNOWN = "The outcome of this call is unknown. It may have taken effect.";
+/** For bindings: the result that a later turn replaces once more is known. */
+export const UNKNOWN_OUTCOME = "The outcome of this call is unknown. It may have taken effect.";
 const NOT_STARTED = "Not executed: the run was interrupted.";
-const CANCELLED = "Not executed: its run was cancelled.";
-/** The reason with which the server withdraws the approvals of a cancelled run. */
-const CANCEL_REASON = "its run was cancelled";
 
 /** A tool call without a result, and the result that the model must see for it. */
 export interface DanglingCall {
@@ -27,6 +25,8 @@ export interface DanglingCall {
 /** The recording that replaces a session's events during a rerun. */
 export interface RerunEvents {
   readonly log: Log;
+  /** The recorded requests that the agent has not repeated. */
+  readonly pending: ReadonlySet<RunEvent>;
   /** Set in a live rerun: the recorded `tool_called` event of each new call id. */
   readonly matches?: ReadonlyMap<string, RunEvent | undefined>;
 }
@@ -47,10 +47,10 @@ export async function danglingCalls(
     await journal.locked(() => journal.catchUp());
   }
   const log = rerun?.log ?? journal.log;
-  return open.flatMap(({ index, call }) => {
+  const found = open.map(async ({ index, call }): Promise<DanglingCall | []> => {
     const [id, name] = [String(call.id), String(call.name)];
     if (rerun?.matches !== undefined) {
-      return { index, id, name, result: outcomeOfMatch(log, rerun.matches.get(id)) };
+      return { index, id, name, result: outcomeOfMatch(rerun, rerun.matches.get(id)) };
     }
     const named = digest([id, name, settings.masked(call.arguments)]);
     // Some providers reuse call ids, and a new mask changes a call's digest.
@@ -58,12 +58,34 @@ export async function danglingCalls(
     const plans = log.plansOf(named).filter(({ payload }) => !log.isReplaced(payload.key));
     const [planner, other] = log.plannersOf(id);
     const plan = plans.at(-1 - later.length) ?? plans[0] ?? (other ? undefined : planner);
-    const wasSent = (content: unknown): boolean => log.hasMessage(maskMessage(settings.masked, toolMessage(id, content)), plan);
-    const earlier = [WAITED, UNKNOWN, NOT_STARTED, CANCELLED].find(wasSent);
-    const result = earlier === undefined ? outcome(log, plan, id) : ({ content: earlier, status: "error" } as const);
+    const step = plan && log.stepOfCall(plan, id);
+    const recorded = log.events.get(`${step}/result`);
+    const result = rerun
+      ? shownResult(rerun, id, recorded)
+      : ((recorded && resultOf(recorded)) ?? (await currentResult(settings.journals, session, step)));
     // Version 0.2 sent such a call without a result, and a rerun must repeat its request.
-    return rerun === undefined || wasSent(result.content) ? { index, id, name, result } : [];
+    return result ? { index, id, name, result } : [];
   });
+  return (await Promise.all(found)).flat();
+}
+
+/** Returns what the server knows about a call without a recorded result. */
+async function currentResult({ calls, isDown }: Journals, session: string, step: string | undefined): Promise<ToolResult> {
+  const read = isDown || step === undefined ? undefined : calls.read("guard.result", { session_id: session, step });
+  const known = await read?.catch((error: unknown) => (isUnreachable(error) ? undefined : Promise.reject(error)));
+  return {
+    content: known ? await loadResult(calls, known.output) : UNKNOWN_OUTCOME,
+    status: known?.succeeded ? "reused" : "error",
+  };
+}
+
+/** Returns the first result that the remaining requests gave a call. If ids are reused, an explanation marks it. */
+function shownResult({ log, pending }: RerunEvents, id: string, recorded?: RunEvent): ToolResult | undefined {
+  const request = [...pending].find((one) => log.resultsIn(one, id).length > 0);
+  const shown = log.resultsIn(request, id);
+  const text = shown.find((one) => one === UNKNOWN_OUTCOME || (typeof one === "string" && one.startsWith("Not executed: ")));
+  const sent: ToolResult = { content: text ?? shown.at(-1), status: text ? "error" : "reused" };
+  return request && (recorded && !text ? resultOf(recorded) : sent);
 }
 
 function unanswered(messages: readonly Message[]): { index: number; call: Part }[] {
@@ -83,29 +105,8 @@ function callsOf({ parts }: Message): Part[] {
 }
 
 /** Returns what became of the recorded call that a live rerun's call has matched. */
-function outcomeOfMatch(log: Log, called: RunEvent | undefined): ToolResult {
-  const id = called?.payload.call_id ?? "";
-  const plan = log.plannersOf(id).findLast(({ sequence = 0 }) => sequence < (called?.sequence ?? 0));
-  return plan ? { ...outcome(log, plan, id), native: undefined } : { content: NOT_STARTED, status: "error" };
-}
-
-/** Claims that the tool did not run only if the log shows that. */
-function outcome(log: Log, plan: RunEvent | undefined, id: string): ToolResult {
-  if (plan === undefined) {
-    return { content: UNKNOWN, status: "error" };
-  }
-  const call = callDigests(plan)[callIds(plan.payload.message).indexOf(id)] ?? "";
-  const asPlanned = log.eventsOfCall(log.callKey(call, plan.payload.key));
-  const events = log.plannersOf(id).length === 1 ? log.eventsOfCallId(id) : asPlanned;
-  const result = events.find(({ type }) => type === "tool_result");
-  if (result !== undefined) {
-    return resultOf(result);
-  }
-  if (events.some(({ payload }) => payload.status === "withdrawn" && payload.reason === CANCEL_REASON)) {
-    return { content: events.some(({ type }) => type === "tool_outcome_unknown") ? UNKNOWN : CANCELLED, status: "error" };
-  }
-  const last = events.at(-1);
-  const hasWaited =
-    last?.type === "approval_requested" || (last?.type === "approval_decided" && last.payload.status !== "approved");
-  return { content: last === undefined ? NOT_STARTED : hasWaited ? WAITED : UNKNOWN, status: "error" };
+function outcomeOfMatch(rerun: RerunEvents, called: RunEvent | undefined): ToolResult {
+  const recorded = called && rerun.log.events.get(`${stepOf(called.payload.key)}/result`);
+  const result = recorded ? resultOf(recorded) : called && shownResult(rerun, called.payload.call_id ?? "");
+  return result ? { ...result, native: undefined } : { content: NOT_STARTED, status: "error" };
 }

@@ -45,10 +45,9 @@ export class Log {
   /** The position of the last event that names a run. */
   private lastOfRun = -1;
   private readonly responsesByRun = new Map<string, string[]>();
-  /** By the key of each replaced response, the run that replaced it. */
-  private readonly replaced = new Map<string, string | undefined>();
-  /** The events of each tool call, by the call's key. */
-  private readonly calls = new Map<string, RunEvent[]>();
+  private readonly replaced = new Set<string>();
+  /** The key of the latest tool call with each id. */
+  private readonly lastSteps = new Map<string | undefined, string>();
   private readonly plans = new Map<string, string[]>();
   /** The responses that have used each call id. */
   private readonly planners = new Map<string, RunEvent[]>();
@@ -84,8 +83,8 @@ export class Log {
       this.addRequest(event);
     } else if (type === "llm_response" && !payload.duplicate) {
       this.addResponse(event);
-    } else if (key.startsWith("tool/") && type !== "state_read") {
-      push(this.calls, stepOf(key), event);
+    } else if (type === "tool_called") {
+      this.lastSteps.set(payload.call_id, stepOf(key));
     }
   }
 
@@ -108,7 +107,7 @@ export class Log {
     }
     for (const one of late) {
       this.late.add(one);
-      this.replaced.set(one, run);
+      this.replaced.add(one);
     }
   }
 
@@ -119,7 +118,7 @@ export class Log {
       push(this.responsesByRun, run, key);
     }
     for (const earlier of this.late.has(key) ? [] : replaces) {
-      this.replaced.set(earlier, run);
+      this.replaced.add(earlier);
     }
     for (const call of new Set(calls)) {
       push(this.plans, call, key);
@@ -144,20 +143,6 @@ export class Log {
     return this.replaced.has(response);
   }
 
-  /** Returns the keys of the tool calls whose plan, or an enclosing call's plan, a run has replaced or is among `left`. */
-  displaced(run: string, left: readonly string[]): string[] {
-    const replaced = [...this.replaced].flatMap(([key, by]) => (by === run ? key : []));
-    const plans = [...replaced, ...left].flatMap((key) => this.events.get(key) ?? []);
-    const steps = new Set(plans.flatMap((plan) => callDigests(plan).map((call) => this.callKey(call, plan.payload.key))));
-    // A call is recorded after the call that encloses it.
-    for (const [step, [first]] of steps.size > 0 ? this.calls : []) {
-      if (steps.has(first?.payload.parent ?? "")) {
-        steps.add(step);
-      }
-    }
-    return [...steps].filter((step) => this.calls.has(step));
-  }
-
   /** Returns the key of a tool call. Some providers reuse call ids, so it has the number of its plan, by default the latest. */
   callKey(call: string, plan?: string): string {
     const plans = this.plans.get(call) ?? [];
@@ -174,18 +159,10 @@ export class Log {
     return this.planners.get(callId) ?? [];
   }
 
-  eventsOfCall(step: string): readonly RunEvent[] {
-    return this.calls.get(step) ?? [];
-  }
-
-  /** Returns the events of all calls with an id. A call that continues under a new mask has two keys. */
-  eventsOfCallId(id: string): RunEvent[] {
-    return [...this.calls.values()].filter(([first]) => first?.payload.call_id === id).flat();
-  }
-
-  /** Returns whether a message was recorded after an event, or at all. */
-  hasMessage(message: Message, after?: RunEvent): boolean {
-    return this.position(this.carriers.get(digest(message))) > this.position(after?.payload.key);
+  /** Returns the key of a planned call. One that has continued under a new mask has two, of which the later counts. */
+  stepOfCall(plan: RunEvent, id: string): string {
+    const call = callDigests(plan)[callIds(plan.payload.message).indexOf(id)] ?? "";
+    return (this.plannersOf(id).length === 1 && this.lastSteps.get(id)) || this.callKey(call, plan.payload.key);
   }
 
   /** Returns whether the event's lane has made a model request since. */
@@ -199,19 +176,19 @@ export class Log {
     const next = later.find(
       (one) => one.type === "llm_request" && !one.payload.aside && trackName(one.payload) === trackName(payload),
     );
-    const parts = this.digests(next?.payload.key ?? "").flatMap((name) => this.messages.get(name)?.parts ?? []);
-    const text = parts.findLast(({ type, id }) => type === "tool_call_response" && id === payload.call_id)?.response;
+    const text = this.resultsIn(next, payload.call_id).at(-1);
     return typeof text === "string" ? text : undefined;
+  }
+
+  /** Returns the results that a request has for the calls with an id. */
+  resultsIn(request: RunEvent | undefined, callId: string | undefined): unknown[] {
+    const parts = this.digests(request?.payload.key ?? "").flatMap((name) => this.messages.get(name)?.parts ?? []);
+    return parts.filter(({ type, id }) => type === "tool_call_response" && id === callId).map((part) => part.response);
   }
 
   /** Returns whether a run has recorded an event since. */
   isFollowedByRun({ payload }: RunEvent): boolean {
     return this.lastOfRun > this.position(payload.key);
-  }
-
-  /** Returns whether a response's request was recorded before another's. */
-  isAskedBefore(response: string, other: string): boolean {
-    return this.position(stepOf(response)) < this.position(stepOf(other));
   }
 
   private position(key: string | undefined): number {

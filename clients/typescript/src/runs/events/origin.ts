@@ -2,7 +2,7 @@
 
 import type { Json } from "../../json.js";
 import type { Message } from "../common/messages.js";
-import type { RunInfo } from "../common/run-info.js";
+import { type RunInfo, RunNotRestorable } from "../common/run-info.js";
 import type { Log } from "./log.js";
 
 /** The field `origin` of a run's first request. */
@@ -11,6 +11,8 @@ export interface OriginNote {
   readonly history?: Json | undefined;
   /** Set if the framework was given a context: whether it equals the run's stored one. */
   readonly context?: "stored" | "other" | undefined;
+  /** The names of all tools that the invocation had, if its requests may list only some. */
+  readonly tools?: readonly string[] | undefined;
   /** The parts of the request that the mask has changed. */
   readonly masked?: readonly string[] | undefined;
 }
@@ -20,6 +22,8 @@ export interface Origin extends OriginNote {
   /** The history and the input; undefined if the mask has changed them. */
   readonly messages: readonly Message[] | undefined;
   readonly instructions: string | undefined;
+  /** The names of the tools in the first request. */
+  readonly offered: readonly string[];
 }
 
 /** Returns undefined if the run has recorded no request. */
@@ -32,12 +36,13 @@ export function originOf(log: Log, run: string): Origin | undefined {
   }
   const note = first.payload.origin as OriginNote | undefined;
   const messages = log.request(first).messages as Message[];
-  const instructions = log.setups.get(first.payload.setup ?? "")?.system_instructions;
+  const { system_instructions: instructions, tool_definitions: tools } = log.setups.get(first.payload.setup ?? "") ?? {};
   const isWhole =
     !note?.masked?.includes("messages") && messages.length === log.length(first.payload.key) && messages.every(Boolean);
   return {
     ...note,
     messages: isWhole ? structuredClone(messages) : undefined,
+    offered: Array.isArray(tools) ? tools.map((tool) => String(Object(tool).name)) : [],
     instructions: typeof instructions === "string" ? instructions : undefined,
   };
 }
@@ -45,5 +50,7 @@ export function originOf(log: Log, run: string): Origin | undefined {
 /** For bindings: throws the error for an argument of the framework that `serve` cannot rebuild. */
 export function cannotRestore({ id, sessionId }: RunInfo, name: string): never {
   const remedy = `return ${name} from the option prepare of serve, and retry the run`;
-  throw new TypeError(`cannot restore the ${name} of run ${id} in session ${sessionId} (masked or not recorded); ${remedy}`);
+  throw new RunNotRestorable(
+    `cannot restore the ${name} of run ${id} in session ${sessionId} (masked or not recorded); ${remedy}`,
+  );
 }

@@ -11,8 +11,9 @@ export type Acquisition =
       readonly verdict: "started" | "acquired" | "superseded" | "cancelled";
       readonly run: RunInfo;
       readonly previous?: RunStatus;
+      readonly answered?: string;
     }
-  | { readonly verdict: "wait" }
+  | { readonly verdict: "wait"; readonly run?: RunInfo }
   | { readonly verdict: "skipped" }
   | { readonly verdict: "paused"; readonly run?: RunInfo; readonly pause?: PausedCall };
 
@@ -29,9 +30,9 @@ export interface AddedEvent {
   readonly sequence: number;
 }
 
-/** The response of `guard.begin`. `key` is the call's key in the tool ledger. */
-export type Decision = { readonly key: string } & (
-  | { readonly verdict: "execute"; readonly claim: number }
+/** The response of `guard.begin`. `key` is the call's key in the tool ledger. `execute` has no claim if an enclosing call holds it. */
+export type Decision = { readonly key: string; readonly idempotency_key?: string } & (
+  | { readonly verdict: "execute"; readonly claim?: number; readonly is_identified?: boolean }
   | { readonly verdict: "reuse"; readonly output: Json }
   | { readonly verdict: "refuse"; readonly status: RefusalStatus; readonly text: string }
   | { readonly verdict: "pause"; readonly kind: GuardPauseKind; readonly id: string }

@@ -16,11 +16,14 @@ import { warn } from "../common/warn.js";
 import type { Journals } from "../events/journals.js";
 import type { Arguments } from "./arguments.js";
 import { type Guard, GuardError, UNKNOWN } from "./guard.js";
+import { keyOf } from "./keys.js";
 
 const CLAIM_MS = 30_000;
-const SETTLE_AFTER_MS = 30_000;
-const KEEP_MS = 30 * 86_400_000;
-const APPROVAL_TTL_MS = 7 * 86_400_000;
+export const SETTLE_AFTER_MS = 30_000;
+export const KEEP_MS = 30 * 86_400_000;
+export const APPROVAL_TTL_MS = 7 * 86_400_000;
+
+const UNAVAILABLE = "Already executed, but the result is unavailable: ";
 
 /** The options of a recorder that guarded calls need. */
 export interface EffectSettings {
@@ -33,7 +36,7 @@ export interface EffectSettings {
 /** Applies a guard's functions to one set of arguments. */
 export class Effect {
   /** The real business key, with the tool's name. */
-  private readonly businessKey: string | undefined;
+  readonly businessKey: string | undefined;
   private readonly claimMs: number;
   private readonly keepMs: number;
 
@@ -46,9 +49,7 @@ export class Effect {
   ) {
     this.claimMs = Math.ceil(guard.claimMs ?? CLAIM_MS);
     this.keepMs = Math.ceil(guard.keepMs ?? KEEP_MS);
-    // A function with an optional second parameter must not receive the run in its place.
-    const { key } = guard;
-    this.businessKey = key && this.checked(key.length > 1 ? key(args.real, run) : key(args.real));
+    this.businessKey = keyOf(guard, tool, args.real, run);
   }
 
   /** Returns the members of `guard.begin` that depend on the guard and the arguments. */
@@ -75,6 +76,11 @@ export class Effect {
   idempotencyKey(ledgerKey: string): string {
     const key = this.businessKey === undefined ? ledgerKey : `${this.tool}/${this.businessKey}`;
     return digest([this.settings.journals.calls.options.namespace, key, this.args.stable]);
+  }
+
+  /** Returns whether a stored result only explains why there is none. */
+  isMissing(result: unknown): boolean {
+    return typeof result === "string" && [UNAVAILABLE, this.unstored].some((start) => result.startsWith(start));
   }
 
   isSafe(error: unknown): boolean {
@@ -108,15 +114,12 @@ export class Effect {
       if (!(error instanceof StatehouseError)) {
         throw error;
       }
-      return { outcome: "succeeded", output: `${this.tool} succeeded, but its result could not be stored: ${error.message}` };
+      return { outcome: "succeeded", output: this.unstored + error.message };
     }
   }
 
-  private checked(key: unknown): string {
-    if (!((typeof key === "string" && key !== "") || typeof key === "bigint" || Number.isSafeInteger(key))) {
-      throw new GuardError(`the key of ${this.tool} is '${String(key)}'; it must be a non-empty string or an integer`);
-    }
-    return String(key);
+  private get unstored(): string {
+    return `${this.tool} succeeded, but its result could not be stored: `;
   }
 
   private keyNames(key: string): { name: string; sha256: string } {

@@ -2,6 +2,7 @@
 
 import { StatehouseError } from "../../errors.js";
 import { canonical, toJson } from "../common/digest.js";
+import type { ToolResult } from "../common/messages.js";
 import type { RunInfo } from "../common/run-info.js";
 
 /** An answer of `reconcile`: the effect did not happen, so the tool may run. */
@@ -76,6 +77,31 @@ export class RunPaused extends StatehouseError {
 /** A guard cannot be applied to the agent as it is configured. The tool was not run. */
 export class GuardError extends StatehouseError {
   override name = "GuardError";
+}
+
+/** A guarded function did not run, and has no result. If this leaves a tool, the model gets its message. */
+export class CallRefused extends StatehouseError {
+  override name = "CallRefused";
+  /** The status of the tool result that reports it. */
+  readonly status: ToolResult["status"] = "error";
+}
+
+/** The call's approval was refused or has expired, or its run was cancelled. */
+export class CallRejected extends CallRefused {
+  override name = "CallRejected";
+  override readonly status = "rejected";
+}
+
+/** The key was already used with other arguments, or by another agent or user. */
+export class KeyConflict extends CallRefused {
+  override name = "KeyConflict";
+  override readonly status = "conflict";
+}
+
+/** An earlier call had the effect, but its result was erased or could not be stored. */
+export class ResultUnavailable extends CallRefused {
+  override name = "ResultUnavailable";
+  override readonly status = "reused";
 }
 
 /**

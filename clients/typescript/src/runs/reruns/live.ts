@@ -46,9 +46,7 @@ export class LiveRerun extends Rerun implements LiveCallOwner {
 
   override checkUnrecorded(tool: string): void {
     super.checkUnrecorded(tool);
-    if (!this.permitTool(tool)) {
-      this.abort(new GuardError(`${tool} would really run during a rerun; give the agent its recorder, or name it in live`));
-    }
+    this.requireLive(tool);
   }
 
   liveCall(settings: Settings, request: ModelRequest, invocation: object | undefined): LiveModelCall {

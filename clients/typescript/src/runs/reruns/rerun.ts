@@ -18,9 +18,10 @@ import {
   type PlannedCall,
   RERUN_ID_PREFIX,
   type RecordedOutcome,
+  rerunsInProgress,
 } from "../core/active-rerun.js";
 import type { Settings } from "../core/settings.js";
-import { callDigests, type Lane, laneName, type RunEvent, resultOf } from "../events/events.js";
+import { callDigests, type Lane, laneName, type RunEvent, resultOf, stepOf } from "../events/events.js";
 import type { Log } from "../events/log.js";
 import type { RecordedEvent } from "../events/stored.js";
 import { GuardError, RunPaused } from "../guards/guard.js";
@@ -92,7 +93,7 @@ export class Rerun implements ActiveRerun {
   private readonly asides: Set<RunEvent>;
   /** By the digest of a tool call, the latest returned response that planned it. */
   private readonly plans = new Map<string, string>();
-  private readonly pending: Set<RunEvent>;
+  readonly pending: Set<RunEvent>;
   /** The live tool calls, whose subagents must repeat their requests too. */
   private readonly entered = new Set<string | undefined>([undefined]);
   protected readonly forks = new Forks();
@@ -100,6 +101,9 @@ export class Rerun implements ActiveRerun {
   readonly guarded: Set<string>;
   /** The tools in `live` that the agent has reached. */
   readonly permitted = new Set<string>();
+  readonly executing = new Map<object, number>();
+  /** The recorded calls of guarded functions that the agent has made again. */
+  private readonly functionCalls = new Set<string>();
   protected readonly baseline: Baseline;
   protected fault: Failure | undefined;
   private masked: Masker | undefined;
@@ -134,12 +138,14 @@ export class Rerun implements ActiveRerun {
   async run<T>(task: (input: RerunInput) => PromiseLike<T> | T): Promise<{ result: RerunResult; value?: T; thrown?: Failure }> {
     hooks.fork = ({ options }) => (options.role === "recorder" ? undefined : currentRerun.getStore()?.timeline(options));
     let outcome: { value?: T; thrown?: Failure };
+    rerunsInProgress.set(this, performance.now());
     try {
       outcome = { value: await currentRerun.run(this, task, this.input) };
     } catch (error) {
       outcome = { thrown: { error } };
     }
     this.isClosed = true;
+    rerunsInProgress.delete(this);
     const result = this.conclude(outcome.thrown);
     await this.forks.close();
     return { ...outcome, result };
@@ -158,6 +164,16 @@ export class Rerun implements ActiveRerun {
     }
   }
 
+  requireLive(tool: string): void {
+    if (!this.permitTool(tool)) {
+      this.abort(new GuardError(`${tool} would really run during a rerun; give the agent its recorder, or name it in live`));
+    }
+  }
+
+  hasRecorded(tool: string, args: Json): boolean {
+    return this.recorded.ofType("tool_called").some(({ payload }) => payload.name === tool && isSame(payload.arguments, args));
+  }
+
   permitTool(tool: string): boolean {
     if (!this.scope.live.has(tool) || this.guarded.has(tool)) {
       return false;
@@ -166,7 +182,6 @@ export class Rerun implements ActiveRerun {
     return true;
   }
 
-  /** Throws an error that ends the rerun, even if a tool or a framework catches it. */
   abort(error: unknown): never {
     this.fault ??= { error };
     throw error;
@@ -250,7 +265,7 @@ export class Rerun implements ActiveRerun {
 
   tool(digest: string, call: PlannedCall, isGuarded: boolean): RecordedOutcome {
     this.requireNoDifference();
-    const key = this.log.callKey(digest, this.plans.get(digest));
+    const key = this.callKey(digest);
     if (!this.log.events.has(`${key}/called`)) {
       const then = this.recorded.ofType("tool_called").find(({ payload }) => payload.call_id === call.call_id);
       const recorded = then && { call_id: call.call_id, name: then.payload.name, arguments: then.payload.arguments };
@@ -268,6 +283,7 @@ export class Rerun implements ActiveRerun {
   }
 
   compare(key: string, name: string, content: Json): void {
+    this.requireNoFault();
     const event = this.log.events.get(`${key}/result`);
     const recorded = event ? resultOf(event).content : String(this.recorded.error(key));
     if (event === undefined || !isSame(this.scope.ignore.texts(recorded), this.scope.ignore.texts(content))) {
@@ -303,6 +319,16 @@ export class Rerun implements ActiveRerun {
     return seeds && keys.flatMap((key) => seeds[key] ?? []).map((one) => (isRecorded ? one : { ...one, namespace }));
   }
 
+  /** No response plans the call of a guarded function, and its number depends on its run. */
+  private callKey(digest: string): string {
+    const planned = this.log.callKey(digest, this.plans.get(digest));
+    const steps = this.recorded.ofType("tool_called").map(({ payload }) => stepOf(payload.key));
+    const equal = this.plans.has(digest) ? [] : steps.filter((step) => step.startsWith(`tool/${digest}/`));
+    const step = equal.find((one) => !this.functionCalls.has(one)) ?? equal.at(-1) ?? planned;
+    this.functionCalls.add(step);
+    return step;
+  }
+
   private compared(request: RunEvent): unknown {
     return this.scope.ignore.request(this.log.request(request));
   }
@@ -312,6 +338,13 @@ export class Rerun implements ActiveRerun {
       throw this.difference ?? this.fault?.error;
     }
     this.requireOpen();
+  }
+
+  /** A tool may have turned the error that ended the rerun into its result. */
+  private requireNoFault(): void {
+    if (this.fault) {
+      throw this.fault.error;
+    }
   }
 
   private requireOpen(): void {

@@ -2,13 +2,15 @@
 
 import { onAbort } from "../../aborts.js";
 import { pause } from "../../calls.js";
+import type { RunInfo } from "../../contract.js";
 import { PermissionDenied, Unauthenticated } from "../../errors.js";
 import { errorText } from "../common/messages.js";
 import { warn } from "../common/warn.js";
 import type { Settings } from "../core/settings.js";
 import { isUnreachable } from "../events/journal.js";
 import { longPoll } from "../events/protocol.js";
-import { type Resume, type ServeCallbacks, ServedAttempt } from "./served-attempt.js";
+import { isEntry } from "./registry.js";
+import { type EntryPoint, type ServeCallbacks, ServedAttempt } from "./served-attempt.js";
 import { untilTerminated } from "./termination.js";
 
 const CONCURRENCY = 8;
@@ -40,16 +42,21 @@ interface Offer {
   readonly id: string;
 }
 
+/** Returns the entry points to serve, to which the application may add while the loop runs. */
+type Entries = () => readonly EntryPoint[];
+
 /** Resolves after the shutdown. Rejects if the cluster refuses the worker. */
-export async function serve<P, R, C>(settings: Settings, resume: Resume<P, R, C>, o: ServeOptions<P, R, C>): Promise<void> {
+export async function serve<P, R, C>(settings: Settings, entries: Entries, o: ServeOptions<P, R, C>): Promise<void> {
   checkOptions(settings, o);
-  const run = (signal: AbortSignal): Promise<void> => new ServeLoop(settings, resume, o, signal).run();
+  const run = (signal: AbortSignal): Promise<void> => new ServeLoop(settings, entries, o, signal).run();
   return o.signal ? run(o.signal) : untilTerminated(run);
 }
 
 class ServeLoop<P, R, C> {
   /** The runs that are dispatched, or from which the loop backs off. */
   private readonly excluded = new Set<Offer>();
+  /** The recorders whose runs the loop serves, and hands back at its shutdown. */
+  private readonly recorders = new Set<Settings>();
   private active = 0;
   private refusal: Error | undefined;
   /** Aborts a wait whose parameters are out of date. */
@@ -57,25 +64,39 @@ class ServeLoop<P, R, C> {
 
   constructor(
     private readonly settings: Settings,
-    private readonly resume: Resume<P, R, C>,
+    private readonly entries: Entries,
     private readonly options: ServeOptions<P, R, C>,
     private readonly signal: AbortSignal,
   ) {}
 
   async run(): Promise<void> {
-    const { ownedRuns } = this.settings;
+    this.enlist([this.settings]);
     const forget = onAbort(this.signal, () => {
-      ownedRuns.isDraining = true;
+      this.setDraining(true);
       this.round.abort();
     });
-    ownedRuns.loops++;
     try {
       await this.dispatchAll();
       await this.drain();
     } finally {
       forget();
-      ownedRuns.loops--;
-      ownedRuns.isDraining = false;
+      this.setDraining(false);
+      for (const { ownedRuns } of this.recorders) {
+        ownedRuns.loops--;
+      }
+    }
+  }
+
+  private enlist(recorders: readonly Settings[]): void {
+    for (const settings of recorders) {
+      settings.ownedRuns.loops += Number(!this.recorders.has(settings));
+      this.recorders.add(settings);
+    }
+  }
+
+  private setDraining(isDraining: boolean): void {
+    for (const { ownedRuns } of this.recorders) {
+      ownedRuns.isDraining = isDraining;
     }
   }
 
@@ -87,8 +108,11 @@ class ServeLoop<P, R, C> {
       this.round = new AbortController();
       const { signal } = this.round;
       try {
-        for (const { session_id, id } of await this.poll(signal)) {
-          void this.dispatch({ session_id, id });
+        const entries = this.entries();
+        this.enlist(entries.map(({ settings }) => settings));
+        for (const { session_id, id, agent, entry: name } of await this.poll(entries, signal)) {
+          const entry = entries.find((one) => isEntry(one, agent, name));
+          void (entry && this.dispatch(entry, { session_id, id }));
         }
         failures = 0;
       } catch (error) {
@@ -109,23 +133,30 @@ class ServeLoop<P, R, C> {
     await pause(Math.min(BACKOFF_MS_MIN * 2 ** failures, BACKOFF_MS_MAX), signal);
   }
 
-  private async poll(signal: AbortSignal): Promise<readonly Offer[]> {
+  private async poll(points: readonly EntryPoint[], signal: AbortSignal): Promise<readonly RunInfo[]> {
     const { journals, version } = this.settings;
     const { concurrency = CONCURRENCY, sameVersion } = this.options;
     const limit = Math.min(concurrency - this.active, EXCLUDED_MAX - this.excluded.size, OFFERS_MAX);
-    if (limit === 0) {
+    if (limit === 0 || points.length === 0) {
       await pause(BACKOFF_MS_MAX, signal);
       return [];
     }
-    const params = { agent: journals.agent, version: sameVersion ? version : undefined, exclude: [...this.excluded], limit };
+    const entries = points.map(({ settings, name }) => ({ agent: settings.journals.agent, entry: name }));
+    const params = {
+      agent: journals.agent,
+      entries,
+      version: sameVersion ? version : undefined,
+      exclude: [...this.excluded],
+      limit,
+    };
     return (await longPoll(journals.calls, "runs.poll", params, { signal })).runs;
   }
 
-  private async dispatch(offer: Offer): Promise<void> {
+  private async dispatch(entry: EntryPoint, offer: Offer): Promise<void> {
     this.excluded.add(offer);
     this.active++;
-    const isTaken = this.signal.aborted || this.settings.ownedRuns.owns(offer.session_id, offer.id);
-    const delayMs = isTaken ? BACKOFF_MS_MAX : await this.attempt(offer);
+    const isTaken = this.signal.aborted || entry.settings.ownedRuns.find(offer.session_id, offer.id) !== undefined;
+    const delayMs = isTaken ? BACKOFF_MS_MAX : await this.attempt(entry, offer);
     this.active--;
     if (delayMs > 0) {
       this.round.abort();
@@ -136,8 +167,8 @@ class ServeLoop<P, R, C> {
   }
 
   /** Returns how long to leave the run alone afterward. */
-  private async attempt(offer: Offer): Promise<number> {
-    const attempt = new ServedAttempt(this.settings, offer, this.resume, this.options);
+  private async attempt(entry: EntryPoint, offer: Offer): Promise<number> {
+    const attempt = new ServedAttempt(entry, offer, this.options);
     try {
       if (!(await attempt.acquire())) {
         return BACKOFF_MS_MIN;
@@ -155,15 +186,16 @@ class ServeLoop<P, R, C> {
   }
 
   private async drain(): Promise<void> {
-    const { ownedRuns, journals } = this.settings;
+    const [{ journals }, recorders] = [this.settings, [...this.recorders]];
+    const owned = () => recorders.flatMap(({ ownedRuns }) => ownedRuns.runs);
     const deadline = performance.now() + (this.options.graceMs ?? GRACE_MS);
-    while ((this.active > 0 || ownedRuns.runs.length > 0) && performance.now() < deadline) {
-      ownedRuns.isDraining = true;
+    while ((this.active > 0 || owned().length > 0) && performance.now() < deadline) {
+      this.setDraining(true);
       await pause(DRAIN_POLL_MS);
     }
     const stored = new AbortController();
-    Promise.all(ownedRuns.runs.map((run) => run.handBack()))
-      .then(() => journals.flush())
+    Promise.all(owned().map((run) => run.handBack()))
+      .then(() => Promise.all(recorders.map((one) => one.journals.flush())))
       .catch((error: unknown) => warn(`runs of ${journals.agent} could not be handed back: ${errorText(error)}`))
       .finally(() => stored.abort());
     await pause(Math.max(deadline - performance.now(), RELEASE_MS), stored.signal);

@@ -1,12 +1,13 @@
 /** One attempt of a serve loop at one run. */
 
+import type { Json } from "../../json.js";
 import { errorText } from "../common/messages.js";
-import { RunCancelled, RunHandedBack, type RunInfo, RunLost } from "../common/run-info.js";
+import { RunHandedBack, type RunInfo, RunLost } from "../common/run-info.js";
 import { warn } from "../common/warn.js";
 import { type Ending, Run } from "../core/run.js";
 import { resuming, servedRun } from "../core/scope.js";
 import type { Settings } from "../core/settings.js";
-import { type Origin, originOf } from "../events/origin.js";
+import { cannotRestore, type Origin, originOf } from "../events/origin.js";
 import { type Pause, RunPaused } from "../guards/guard.js";
 
 /** The callbacks of `serve`, which may be async. After `prepare`, exactly one of the last three is called. */
@@ -28,6 +29,8 @@ export interface Served<Prepared, Chunk> {
   readonly run: RunInfo;
   readonly origin: Origin | undefined;
   readonly prepared: Prepared | undefined;
+  /** Returns the settings with which the run began. Throws `RunNotRestorable` if one was lost and is not among `supplied`. */
+  settings(supplied?: readonly string[]): Record<string, Json>;
   /** Set if the attempt must stream. It never throws. */
   readonly emit: ((chunk: Chunk) => Promise<void>) | undefined;
 }
@@ -35,17 +38,26 @@ export interface Served<Prepared, Chunk> {
 /** For bindings: calls the framework, and waits until its invocation has ended. */
 export type Resume<Prepared, Result, Chunk> = (served: Served<Prepared, Chunk>) => Promise<Result>;
 
+/** For bindings: continues the runs of a recorder's agent that began under `name`, or else those that have no name. */
+export interface EntryPoint {
+  /** @internal */
+  readonly settings: Settings;
+  readonly name: string | undefined;
+  // biome-ignore lint/suspicious/noExplicitAny: one loop serves the entry points of several frameworks
+  readonly resume: Resume<any, unknown, any>;
+}
+
 /** Acquires a run, resumes it, reports the outcome and releases it. */
 export class ServedAttempt<Prepared, Result, Chunk> {
   readonly run: Run;
 
   constructor(
-    settings: Settings,
+    private readonly entry: EntryPoint,
     offer: { readonly session_id: string; readonly id: string },
-    private readonly resume: Resume<Prepared, Result, Chunk>,
     private readonly callbacks: ServeCallbacks<Prepared, Result, Chunk>,
   ) {
-    this.run = new Run(settings, offer.session_id, { runId: offer.id, isResuming: true, isServed: true });
+    const invocation = { runId: offer.id, isResuming: true, isServed: true, declared: { entry: entry.name } };
+    this.run = new Run(entry.settings, offer.session_id, invocation);
   }
 
   /** Returns false if another worker was first. */
@@ -111,22 +123,16 @@ export class ServedAttempt<Prepared, Result, Chunk> {
     const journal = run.settings.journals.get(run.sessionId);
     await journal.locked(async () => journal.isLoaded || journal.catchUp(true));
     const emit = onChunk && ((chunk: Chunk) => this.notify("onChunk", () => onChunk(info, chunk)));
-    const served = { run: info, origin: originOf(journal.log, run.id), prepared, emit };
-    const result = await servedRun.run(run, () => resuming(() => this.resume(served)));
-    await this.requireOwned();
-    return result;
-  }
-
-  /** The last response is not fenced, so the run may have been cancelled or taken over since its request. */
-  private async requireOwned(): Promise<void> {
-    const { id, sessionId, settings, ownership } = this.run;
-    const { status, attempt } = await settings.journals.calls.read("runs.get", { session_id: sessionId, id });
-    if (status === "cancelled") {
-      throw new RunCancelled(sessionId, id);
-    }
-    if (status === "superseded" || attempt > ownership.info.attempt) {
-      throw new RunLost(`run ${id} of session ${sessionId} was superseded, or another worker has taken it over`, "FENCED");
-    }
+    const settings = (supplied: readonly string[] = []): Record<string, Json> => {
+      const { values, lost } = run.ownership.stored;
+      const missing = lost.find((name) => !supplied.includes(name));
+      return missing === undefined ? structuredClone(values) : cannotRestore(info, missing);
+    };
+    const served = { run: info, origin: originOf(journal.log, run.id), prepared, settings, emit };
+    const result = await servedRun.run(run, () => resuming(() => this.entry.resume(served)));
+    // The last response is not fenced.
+    await run.ownership.requireDeliverable(run.statusOf(run.reported) === "completed");
+    return result as Result;
   }
 
   private async notify(name: string, callback: () => unknown): Promise<void> {

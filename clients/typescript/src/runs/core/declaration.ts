@@ -1,0 +1,72 @@
+/** The facts that an invocation declares about its run, and their stored form. */
+
+import type { RunStart } from "../../contract.js";
+import type { Json } from "../../json.js";
+import { canonical, digest, isSame, toJson } from "../common/digest.js";
+import type { Masker } from "../common/masker.js";
+
+/** The server accepts 256 KiB; the rest is for the names of the values that do not fit. */
+const SETTINGS_BYTES_MAX = 240 << 10;
+const DEPTH_MAX = 100;
+
+/** For bindings: describes the beginning of a run, so that it continues only at the same place and with the same values. */
+export interface Declaration {
+  entry?: string | undefined;
+  /** Set if the binding has guessed `entry`. It then restricts only `serve`. */
+  isInferred?: boolean | undefined;
+  /** The caller's own input, to which a run id is bound. */
+  input?: unknown;
+  /** The values that `serve` must restore. One that is not JSON, or that the mask changes, is stored as lost. */
+  settings?: Readonly<Record<string, unknown>> | undefined;
+  /** Makes the run id identify this answer, unless it names a run. `question` identifies the open interrupt. */
+  answer?: { readonly value: unknown; readonly question: string } | undefined;
+  /** Set if the run can be handed back before its first model request. */
+  isSelfContained?: boolean | undefined;
+}
+
+/** For bindings: the settings with which a run began. `lost` names those that could not be stored. */
+export interface StoredSettings {
+  readonly values: Readonly<Record<string, Json>>;
+  readonly lost: readonly string[];
+}
+
+/** The members that a declaration adds to the description of a run. */
+export type DeclaredMembers = Pick<RunStart, "entry" | "is_inferred" | "request" | "settings">;
+
+export function membersOf({ entry, isInferred, input, settings = {} }: Declaration, masked: Masker): DeclaredMembers {
+  const stored = storable(settings, masked);
+  return {
+    entry,
+    is_inferred: (entry !== undefined && isInferred) || undefined,
+    request: input === undefined ? undefined : digest(toJson(input)),
+    settings: Object.keys(stored.values).length + stored.lost.length > 0 ? stored : undefined,
+  };
+}
+
+/** Sorts settings into those that another process would get back unchanged, and the rest. */
+export function storable(settings: Readonly<Record<string, unknown>>, masked: Masker): StoredSettings {
+  const [kept, lost]: [[string, Json][], string[]] = [[], []];
+  let room = SETTINGS_BYTES_MAX;
+  for (const [name, value] of Object.entries(settings).filter(([, one]) => one !== undefined)) {
+    const member = { [name]: value };
+    const bytes = isJson(value) ? Buffer.byteLength(canonical(member)) : Number.POSITIVE_INFINITY;
+    if (bytes <= room && isSame(masked(member), member)) {
+      kept.push([name, toJson(value)]);
+      room -= bytes;
+    } else {
+      lost.push(name);
+    }
+  }
+  return { values: Object.fromEntries(kept), lost };
+}
+
+/** Returns whether a value consists only of the types that parsing JSON gives. Undefined members are ignored. */
+function isJson(value: unknown, ancestors: readonly unknown[] = []): boolean {
+  if (typeof value !== "object" || value === null) {
+    return value === null || typeof value === "string" || typeof value === "boolean" || Number.isFinite(value);
+  }
+  const isPlain = Array.isArray(value) || [Object.prototype, null].includes(Object.getPrototypeOf(value));
+  const members = Array.isArray(value) ? Array.from(value) : Object.values(value).filter((one) => one !== undefined);
+  const path = [...ancestors, value];
+  return isPlain && path.length <= DEPTH_MAX && !ancestors.includes(value) && members.every((one) => isJson(one, path));
+}

@@ -1,0 +1,106 @@
+/** The options of a recorder, and their validation. */
+
+import type { Calls } from "../../calls.js";
+import { exact, type Money } from "../../sessions.js";
+import { masker } from "../common/masker.js";
+import { type Mask, maskSecrets } from "../common/masking.js";
+import { checkLabels } from "../common/run-info.js";
+import type { Price } from "../costs/prices.js";
+import { Journals } from "../events/journals.js";
+import { checkGuard, type Guard } from "../guards/guard.js";
+import { currentRerun } from "./active-rerun.js";
+import { OwnedRuns } from "./owned-runs.js";
+import type { Settings } from "./settings.js";
+
+const LEASE_MS = 15_000;
+
+/** Options of a recorder. */
+export interface RecorderOptions {
+  /** The guard for each tool name. */
+  guards?: Readonly<Record<string, Guard>> | undefined;
+  /**
+   * The amount in USD that each model call reserves from the budgets. If neither this nor `reserveTokens` is set,
+   * budgets do not apply.
+   */
+  reserve?: Money | undefined;
+  /** The number of tokens that each model call reserves. Required if a budget limits tokens. */
+  reserveTokens?: number | undefined;
+  /** Labels for every run and for new sessions. Each also selects the budget `label:NAME=VALUE`. */
+  labels?: Readonly<Record<string, string>> | undefined;
+  /** Takes precedence over a cost that the provider reports, and over `listPrice`. */
+  price?: Price | undefined;
+  /** Default: `maskSecrets`. */
+  mask?: Mask | undefined;
+  /** With "warn", the default, a run continues if its events cannot be stored. Guards and budgets always throw. */
+  onError?: "warn" | "throw" | undefined;
+  /** How long after its last heartbeat a worker's runs can be taken over. Default: 15,000. */
+  leaseMs?: number | undefined;
+  /**
+   * The effect of a new message on its session's paused run. "supersede", the default, ends that run and withdraws its
+   * approvals. "refuse" throws `RunPaused`.
+   */
+  onMessage?: "supersede" | "refuse" | undefined;
+  /** The application's release, which is stored with each run. */
+  version?: string | undefined;
+}
+
+/** Applies the defaults. Throws `TypeError` or `GuardError` for an invalid option. */
+export function settingsOf(calls: Calls, agent: string, options: RecorderOptions): Settings {
+  const {
+    guards = {},
+    reserve,
+    reserveTokens,
+    labels = {},
+    price,
+    mask = maskSecrets,
+    onError = "warn",
+    leaseMs = LEASE_MS,
+    onMessage = "supersede",
+    version,
+    ...unknown
+  } = options;
+  if (Object.keys(unknown).length > 0) {
+    const known = "guards, reserve, reserveTokens, labels, price, mask, onError, leaseMs, onMessage, version";
+    throw new TypeError(`unknown option ${Object.keys(unknown).join(", ")}; the options are ${known}`);
+  }
+  if (typeof agent !== "string" || agent === "") {
+    throw new TypeError(`agent is '${agent}'; it must be a non-empty name`);
+  }
+  if (onError !== "warn" && onError !== "throw") {
+    throw new TypeError(`onError is '${onError}'; it must be 'warn' or 'throw'`);
+  }
+  if (reserve !== undefined && !(Number(reserve) > 0)) {
+    throw new TypeError(`reserve is '${reserve}'; it must be a positive amount of USD, such as '0.05'`);
+  }
+  if (reserveTokens !== undefined && !(Number.isSafeInteger(reserveTokens) && reserveTokens > 0)) {
+    throw new TypeError(`reserveTokens is '${reserveTokens}'; it must be a positive integer`);
+  }
+  if (!(Number.isFinite(leaseMs) && leaseMs > 0)) {
+    throw new TypeError(`leaseMs is '${leaseMs}'; it must be a positive number`);
+  }
+  if (onMessage !== "supersede" && onMessage !== "refuse") {
+    throw new TypeError(`onMessage is '${onMessage}'; it must be 'supersede' or 'refuse'`);
+  }
+  if (version !== undefined && typeof version !== "string") {
+    throw new TypeError(`version is '${version}'; it must be a string`);
+  }
+  checkLabels(labels);
+  const byName: ReadonlyMap<string, Guard> = guards instanceof Map ? new Map(guards) : new Map(Object.entries(guards));
+  for (const [tool, guard] of byName) {
+    checkGuard(tool, guard);
+  }
+  const [masked, maskedAsReleased] = [masker(mask), masker(mask, false)];
+  return {
+    journals: new Journals(calls, agent, { ...labels }, onError === "throw"),
+    ownedRuns: new OwnedRuns(calls),
+    guards: byName,
+    hasGuards: byName.size > 0,
+    reserve: (reserve ?? reserveTokens) === undefined ? undefined : { money: exact(reserve), tokens: reserveTokens },
+    price,
+    leaseMs: Math.ceil(leaseMs),
+    onMessage,
+    version,
+    masked: (value) => (currentRerun.getStore()?.isReleasedFormat ? maskedAsReleased : masked)(value),
+    maskedAsReleased,
+  };
+}

@@ -1,0 +1,109 @@
+/** A function whose every call is a run. */
+
+import { newId } from "../../ids.js";
+import type { Json } from "../../json.js";
+import { namedSession } from "../common/context.js";
+import { checkRunOptions, type RunInfo, type RunOptions } from "../common/run-info.js";
+import { isRerun } from "../core/active-rerun.js";
+import { ambientSession, RunScope } from "../core/scope.js";
+import type { Settings } from "../core/settings.js";
+import { RunPaused } from "../guards/guard.js";
+
+/** Options of `entry`. */
+export interface EntryOptions<Arguments extends unknown[]> {
+  /** Returns the session id for the arguments. By default, each run has a session of its own. */
+  readonly session?: ((...args: Arguments) => string) | undefined;
+}
+
+/** The options of one call of an entry function. */
+export interface EntryCallOptions extends RunOptions {
+  readonly sessionId?: string | undefined;
+  /** Ends the wait for a run that another call is executing. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** A function that `entry` has declared. */
+export interface Entry<Arguments extends unknown[], Result> {
+  (...args: Arguments): Promise<Result>;
+  /** Returns the function with a session and the options of a run. */
+  withOptions(options: EntryCallOptions): (...args: Arguments) => Promise<Result>;
+}
+
+/** An entry function with any arguments and result. */
+export type AnyEntry = Entry<never, unknown>;
+
+/** A run that `serve` has acquired. */
+export interface Resumed<Prepared> {
+  readonly run: RunInfo;
+  readonly prepared: Prepared | undefined;
+  settings(): Record<string, Json>;
+}
+
+/** Throws `TypeError` unless a function can be declared under a name. */
+export function checkFunction(name: unknown, target: unknown, remedy: string): void {
+  if (typeof target !== "function") {
+    throw new TypeError(`the function is a value of type ${typeof target}; pass it as the second argument`);
+  }
+  if (typeof name !== "string" || name === "") {
+    throw new TypeError(`the name is '${name}'; ${remedy}`);
+  }
+  if (Object.prototype.toString.call(target).endsWith("GeneratorFunction]")) {
+    throw new TypeError(`${name} is a generator, whose body runs after it has returned; return a value`);
+  }
+}
+
+/** Carries out the calls of one function. A resumed run executes it again from the start. */
+export class EntryFunction<Arguments extends unknown[]> {
+  constructor(
+    private readonly settings: Settings,
+    private readonly name: string,
+    private readonly target: (...args: Arguments) => unknown,
+    private readonly options: EntryOptions<Arguments>,
+    private readonly around: (task: () => unknown) => unknown,
+  ) {
+    checkFunction(name, target, "it must be a non-empty string");
+  }
+
+  async call(given: Arguments, { sessionId, signal, ...others }: EntryCallOptions): Promise<unknown> {
+    const { settings, name } = this;
+    const options = checkRunOptions(others);
+    const args = given.slice(0, given.findLastIndex((one) => one !== undefined) + 1) as Arguments;
+    // Without options of its own, a function that a run calls is part of that run.
+    const ambient = options.runId === undefined ? ambientSession(settings) : undefined;
+    const session =
+      sessionId ?? (this.options.session ? this.options.session(...args) : (ambient ?? `${name}/${options.runId ?? newId()}`));
+    if (typeof session !== "string" || session === "") {
+      throw new TypeError(`the session of ${name} is '${session}'; it must be a non-empty string`);
+    }
+    const declared = { entry: name, input: args, settings: { args }, isSelfContained: true };
+    return this.execute(new RunScope({ ...options, session, signal, isContinuation: false, declared }), session, args);
+  }
+
+  async resume({ run, prepared, settings }: Resumed<{ args?: Arguments }>): Promise<unknown> {
+    const args = prepared?.args ?? (settings().args as Arguments);
+    return this.execute(new RunScope({ session: run.sessionId }), run.sessionId, args);
+  }
+
+  private execute(scope: RunScope, session: string, args: Arguments): Promise<unknown> {
+    const { settings } = this;
+    // A function that has caught its pause or its stop must not return a result.
+    const throwHidden = (): void => {
+      const [{ stop }, [pause]] = [scope, scope.pauses];
+      if (stop !== undefined || pause !== undefined) {
+        throw stop ?? (pause && new RunPaused(pause));
+      }
+    };
+    return scope.run(async () => {
+      const run = scope.runOf(settings, session);
+      if (run !== undefined && scope.owns(run) && !isRerun()) {
+        run.isFunction = true;
+        await run.exclusively(() => run.open(settings.journals.get(session), { isRequired: true }));
+      }
+      try {
+        return await namedSession.run(session, () => this.around(() => this.target(...args)));
+      } finally {
+        throwHidden();
+      }
+    });
+  }
+}

@@ -1,0 +1,195 @@
+/** A function whose every call passes its guard: in a tool, in a run, or in a run of its own. */
+
+import { newId } from "../../ids.js";
+import type { Json } from "../../json.js";
+import { digest, toJson } from "../common/digest.js";
+import { checkLabels, type RunInfo } from "../common/run-info.js";
+import { isRerun, RERUN_ID_PREFIX, refuseStray } from "../core/active-rerun.js";
+import { storable } from "../core/declaration.js";
+import { awaitOwnClaim, CALL_SESSION_PREFIX, detachedPauses } from "../core/detached.js";
+import { enclosingTools } from "../core/frames.js";
+import { listRuns } from "../core/listing.js";
+import { Run } from "../core/run.js";
+import { ambientSession, interrupt, outsideRuns, RunScope, servedRun } from "../core/scope.js";
+import type { Settings } from "../core/settings.js";
+import { offerReconcile } from "../core/shared-claims.js";
+import { ToolCall } from "../core/tool-call.js";
+import { Reused } from "../core/tool-request.js";
+import { requireComparable } from "../guards/arguments.js";
+import { APPROVAL_TTL_MS, KEEP_MS } from "../guards/effect.js";
+import { CallRefused, checkGuard, type Guard, GuardError, NotStarted, RunPaused } from "../guards/guard.js";
+import { keyOf, oncePerRun } from "../guards/keys.js";
+import { checkFunction, type Resumed } from "./entry-function.js";
+
+type Labels = Readonly<Record<string, string>>;
+type Target = (args: never, ...rest: never[]) => unknown;
+
+interface Call {
+  readonly receiver?: unknown;
+  readonly args: unknown;
+  /** A copy of `args` from the time of the call. */
+  readonly json: Json;
+  readonly rest: readonly unknown[];
+}
+
+/** The guard of a function. */
+export interface FunctionGuard<Arguments> extends Guard<Arguments> {
+  /** Returns the business key, as in `Guard`, or is `oncePerRun`. */
+  readonly key: NonNullable<Guard<Arguments>["key"]>;
+  /** The tool's name in keys, approvals and holds. Default: the function's name. */
+  readonly name?: string | undefined;
+  /** The labels of a call outside a run, or a function that returns them. */
+  readonly labels?: Labels | ((args: Arguments) => Labels) | undefined;
+  /** Whether `serve` executes an approved call that was made outside a run. The function then gets only its first argument. */
+  readonly executeApproved?: boolean | undefined;
+}
+
+/** Carries out the calls of one function. */
+export class GuardedFunction {
+  readonly name: string;
+  /** The entry point of its calls outside runs. A worker executes only those whose caller allowed it. */
+  readonly entry: string;
+  readonly guard: Guard;
+
+  constructor(
+    readonly settings: Settings,
+    private readonly options: FunctionGuard<unknown>,
+    private readonly target: Target,
+  ) {
+    const { name = target?.name, labels = {}, executeApproved, ...guard } = options;
+    checkFunction(name, target, "give the function a name, or set the option name");
+    checkGuard(name, guard);
+    checkLabels(typeof labels === "function" ? {} : labels);
+    if (guard.key === undefined) {
+      throw new GuardError(`the guard for ${name} has no key; it must be a function of the arguments, or oncePerRun`);
+    }
+    [this.name, this.guard, this.entry] = [name, guard, `${executeApproved ? "execute" : "call"}:${name}`];
+    offerReconcile(this);
+  }
+
+  async call(receiver: unknown, args: unknown, rest: readonly unknown[]): Promise<unknown> {
+    const call = { receiver, args, rest, json: this.checked(args, rest) };
+    const session = ambientSession(this.settings) ?? (isRerun() ? RERUN_ID_PREFIX : undefined);
+    try {
+      return await (session === undefined ? this.callAlone(call) : this.invoke(session, call));
+    } catch (error) {
+      if (error instanceof RunPaused && session === undefined) {
+        detachedPauses.set(error.pause, this.settings);
+      } else if (error instanceof RunPaused && error.pause.tool !== "" && enclosingTools().length === 0) {
+        interrupt(error.pause);
+      }
+      throw error;
+    }
+  }
+
+  /** Executes a call that nobody has repeated. */
+  resume({ run, settings }: Resumed<unknown>): Promise<unknown> {
+    const served = servedRun.getStore();
+    const invoke = (): Promise<unknown> => this.invoke(run.sessionId, { args: settings(), json: settings(), rest: [] });
+    return new RunScope({ session: run.sessionId }).run(() => endOnRefusal(invoke, () => served?.end({})));
+  }
+
+  private checked(args: unknown, rest: readonly unknown[]): Json {
+    const json = toJson(args);
+    const isObject = (value: unknown): boolean => typeof value === "object" && value !== null && !Array.isArray(value);
+    // Frameworks pass their own objects after the arguments. Any other value there would escape the key and the approval.
+    if (!isObject(json) || rest.some((one) => !(one === undefined || typeof one === "function" || isObject(one)))) {
+      throw new GuardError(`${this.name} is guarded; pass all its arguments in one object, such as { invoice, amount }`);
+    }
+    requireComparable(this.name, args);
+    return json;
+  }
+
+  /** A claim covers one effect. So under an enclosing one, a retry gets the outcome of the first call, unless that had none. */
+  private invoke(session: string, call: Call): Promise<unknown> {
+    const [[outer], id] = [enclosingTools(), digest(call.json)];
+    if (outer?.name !== this.name || outer.entered === undefined || outer.isOver) {
+      return this.attempt(session, call);
+    }
+    let sharer = outer.sharers.find((one) => one.origin === this && one.id === id);
+    if (sharer === undefined) {
+      sharer = { origin: this, id, token: newId() };
+      outer.sharers.push(sharer);
+    }
+    sharer.result ??= this.attempt(session, call, sharer.token).catch((error: unknown) => {
+      if (outer.sharedEffects === 0) {
+        sharer.result = undefined;
+      }
+      throw error;
+    });
+    return sharer.result;
+  }
+
+  private async attempt(session: string, { receiver, args, json, rest }: Call, token?: string): Promise<unknown> {
+    const id = digest(json);
+    // In a track of its own, its pause stays open even if the caller goes on to call a model.
+    const request = { id, branch: id, name: this.name, arguments: json, isFunction: true, origin: this, token };
+    const execute = (): unknown => {
+      if (digest(toJson(args)) !== id) {
+        throw new NotStarted(`the arguments of ${this.name} were changed during its call; pass a copy`);
+      }
+      return Reflect.apply(this.target, receiver, [args, ...rest]);
+    };
+    const outcome = await new ToolCall(this.settings, session, request, this.guard).invoke(execute, (content) => ({
+      content,
+      status: "ok",
+    }));
+    return outcome instanceof Reused ? outcome.result.content : outcome.output;
+  }
+
+  private async callAlone(call: Call): Promise<unknown> {
+    const { args, json } = call;
+    const { settings, name, entry, guard } = this;
+    if (guard.key === oncePerRun) {
+      throw new GuardError(
+        `${name} runs once per run, but was called outside one; call it from an entry function, or give it a key`,
+      );
+    }
+    refuseStray(name, undefined, performance.now());
+    const { labels: given = {}, executeApproved } = this.options;
+    const labels = typeof given === "function" ? given(json) : given;
+    checkLabels(labels);
+    const run: RunInfo = new Run(settings, "", { runId: "", labels, isResuming: false }).ownership.info;
+    const key = keyOf(guard, name, json, run) ?? "";
+    // Equal calls get the same session, in every client.
+    const session = `${CALL_SESSION_PREFIX}${name}/${digest([run.agent, run.labels, entry, key, digest(json)])}`;
+    const stored = executeApproved ? (args as Record<string, unknown>) : {};
+    const [lost] = storable(stored, settings.masked).lost;
+    if (lost !== undefined) {
+      const remedy = "pass a value that is JSON and that the mask leaves, or remove executeApproved";
+      throw new GuardError(`${name} has executeApproved, but its argument ${lost} cannot be stored exactly; ${remedy}`);
+    }
+    await awaitOwnClaim({ settings, name, key, origin: this }, guard.claimMs);
+    const runId = await this.runIdIn(session);
+    return outsideRuns(() => {
+      const scope = new RunScope({ session, runId, labels, isContinuation: false, declared: { entry, settings: stored } });
+      return scope.run(() =>
+        endOnRefusal(
+          () => this.invoke(session, call),
+          () => scope.end(),
+        ),
+      );
+    });
+  }
+
+  /** A run that has ended answers equal calls for as long as its approval and its result would last. */
+  private async runIdIn(session: string): Promise<string> {
+    const last = (await listRuns(this.settings.journals.calls, { session_id: session })).at(-1);
+    if (last === undefined) {
+      return "1";
+    }
+    const lifetimeMs = Math.min(this.guard.approvalTtlMs ?? APPROVAL_TTL_MS, this.guard.keepMs ?? KEEP_MS);
+    const isOver = ["completed", "cancelled"].includes(last.status) && Date.now() - last.started.getTime() > lifetimeMs;
+    return isOver ? String(Number(last.id) + 1) : last.id;
+  }
+}
+
+/** A refusal completes the run of a call, so that an equal call gets it again. */
+async function endOnRefusal(task: () => Promise<unknown>, end: () => Promise<void> | undefined): Promise<unknown> {
+  try {
+    return await task();
+  } catch (error) {
+    await (error instanceof CallRefused && end());
+    throw error;
+  }
+}

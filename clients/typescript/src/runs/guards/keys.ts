@@ -1,0 +1,23 @@
+/** Business keys. */
+
+import { digest } from "../common/digest.js";
+import type { RunInfo } from "../common/run-info.js";
+import { type Guard, GuardError } from "./guard.js";
+
+/** A key with which a function runs once per run for the same arguments. It cannot be used outside a run. */
+export function oncePerRun(args: unknown, run: RunInfo): string {
+  return digest([run.sessionId, run.id, args]);
+}
+
+/** Applies a guard's key function. */
+export function keyOf({ key }: Guard, tool: string, args: unknown, run: RunInfo): string | undefined {
+  if (key === undefined) {
+    return undefined;
+  }
+  // A function with an optional second parameter must not receive the run in its place.
+  const value: unknown = key.length > 1 ? key(args, run) : key(args);
+  if (!((typeof value === "string" && value !== "") || typeof value === "bigint" || Number.isSafeInteger(value))) {
+    throw new GuardError(`the key of ${tool} is '${String(value)}'; it must be a non-empty string or an integer`);
+  }
+  return String(value);
+}
