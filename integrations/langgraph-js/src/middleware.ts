@@ -4,14 +4,13 @@ import type { BaseLanguageModelInput } from "@langchain/core/language_models/bas
 import type { BaseChatModel } from "@langchain/core/language_models/chat_models";
 import { type AIMessage, type BaseMessage, type ToolCall, ToolMessage } from "@langchain/core/messages";
 import { type Runnable, type RunnableConfig, RunnableLambda } from "@langchain/core/runnables";
-import { isLangChainTool, StructuredTool, type StructuredToolInterface } from "@langchain/core/tools";
+import { isLangChainTool, type StructuredToolInterface } from "@langchain/core/tools";
 import { ToolNode, type ToolNodeOptions } from "@langchain/langgraph/prebuilt";
-import { Pregel } from "@langchain/langgraph/pregel";
 import { type AgentMiddleware, ToolInvocationError } from "langchain";
 import type { Statehouse } from "statehouse-client";
 import {
+  type AnyEntry,
   beforeRerun,
-  currentSession,
   GuardError,
   locateSessionWith,
   type ModelRequest,
@@ -19,21 +18,36 @@ import {
   Recorder,
   type RecorderOptions,
   resuming,
+  type ServeAllOptions,
+  type Served,
   type ServeOptions,
 } from "statehouse-client/runs";
-import { messagesOf, outputOf, requestOf } from "./runs/conversion.js";
+import { type Attachable, attachedCopy, graphOf, originalOf } from "./runs/attach.js";
+import { messagesOf, requestOf } from "./runs/conversion.js";
+import { withResults } from "./runs/dangling.js";
+import { nameOfGraph } from "./runs/declaration.js";
 import { requireFramework } from "./runs/framework.js";
-import { mark, register, soleRecorder } from "./runs/graphs.js";
-import { configurable, currentBranch, followInvocations, inInvocation, resumingWith } from "./runs/invocations.js";
+import { mark, recordersOf, register, soleRecorder } from "./runs/graphs.js";
+import {
+  configurable,
+  currentBranch,
+  currentInvocation,
+  followInvocations,
+  inInvocation,
+  prototypes,
+  resumingWith,
+  session,
+} from "./runs/invocations.js";
 import { followModels, runMainCall } from "./runs/models.js";
 import { protectTools } from "./runs/nested-tools.js";
+import { checkPatches, patchFramework, requiringCharges } from "./runs/patches.js";
 import { type Prepared, resumeServed, type ServedGraph } from "./runs/serve.js";
 import { interceptTool, isControlFlow, type ToolOutput } from "./runs/tool-calls.js";
 import { showAsRecorded, throwOrShow } from "./runs/tool-errors.js";
 import { stored } from "./saver/in-flight.js";
 import { Place } from "./saver/places.js";
 
-export type { Prepared, ServedGraph };
+export type { Attachable, Prepared, ServedGraph };
 
 /** Options of the middleware. */
 export interface StatehouseMiddlewareOptions extends RecorderOptions {
@@ -60,7 +74,7 @@ export interface StatehouseMiddlewareOptions extends RecorderOptions {
  */
 export class StatehouseMiddleware extends Recorder {
   static {
-    beforeRerun(() => protectTools(StructuredTool.prototype));
+    beforeRerun(patchFramework);
   }
 
   readonly name = "StatehouseMiddleware";
@@ -76,9 +90,7 @@ export class StatehouseMiddleware extends Recorder {
     this.toolErrors = toolErrors;
     locateSessionWith(threadId);
     register(this);
-    followInvocations(Pregel.prototype);
-    followModels();
-    protectTools(StructuredTool.prototype);
+    patchFramework();
     if (tools !== undefined) {
       this.checkGuards(tools);
     }
@@ -90,7 +102,7 @@ export class StatehouseMiddleware extends Recorder {
     this.checkGuards(tools);
     const describe = (all: BaseMessage[]): ModelRequest =>
       requestOf(model, [systemMessage, ...all], tools, { toolChoice, ...modelSettings });
-    return this.callModel(model, messages, describe, (all) =>
+    return this.callModel(model, tools, messages, describe, (all) =>
       handler(all === messages ? request : { ...request, messages: all }),
     );
   };
@@ -114,6 +126,7 @@ export class StatehouseMiddleware extends Recorder {
     };
     try {
       const tool = request.tool as StructuredToolInterface | undefined;
+      await checkPatches(this, undefined, [tool]);
       const output = await inInvocation(() => interceptTool(this, session(), toolCall, tool, run));
       const isPassedOn = this.toolErrors === undefined && !this.guards.has(toolCall.name);
       return invalid && isPassedOn ? throwOrShow(invalid, output as ToolMessage) : output;
@@ -141,16 +154,17 @@ export class StatehouseMiddleware extends Recorder {
     if (bound === undefined) {
       throw new TypeError(`${llm.getName()} does not support tools`);
     }
+    followModels(llm);
     if (tools.length > 0) {
       this.checkGuards(tools);
     }
     return RunnableLambda.from((input: BaseLanguageModelInput, config) => {
-      if (this.guards.size > 0 && !this.hasToolNode) {
+      if (this.guards.size > 0 && !this.hasToolNode && !currentInvocation.getStore()?.attached) {
         throw new GuardError("the guards would not apply; run the tools in house.toolNode(tools)");
       }
       const messages = messagesOf(input);
       const describe = (all: BaseMessage[]): ModelRequest => requestOf(llm, all, tools, settings);
-      return this.callModel(llm, messages, describe, (all) => bound.invoke(all === messages ? input : all, config));
+      return this.callModel(llm, tools, messages, describe, (all) => bound.invoke(all === messages ? input : all, config));
     });
   }
 
@@ -161,42 +175,81 @@ export class StatehouseMiddleware extends Recorder {
     return mark(new RecordedToolNode(this, [...tools], options), this);
   }
 
-  /** Resumes this agent's approved, reconciled, handed-back and abandoned runs, and resolves after its shutdown. */
-  async serve<Output>(graph: ServedGraph<Output>, options: ServeOptions<Prepared, Output, unknown> = {}): Promise<void> {
+  /**
+   * Declares an agent or a graph as an entry point, and returns the copy to invoke. It needs no middleware.
+   *
+   * Each run begins before the first node. The graph's model calls and planned tool calls are recorded and charged, and any
+   * node can call a guarded function. `name` defaults to the graph's name, and then to the recorder's agent.
+   */
+  attach<T extends Attachable>(graph: T, { name }: { name?: string | undefined } = {}): T {
+    if (typeof graph?.withConfig !== "function" || typeof graphOf(graph).getSubgraphs !== "function") {
+      throw new TypeError("attach takes an agent from createAgent, or a compiled graph");
+    }
+    const entry = name ?? nameOfGraph(graphOf(graph)) ?? this.agent;
+    const attached = attachedCopy(graph, this, entry);
+    this.declare<Prepared, unknown>(entry, originalOf(graph), (served) => resumeServed(Object(attached), served));
+    return attached;
+  }
+
+  /** Resumes the approved, reconciled, handed-back and abandoned runs of a graph, and resolves after its shutdown. */
+  override serve<Output>(graph: ServedGraph<Output>, options?: ServeOptions<Prepared, Output, unknown>): Promise<void>;
+  /** Resumes the runs of all entry points that the process has declared in the namespace. */
+  override serve(options?: ServeAllOptions): Promise<void>;
+  /** Resumes the runs of one entry function. */
+  override serve(entry: AnyEntry, options?: ServeAllOptions): Promise<void>;
+  override async serve(
+    first: ServedGraph<unknown> | AnyEntry | ServeAllOptions = {},
+    options?: ServeAllOptions,
+  ): Promise<void> {
+    if (typeof first === "function") {
+      return super.serve(first as AnyEntry, options);
+    }
+    if (!("invoke" in Object(first)) && options === undefined && prototypes(Object(first)).length === 2) {
+      return super.serve(first as ServeAllOptions);
+    }
+    const graph = first as ServedGraph<unknown>;
     if (typeof graph?.invoke !== "function") {
       throw new TypeError("serve takes an agent from createAgent, or a compiled graph");
     }
-    return this.serveWith((served) => resumingWith.run(this, () => resumeServed(graph, served)), options);
+    const compiled = graphOf(graph);
+    const parts = typeof compiled.getSubgraphs === "function" ? recordersOf(compiled) : [];
+    const resumer = (recorder: Recorder) => (served: Served<Prepared, unknown>) =>
+      resumingWith.run(recorder, () => resumeServed(graph, served));
+    // A run belongs to the recorder that made its first step.
+    const entries = [...new Set([this, ...parts.filter((one) => one.sharesStoreWith(this))])].flatMap((recorder) =>
+      [undefined, nameOfGraph(compiled)].map((name) => recorder.entryPoint(name, resumer(recorder))),
+    );
+    return this.serveWith(resumer(this), options ?? {}, [...this.declaredFor(originalOf(graph)), ...entries]);
+  }
+
+  protected override aroundEntry(task: () => unknown): unknown {
+    return this.hasBudget ? requiringCharges(task) : task();
   }
 
   /** Records a model call. A provider refuses a tool call without a result, so each gets one in the request. */
   private async callModel(
     model: object,
+    tools: readonly object[],
     messages: BaseMessage[],
     describe: (messages: BaseMessage[]) => ModelRequest,
     invoke: (messages: BaseMessage[]) => PromiseLike<AIMessage> | AIMessage,
   ): Promise<AIMessage> {
     const id = session();
+    await checkPatches(this, model, tools);
+    await currentInvocation.getStore()?.root.starter?.refuseRepeatedDelivery(this);
     const thread = Place.of({ configurable: { thread_id: id } });
     if (thread !== undefined && messages.at(-1)?.type === "human") {
       // LangGraph stores the input in the background. A run that was recorded before it could not be resumed.
       await stored(configurable().__pregel_checkpointer, thread);
     }
     const asGiven = describe(messages);
-    const dangling = await this.danglingCalls(id, asGiven.messages);
-    const instructions = messages.length - asGiven.messages.length;
-    const withResults = (message: BaseMessage, position: number): BaseMessage[] => [
-      message,
-      ...dangling
-        .filter(({ index }) => index + instructions === position)
-        .map(({ id: callId, name, result }) => outputOf({ ...result, native: undefined }, callId, name) as ToolMessage),
-    ];
-    const all = dangling.length > 0 ? messages.flatMap(withResults) : messages;
+    const all = await withResults(this, id, messages, asGiven);
     const request = { ...(all === messages ? asGiven : describe(all)), branch: currentBranch() };
     return inInvocation(() => runMainCall(this.modelCall(id, request), model, () => invoke(all)));
   }
 
-  private checkGuards(tools: readonly object[]): void {
+  /** @internal Throws `GuardError` if a guard names none of the tools. Only the first list counts. */
+  checkGuards(tools: readonly object[]): void {
     if (!this.areGuardsChecked) {
       const names = tools.filter(isLangChainTool).map(({ name }) => name);
       this.requireTools(names, "If this is only a selection, pass all tools to StatehouseMiddleware as the option tools");
@@ -231,12 +284,13 @@ class RecordedToolNode extends ToolNode {
     super(tools, options);
   }
 
-  protected override runTool(call: ToolCall, config: RunnableConfig, state: unknown): Promise<ToolOutput> {
+  protected override async runTool(call: ToolCall, config: RunnableConfig, state: unknown): Promise<ToolOutput> {
     const registered = this.tools.find(({ name }) => name === call.name) as StructuredToolInterface | undefined;
     const run = (tool: StructuredToolInterface | undefined): Promise<ToolOutput> => {
       const node: ToolNode = Object.assign(Object.create(this), { tools: tool ? [tool] : [] });
       return super.runTool.call(node, call, config, state);
     };
+    await checkPatches(this.recorder, undefined, [registered]);
     return inInvocation(() => interceptTool(this.recorder, session(), call, registered, run));
   }
 }
@@ -247,12 +301,4 @@ function errorMessage({ id = "", name }: ToolCall, content: string): ToolMessage
 
 function threadId(): string | undefined {
   return configurable().thread_id?.toString();
-}
-
-function session(): string {
-  const id = currentSession();
-  if (!id) {
-    throw new TypeError("a recorded agent needs a session; pass { configurable: { thread_id } } as the config");
-  }
-  return id;
 }

@@ -1,6 +1,7 @@
 """The shop's agent on LangChain and on plain LangGraph."""
 
 import asyncio
+import threading
 from typing import Any
 
 from langchain.agents import create_agent
@@ -43,6 +44,37 @@ def thread(session_id):
 
 def answer(state):
     return PAUSED if "__interrupt__" in state else state["messages"][-1].text
+
+
+def config(session_id, **values):
+    return {"configurable": {"thread_id": session_id, **values}}
+
+
+def said(text):
+    return {"messages": [("user", text)]}
+
+
+def chain(*nodes, saver=None):
+    """Returns a graph that runs its nodes in order. With `saver=False`, it has no checkpointer."""
+    builder = StateGraph(MessagesState).add_sequence([(f"step{at}", node) for at, node in enumerate(nodes)])
+    return builder.add_edge(START, "step0").compile(checkpointer=InMemorySaver() if saver is None else saver or None)
+
+
+def serve_one(house, graph, **options):
+    ends, stop = [], threading.Event()
+
+    def end(run, value):
+        ends.append(value)
+        stop.set()
+
+    deadline = threading.Timer(60, stop.set)
+    deadline.daemon = True
+    deadline.start()
+    house.serve(graph, on_result=end, on_pause=end, on_error=end, stop=stop, **options)
+    deadline.cancel()
+    if isinstance(ends[0], Exception):
+        raise ends[0]
+    return answer(ends[0])
 
 
 class Agent:

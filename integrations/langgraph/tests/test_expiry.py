@@ -1,9 +1,12 @@
 """Idle expiry of the conversations of a worker that stays up, and so has them cached."""
 
+import json
 import time
 from datetime import timedelta
+from pathlib import Path
 
 import pytest
+from langgraph.func import entrypoint
 from langgraph.graph import START, MessagesState, StateGraph
 from langgraph.types import Send, interrupt
 from refund_agent import Agent, answer
@@ -56,8 +59,8 @@ class Support:
         for db in self.clients:
             db.admin.set_retention(db.options.namespace, idle=idle)
 
-    def keys(self):
-        return [f"{agent} {key}" for db in self.clients for agent in db.agents() for key in db.keys(agent)]
+    def keys(self, prefix=""):
+        return [f"{agent} {key}" for db in self.clients for agent in db.agents(prefix) for key in db.keys(agent)]
 
 
 @pytest.fixture
@@ -128,3 +131,43 @@ def test_unrecorded_threads_stay_while_they_have_a_next_step(support):
     support.expire(lambda key: key.startswith("z-"))
 
     assert [graph.get_state(config).next[0] for config in waiting] == ["ask", "ask", "joined", "sent"]
+
+
+def test_marker_follows_the_head_and_goes_with_the_thread(support):
+    db, name = support.clients[1], "0/statehouse-thread/langgraph"
+    expected = json.loads((Path(__file__).parents[3] / "clients/marker-cases.json").read_text())["langgraph"]
+    saver = StatehouseSaver(db, namespace=db.options.namespace)
+    graph = StateGraph(MessagesState).add_node("a", lambda state: {}).add_edge(START, "a").compile(checkpointer=saver)
+
+    @entrypoint(checkpointer=saver)
+    def function(text):
+        return interrupt("send?") if text == "ask" else text
+
+    def config(thread):
+        return {"configurable": {"thread_id": thread}}
+
+    def is_pending(thread):
+        marker, head = db.get_many(thread, [name, "h//"])
+        assert marker.commit_ts == head.commit_ts
+        assert marker.value.items() >= {**expected, "waiting": f"w//{head.value['id']}/*/-3"}.items()
+        return marker.value.get("pending", False)
+
+    graph.invoke({"messages": ["hi"]}, config("a-stopped"), interrupt_before=["a"])
+    function.invoke("ask", config("a-asks"))
+    function.invoke("hi", config("z-function"))
+    for thread in ("z-done", "z-pruned", "z-deleted"):
+        graph.invoke({"messages": ["hi"]}, config(thread))
+    saver.copy_thread("a-stopped", "a-copy")
+    saver.prune(["z-pruned"])
+    saver.delete_thread("z-deleted")
+    db.put("z-done", "c/my/note", "mine")
+
+    assert all(map(is_pending, ["a-stopped", "a-asks", "a-copy"]))
+    assert not any(map(is_pending, ["z-function", "z-done", "z-pruned"]))
+    assert list(db.keys("z-deleted")) == ["deleted"]
+    waiting = support.keys("a-")
+
+    support.expire(lambda key: key.startswith("z-") and key != "z-done c/my/note")
+
+    assert support.keys("a-") == waiting
+    assert support.keys("z-") == ["z-done c/my/note"]

@@ -11,6 +11,7 @@ from graphs import said, talker, thread
 from nodes import Cluster, Node
 
 from langgraph_checkpoint_statehouse import StatehouseSaver, ThreadTakenOver
+from langgraph_checkpoint_statehouse._saver.names import MARKER
 from statehouse import Client
 
 pytestmark = pytest.mark.long
@@ -59,7 +60,7 @@ def test_a_run_outlives_three_leaders(cluster: Cluster, namespace: str, killer: 
     assert killer.kills == 3
     with Client(cluster.addresses, namespace=namespace, timeout=PATIENCE) as db:
         written = Counter(change.key for event in db.replay("t1") for change in event.operations)
-    assert [key for key, times in written.items() if times > 1] == ["h//"]
+    assert [key for key, times in written.items() if times > 1] == [MARKER, "h//"]
 
 
 def test_two_workers_on_one_thread_while_the_leader_dies(cluster: Cluster, namespace: str, killer: Killer) -> None:

@@ -12,10 +12,12 @@ EXAMPLE = re.compile(r"^```python\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 def test_the_examples_run(address: str, namespace: str, capsys: pytest.CaptureFixture[str]) -> None:
     names: dict[str, Any] = {}
     for example in EXAMPLE.findall((Path(__file__).resolve().parent.parent / "README.md").read_text()):
-        here = example.replace('local("./state")', f'Client("{address}")')
+        here = example.replace('local("./state")', f'Client("{address}", namespace="{namespace}-runs")')
         here = here.replace("(db)", f'(db, namespace="{namespace}")')
         exec(compile(here, "README.md", "exec"), names)
-    assert "step 1: greet read messages: Ada and wrote messages: Hello, Ada!" in capsys.readouterr().out.splitlines()
+    printed = capsys.readouterr().out.splitlines()
+    assert "step 1: greet read messages: Ada and wrote messages: Hello, Ada!" in printed
+    assert printed[-1] == "approval"
     assert [item.value["food"] for item in names["liked"]] == ["soup"]
     names["saver"].close()
     names["store"].close()

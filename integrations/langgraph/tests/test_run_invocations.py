@@ -11,20 +11,16 @@ from langgraph.checkpoint.memory import InMemorySaver
 from langgraph.errors import EmptyInputError, GraphRecursionError
 from langgraph.graph import START, MessagesState, StateGraph
 from langgraph.types import Command, RetryPolicy, Send, interrupt
-from refund_agent import Agent, AsyncAgent, Graph, Scripted, answer, thread
+from refund_agent import Agent, AsyncAgent, Graph, Scripted, answer, said, thread
 from refunds import PAUSED, approval_statuses, freeze, isolated
 
-from langgraph_checkpoint_statehouse._runs.discovery import recorder_of
+from langgraph_checkpoint_statehouse._runs.discovery import entry_of
 from langgraph_checkpoint_statehouse.middleware import StatehouseMiddleware, resume
 from statehouse.runs import Guard, Recording, RunLost, RunPaused, current_run
 
 
 def statuses(agent):
     return [run.status for run in agent.house.runs("s")]
-
-
-def said(text):
-    return {"messages": [("user", text)]}
 
 
 def with_options(**options):
@@ -80,9 +76,10 @@ def test_the_applications_interrupts_pause_one_run(shop):
 @pytest.mark.parametrize("kind", [Agent, Graph])
 def test_resume_ends_a_run_that_has_no_step_left(shop, kind):
     agent = kind(shop, in_memory=True)
-    for chunk in agent.graph.stream(said("hi"), thread("s"), stream_mode="values"):
-        if len(chunk["messages"]) == 2:
-            break
+    with pytest.raises(ConnectionError):
+        chunks = agent.graph.stream(said("hi"), thread("s"), stream_mode="values")
+        next(chunk for chunk in chunks if len(chunk["messages"]) == 2)
+        chunks.throw(ConnectionError())
     assert statuses(agent) == ["failed"]
     assert (agent.resume("s"), statuses(agent), shop.model_calls) == ("Done: hello", ["completed"], 1)
 
@@ -294,6 +291,10 @@ def test_the_recorder_is_found_through_nodes_and_before_that_of_a_subagent(shop)
     def clerk(order: str) -> str:
         """Asks a subagent."""
         return inner.graph.invoke(said(order))
+
+    def recorder_of(graph):
+        entry = entry_of(graph)
+        return entry and entry.recorder
 
     assert recorder_of(create_agent(Scripted(shop=shop), [clerk], middleware=[outer])) is outer
     assert recorder_of(create_agent(Scripted(shop=shop), [clerk])) is inner.house

@@ -1,30 +1,16 @@
 """Serves plain graphs and deep agents."""
 
-import threading
 import uuid
 
 import pytest
 from langchain.agents import create_agent
 from langgraph.checkpoint.memory import InMemorySaver
-from refund_agent import Agent, Graph, Scripted, answer, thread
+from refund_agent import Agent, Graph, Scripted, serve_one, thread
 from refunds import PAUSED
 
 from langgraph_checkpoint_statehouse._saver.names import TAKEN, agent
 from langgraph_checkpoint_statehouse.middleware import StatehouseMiddleware
 from statehouse.runs import Guard, GuardError, RunPaused
-
-
-def serve_one(house, graph, **options):
-    ends, stop = [], threading.Event()
-
-    def end(run, value):
-        ends.append(value)
-        stop.set()
-
-    house.serve(graph, on_result=end, on_pause=end, on_error=end, stop=stop, **options)
-    if isinstance(ends[0], Exception):
-        raise ends[0]
-    return answer(ends[0])
 
 
 def test_a_plain_graph_streams_in_the_mode_from_prepare(shop):

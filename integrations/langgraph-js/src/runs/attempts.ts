@@ -1,16 +1,17 @@
 /** Charges each provider call that one recorded model call makes: retries, fallbacks and rejected responses. */
 
 import { AsyncLocalStorage } from "node:async_hooks";
-import { AsyncCaller } from "@langchain/core/utils/async_caller";
-import type { Bill, ModelStep } from "statehouse-client/runs";
+import type { AsyncCaller } from "@langchain/core/utils/async_caller";
+import { type Bill, type ModelStep, patch, sharedState } from "statehouse-client/runs";
 
 type Send = (...args: unknown[]) => Promise<unknown>;
 type Retrying = (this: AsyncCaller, retries: number, send: Send, args: unknown[]) => Promise<unknown>;
 
 /** Set inside a chat model's own code. */
-export const providerCall = new AsyncLocalStorage<
-  { readonly model: object; readonly attempts?: Attempts | undefined } | undefined
->();
+export const providerCall = sharedState(
+  "langgraph/providerCall",
+  () => new AsyncLocalStorage<{ readonly model: object; readonly attempts?: Attempts | undefined } | undefined>(),
+);
 
 /** The provider calls of one step. The first uses the step's reservation. */
 export class Attempts {
@@ -42,9 +43,12 @@ export class Attempts {
 }
 
 /** Extends the retry loop of LangChain's provider packages. Outside recorded model calls it behaves as before. */
-export function followRetries(): void {
-  const original: Retrying = Reflect.get(AsyncCaller.prototype, "callWithRetries");
-  const retrying: Retrying = function (retries, send, args) {
+export function followRetries(callerPrototype: object): void {
+  patch(callerPrototype, "callWithRetries", charging);
+}
+
+function charging(original: Retrying): Retrying {
+  return function (retries, send, args) {
     const { model, attempts } = providerCall.getStore() ?? {};
     const { completions, responses } = Object(model);
     if (attempts === undefined || ![model, completions, responses].some((one) => one?.caller === this)) {
@@ -66,5 +70,4 @@ export function followRetries(): void {
       return attempts.isAccepted ? result : Promise.reject(refusals[0]);
     });
   };
-  Reflect.set(AsyncCaller.prototype, "callWithRetries", retrying);
 }

@@ -159,7 +159,7 @@ function messagesIn(value: unknown, seen = new Set<unknown>()): BaseMessage[] {
 }
 
 /** Returns a value from which `decode` rebuilds messages and commands. Text stays visible, so that it can be masked. */
-function encode(root: unknown): unknown {
+export function encode(root: unknown): unknown {
   const escaped = new WeakSet<object>();
   return toJsonWith(root, (value) => {
     if (BaseMessage.isInstance(value)) {

@@ -1,14 +1,26 @@
 /** Finds the recorder of a graph before any of its nodes has run. */
 
 import type { Pregel } from "@langchain/langgraph/pregel";
-import type { Recorder } from "statehouse-client/runs";
+import { type Recorder, sharedState } from "statehouse-client/runs";
 
 /** A compiled graph. */
 export type Graph = Pregel<never, never>;
 
+/** The declaration of an attached graph. */
+export interface Attachment {
+  readonly recorder: Recorder;
+  readonly name: string;
+  /** Throws `GuardError` if the recorder's guards or budgets need a patch that fails. */
+  check(): Promise<void>;
+}
+
+/** The number of namespaces that are searched for a run. */
+const STORES_MAX = 8;
+
+export const attachments = sharedState("langgraph/attachments", () => new WeakMap<object, Attachment>());
 /** By a part of a graph, the recorder that it belongs to. */
-const owners = new WeakMap<object, Recorder>();
-const live = new Set<WeakRef<Recorder>>();
+const owners = sharedState("langgraph/owners", () => new WeakMap<object, Recorder>());
+const live = sharedState("langgraph/recorders", () => new Set<WeakRef<Recorder>>());
 const collected = new FinalizationRegistry<WeakRef<Recorder>>((recorder) => live.delete(recorder));
 
 /** Notes that a recorder exists. */
@@ -37,6 +49,20 @@ export function recordersOf(graph: Graph): Recorder[] {
 /** Returns whether `createAgent` built the graph with the middleware. */
 export function isRecordedAgent({ streamTransformers = [] }: Graph): boolean {
   return streamTransformers.some((transformer) => owners.has(transformer));
+}
+
+/** Returns the most recently created recorders, grouped by their namespaces. */
+export function liveRecorders(): [Recorder, ...Recorder[]][] {
+  const groups: [Recorder, ...Recorder[]][] = [];
+  for (const recorder of [...live].flatMap((reference) => reference.deref() ?? []).reverse()) {
+    const group = groups.find(([first]) => first.sharesStoreWith(recorder));
+    if (group !== undefined) {
+      group.push(recorder);
+    } else if (groups.length < STORES_MAX) {
+      groups.push([recorder]);
+    }
+  }
+  return groups;
 }
 
 /** Returns a recorder that can acquire any run of this process, if all its recorders use one namespace. */

@@ -7,50 +7,88 @@
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { Callbacks } from "@langchain/core/callbacks/manager";
-import { type BaseMessage, type BaseMessageLike, coerceMessageLikeToMessage } from "@langchain/core/messages";
 import type { RunnableConfig } from "@langchain/core/runnables";
 import { AsyncLocalStorageProviderSingleton } from "@langchain/core/singletons";
-import { GraphCallbackHandler, isCommand, isGraphInterrupt, isParentCommand } from "@langchain/langgraph";
+import {
+  GraphCallbackHandler,
+  GraphInterrupt,
+  interrupt,
+  isCommand,
+  isGraphInterrupt,
+  isParentCommand,
+} from "@langchain/langgraph";
 import { StatehouseError } from "statehouse-client";
 import {
   type AsideCall,
   checkRunOptions,
   currentSession,
+  type Declaration,
   type Ending,
   isInsideRun,
+  type ModelCall,
   type ModelRequest,
+  type Pause,
+  patch,
   type Recorder,
-  RunLost,
   type RunOptions,
+  RunPaused,
   RunScope,
-  RunSuperseded,
+  sharedState,
+  toolSession,
 } from "statehouse-client/runs";
-import { FENCE, Fence, TAKE_OVER } from "../saver/fence.js";
-import { requestOf } from "./conversion.js";
-import { type Graph, recordersOf } from "./graphs.js";
-import { storedTurn } from "./stored-turn.js";
+import { FENCE } from "../saver/fence.js";
+import { boundInput, isAgentGraph, nameOfGraph, settingsOf } from "./declaration.js";
+import { type Attachment, attachments, type Graph, recordersOf } from "./graphs.js";
+import { type Start, Starter } from "./start.js";
 import { catchToolErrors } from "./tool-errors.js";
 
 type Chunks = AsyncGenerator<unknown, void, undefined>;
 type StreamIterator = (this: Graph, input: unknown, options?: RunnableConfig) => Chunks;
 
-const wrapped = new WeakSet<object>();
 /** Set inside a wrapped invocation. */
-export const currentInvocation = new AsyncLocalStorage<Invocation>();
+export const currentInvocation = sharedState("langgraph/invocation", () => new AsyncLocalStorage<Invocation>());
 /** Set by `resume`: the recorder that acquires the run if the graph shows none. */
-export const resumingWith = new AsyncLocalStorage<Recorder | undefined>();
+export const resumingWith = sharedState("langgraph/resumingWith", () => new AsyncLocalStorage<Recorder | undefined>());
 
 /** Wraps the invocations of all graphs that share this one's class. A graph without a recorder behaves as before. */
 export function followInvocations(graph: object | null): void {
-  const owner = prototypes(graph).find((one) => Object.hasOwn(one, "_streamIterator") && "getSubgraphs" in one);
-  if (owner !== undefined && !wrapped.has(owner)) {
-    wrapped.add(owner);
-    const target = owner as { _streamIterator: StreamIterator };
-    const original = target._streamIterator;
-    target._streamIterator = function (input, options) {
-      return new Invocation(this, input, options ?? {}, original).chunks();
+  const owner = prototypes(graph).findLast((one) => Object.hasOwn(one, "_streamIterator") && "getSubgraphs" in one);
+  patch<StreamIterator>(owner ?? {}, "_streamIterator", (original) => {
+    return function (input, options) {
+      return attachments.has(this)
+        ? original.call(this, input, options)
+        : new Invocation(this, input, options ?? {}, original).chunks();
     };
+  });
+}
+
+/** Makes each invocation of one graph object a declared run. It needs no process-wide patch. */
+export function attachInvocations(graph: Graph, attachment: Attachment): void {
+  const value: StreamIterator = (input, options) =>
+    new Invocation(graph, input, options ?? {}, Object.getPrototypeOf(graph)._streamIterator).chunks();
+  attachments.set(graph, attachment);
+  Object.defineProperty(graph, "_streamIterator", { value, configurable: true });
+}
+
+/** Interrupts the graph, or throws `RunPaused` outside one. */
+export function pauseGraph(pause: Pause): never {
+  const { __pregel_read: read, __pregel_checkpointer: checkpointer } = configurable();
+  if (!checkpointer) {
+    throw read ? new GraphInterrupt([{ value: pause }]) : new RunPaused(pause);
   }
+  // Only a decision in the store counts, so values from `Command({ resume })` are skipped until this throws.
+  while (true) {
+    interrupt(pause);
+  }
+}
+
+/** Returns the session of the calling code, or throws `TypeError`. */
+export function session(): string {
+  return currentSession() || noSession();
+}
+
+function noSession(): never {
+  throw new TypeError("a recorded agent needs a session; pass { configurable: { thread_id } } as the config");
 }
 
 /** Runs a step. If the graph comes from another copy of LangGraph, the step's run is inferred. */
@@ -95,43 +133,84 @@ class InterruptListener extends GraphCallbackHandler {
 
 /** One invocation of a graph. It contacts the cluster only if the graph has a recorder. */
 class Invocation {
+  /** Set if this is an outermost invocation with a session. */
+  starter: Starter | undefined;
   private readonly scope: RunScope;
   private readonly session: string | undefined;
-  private readonly isContinuation: boolean;
-  private readonly outer = currentInvocation.getStore();
+  private readonly config: RunnableConfig;
+  private readonly declared: Declaration;
+  private readonly outer: Invocation | undefined;
+  /** Whether a task invokes the graph for another thread, after the run that started the task has ended. */
+  private readonly isDetached: boolean;
+  private readonly attachment: Attachment | undefined;
+  /** The recorders that the graph's parts show. */
+  private readonly shown: Recorder[];
   private readonly recorders: Recorder[];
   private readonly stop = new AbortController();
   private readonly source: Chunks;
   private readonly listener = new InterruptListener();
-  /** Set if the invocation is known to be a recorded run before it starts. */
-  private fence: Fence | undefined;
+  private hasRun = false;
   /** The results that were read before the consumer asked for them. */
   private readonly ahead: Promise<IteratorResult<unknown>>[] = [];
 
   constructor(
     private readonly graph: Graph,
     private readonly input: unknown,
-    private readonly config: RunnableConfig,
+    given: RunnableConfig,
     original: StreamIterator,
   ) {
-    const { thread_id, statehouse } = { ...configurable(), ...graph.config?.configurable, ...config.configurable };
+    const outer = currentInvocation.getStore();
+    const root = outer?.root;
+    const isOtherThread = (given.configurable?.thread_id?.toString() ?? root?.session) !== root?.session;
+    this.isDetached = root?.hasRun === true && !root.scope.isActive && toolSession() === undefined && isOtherThread;
+    [this.outer, this.config] = this.isDetached ? [undefined, withoutNesting(given)] : [outer, given];
+    const { config } = this;
+    const { thread_id, statehouse } = {
+      ...(!this.isDetached && configurable()),
+      ...graph.config?.configurable,
+      ...config.configurable,
+    };
+    const [options, isContinuation] = [validRunOptions(statehouse), input === null || input === undefined || isCommand(input)];
     this.session = thread_id?.toString() ?? currentSession();
-    this.isContinuation = input === null || input === undefined || isCommand(input);
+    this.attachment = attachments.get(graph);
+    this.declared = {
+      entry: this.attachment?.name ?? nameOfGraph(graph),
+      isInferred: this.attachment === undefined,
+      isSelfContained: this.attachment !== undefined,
+      input: isContinuation || options.runId === undefined ? undefined : boundInput(graph, input),
+      settings: settingsOf(config.configurable, graph),
+    };
     this.scope = new RunScope({
-      ...validRunOptions(statehouse),
+      ...(this.attachment ? runOptions(statehouse) : options),
       session: this.session,
       supersede: "session",
-      isContinuation: this.isContinuation,
+      isContinuation,
+      declared: this.declared,
       signal: config.signal,
       origin: { context: Reflect.get(config, "context") },
       onHalt: (error) => this.stop.abort(error),
+      onPause: pauseGraph,
       onRun: () => void this.readAhead(),
     });
-    this.recorders = recordersOf(graph);
-    if (this.recorders.length > 0) {
+    this.shown = recordersOf(graph);
+    this.recorders = this.attachment ? [this.attachment.recorder, ...this.shown] : this.shown;
+    for (const recorder of this.recorders) {
+      recorder.guardScope(this.scope);
+    }
+    if (this.shown.length > 0) {
       catchToolErrors(graph);
     }
     this.source = this.run(original);
+  }
+
+  /** The outermost invocation around this one. */
+  get root(): Invocation {
+    return this.outer?.root ?? this;
+  }
+
+  /** The recorder of the enclosing attached graph, which records the calls outside tools that no middleware sees. */
+  get attached(): Recorder | undefined {
+    return toolSession() === undefined && this.scope.isActive ? (this.attachment?.recorder ?? this.outer?.attached) : undefined;
   }
 
   async *chunks(): Chunks {
@@ -150,6 +229,23 @@ class Invocation {
     return (session ? recorders[0]?.asideCall(scope, session, describe()) : undefined) ?? outer?.asideCall(describe);
   }
 
+  /** Starts a model call of an attached graph that has no recorded main loop of its own. */
+  modelCall(describe: () => ModelRequest): ModelCall | undefined {
+    const recorder = this.root.shown.length === 0 ? this.attached : undefined;
+    if (recorder === undefined) {
+      return undefined;
+    }
+    const request = describe();
+    // A call without tools is no part of an agent's conversation, so it must not replace another node's responses.
+    const node = request.tools?.length
+      ? undefined
+      : AsyncLocalStorageProviderSingleton.getRunnableConfig()?.metadata?.langgraph_node;
+    return recorder.modelCall(session(), {
+      ...request,
+      branch: [currentBranch(), node].filter(Boolean).join("|") || undefined,
+    });
+  }
+
   /** Aborts the graph if the error is one of Statehouse's own. */
   stopIfRefused(error: unknown): void {
     if (error instanceof StatehouseError) {
@@ -162,11 +258,13 @@ class Invocation {
   }
 
   private read(): Promise<IteratorResult<unknown>> {
-    return currentInvocation.run(this, () => this.scope.enter(() => this.source.next()));
+    const next = () => currentInvocation.run(this, () => this.scope.enter(() => this.source.next()));
+    return this.isDetached ? AsyncLocalStorageProviderSingleton.runWithConfig({}, next, true) : next();
   }
 
   /** A graph keeps running if its stream is dropped, so its end must not depend on the consumer. */
   private async readAhead(): Promise<void> {
+    this.hasRun = true;
     for (let isDone = false; !isDone; ) {
       // The run may begin inside `source.next()`, which must not be entered again.
       await undefined;
@@ -192,12 +290,15 @@ class Invocation {
     if (signal?.aborted) {
       abort();
     }
-    let ending: Ending = { error: new Error("the stream was closed before the graph ended") };
+    const closed = { error: new Error("the stream was closed before the graph ended") };
+    let ending: Ending = closed;
     try {
-      const start = isOutermost ? await this.acquire() : { input: this.input };
+      const start = await this.start(isOutermost);
       if ("input" in start) {
-        const fenced = this.fence && { configurable: { ...config.configurable, [FENCE]: this.fence } };
+        const { fence, restored } = this.starter ?? {};
+        const fenced = fence && { configurable: { ...config.configurable, ...restored, [FENCE]: fence } };
         yield* original.call(this.graph, start.input, fenced ? { ...config, ...fenced } : config);
+        await this.requireTruthfulEnd();
       } else {
         yield* valuesChunk(Object(config), start.values);
       }
@@ -208,60 +309,61 @@ class Invocation {
       throw error;
     } finally {
       signal?.removeEventListener("abort", abort);
-      await this.scope.end(ending);
+      const isLeft = ending === closed || (signal?.aborted === true && "error" in ending);
+      await this.scope.end(isLeft && (await this.hasFinalAnswer()) ? {} : ending);
     }
   }
 
-  /**
-   * Owns the run before the graph loads a checkpoint to continue, or stores a message that may be refused or repeated.
-   * Returns the graph's input, or the final state of a run that the thread has moved past.
-   */
-  private async acquire(): Promise<{ input: unknown } | { values: object }> {
-    const { graph, input, session, isContinuation, recorders } = this;
-    if (!session || isInsideRun()) {
+  private async start(isOutermost: boolean): Promise<Start> {
+    const { graph, input, config, scope, declared, recorders, attachment } = this;
+    await attachment?.check();
+    const id = attachment ? this.session || noSession() : this.session;
+    if (!isOutermost || !id || isInsideRun()) {
       return { input };
     }
-    const isNamed = this.scope.options.runId !== undefined;
-    const recorder =
-      isContinuation || isNamed
-        ? (recorders[0] ?? resumingWith.getStore())
-        : recorders.find(({ onMessage }) => onMessage === "refuse");
-    const messages = recorder && !isContinuation ? messagesIn(input) : undefined;
-    const acquired = await recorder?.acquire(this.scope, session, messages && requestOf({}, messages, [], {}));
-    this.fence = recorder || recorders.length > 0 ? fenceOf(session) : undefined;
-    const hasBrokenOff = acquired?.previous === "abandoned" || acquired?.previous === "failed";
-    // An earlier successor may have failed before it took the thread over.
-    if (this.fence !== undefined && (hasBrokenOff || (acquired?.run.crashes && acquired.previous !== "completed"))) {
-      const saver: { [TAKE_OVER]?: (fence: Fence) => Promise<void> } = Object(graph.checkpointer);
-      await saver[TAKE_OVER]?.(this.fence);
-    }
-    if (!recorder || !acquired?.previous || !graph.checkpointer || !(isContinuation ? hasBrokenOff && !input : isNamed)) {
-      return { input };
-    }
-    const turn = await storedTurn(graph, this.config, recorder, acquired, messages);
-    if (isContinuation && !(isNamed && turn.kind === "earlier")) {
-      if (turn.kind === "missing" && turn.input === undefined) {
-        const remedy = "send the run's input again, or return input from the option prepare of serve";
-        throw new Error(`thread ${session} has no checkpoint of run ${acquired.run.id}; ${remedy}`);
-      }
-      return { input: turn.kind === "missing" ? { messages: turn.input } : input };
-    }
-    if (turn.kind === "earlier" && acquired.previous !== "completed" && !turn.isAnswered) {
-      throw new RunSuperseded(acquired.run);
-    }
-    return turn.kind === "earlier" ? turn : { input: turn.kind === "latest" ? null : input };
+    const isAttached = attachment !== undefined;
+    this.starter = new Starter({ graph, input, config, session: id, scope, declared, recorders, isAttached });
+    return this.starter.start(this.isDetached ? undefined : resumingWith.getStore());
   }
+
+  /** Throws if the graph has ended although a node has caught a pause, or no longer has the node of an approved call. */
+  private async requireTruthfulEnd(): Promise<void> {
+    const [pause] = this.scope.pauses;
+    if (this.listener.isInterrupted || !this.graph.checkpointer) {
+      return;
+    }
+    if (this.attachment && this.starter && pause !== undefined) {
+      throw new RunPaused(pause);
+    }
+    if (!this.input && ["ready", "failed"].includes(this.starter?.acquired?.previous ?? "")) {
+      await this.scope.requireApprovedCalls();
+    }
+  }
+
+  /** A consumer that leaves after the final answer has not made the run fail. */
+  private async hasFinalAnswer(): Promise<boolean> {
+    const { graph, scope, starter } = this;
+    if (!scope.isAnswered || isAgentGraph(graph)) {
+      return scope.isAnswered;
+    }
+    const state = graph.checkpointer ? await starter?.state().catch(() => undefined) : undefined;
+    return state?.tasks.length === 0;
+  }
+}
+
+/** LangGraph treats every graph that is invoked in a node's context as a subgraph of that node, even after it has ended. */
+function withoutNesting(config: RunnableConfig): RunnableConfig {
+  const ambient = configurable();
+  const own = Object.entries(config.configurable ?? {}).filter(
+    ([name, value]) => !(name in ambient) || value !== ambient[name] || name in settingsOf(ambient),
+  );
+  return { ...config, configurable: Object.fromEntries(own) };
 }
 
 /** Returns the chunk in which a stream reports a state, if its modes include that. */
 function valuesChunk({ streamMode, subgraphs }: { streamMode?: unknown; subgraphs?: boolean }, values: object): unknown[] {
   const head = [...(subgraphs ? [[]] : []), ...(Array.isArray(streamMode) ? ["values"] : [])];
   return [streamMode].flat().includes("values") ? [head.length > 0 ? [...head, values] : values] : [];
-}
-
-function fenceOf(thread: string): Fence {
-  const text = `another worker has taken over the run of thread '${thread}'`;
-  return new Fence(thread, () => new RunLost(text, "FENCED", { reason: "run_lost" }));
 }
 
 /** An application may pass its own object under this name, such as its client. */
@@ -280,9 +382,4 @@ function validRunOptions(value: unknown): RunOptions {
 
 function withHandler(callbacks: Callbacks | undefined, handler: InterruptListener): Callbacks {
   return Array.isArray(callbacks) || callbacks === undefined ? [...(callbacks ?? []), handler] : callbacks.copy([handler]);
-}
-
-function messagesIn(input: unknown): BaseMessage[] {
-  const { messages = [] } = input as { messages?: unknown };
-  return [messages].flat().map((one) => coerceMessageLikeToMessage(one as BaseMessageLike));
 }

@@ -6,35 +6,68 @@
  */
 
 import { AsyncLocalStorage } from "node:async_hooks";
-import { BaseChatModel } from "@langchain/core/language_models/chat_models";
+import type { BaseChatModel } from "@langchain/core/language_models/chat_models";
 import { type AIMessage, AIMessageChunk, type BaseMessage, coerceMessageLikeToMessage } from "@langchain/core/messages";
 import type { ChatGeneration, LLMResult } from "@langchain/core/outputs";
-import { type AsideCall, asideCall, type Bill, type ModelCall, replyOrPlaceholder } from "statehouse-client/runs";
+import {
+  asideCall,
+  type Bill,
+  isInsideRun,
+  type ModelCall,
+  type ModelStep,
+  patch,
+  replyOrPlaceholder,
+  sharedState,
+} from "statehouse-client/runs";
 import { Attempts, followRetries, providerCall } from "./attempts.js";
 import { decode, messagesOf, nameOf, replyOf, requestOf } from "./conversion.js";
-import { currentInvocation } from "./invocations.js";
+import { withResults } from "./dangling.js";
+import { currentInvocation, prototypes, session } from "./invocations.js";
 import { billOf } from "./usage.js";
 
 type Chunks = AsyncGenerator<AIMessageChunk>;
+type Stream = BaseChatModel["_streamIterator"];
 
-const base = BaseChatModel.prototype;
 /** Set below the middleware, during a call of the main loop. */
-const mainCall = new AsyncLocalStorage<Attempts>();
-let isFollowing = false;
+const mainCall = sharedState("langgraph/mainCall", () => new AsyncLocalStorage<Attempts>());
 
-export function followModels(): void {
-  if (isFollowing) {
-    return;
+/** By the root class of each copy of LangChain, its patched `BaseChatModel`. */
+const bases = sharedState("langgraph/modelBases", () => new WeakMap<object, BaseChatModel>());
+
+/** Returns the patched prototype of `BaseChatModel` in the copy of LangChain from which a graph comes. */
+export function modelBaseOf(graph: object): BaseChatModel | undefined {
+  return bases.get(prototypes(graph).at(-2) ?? graph);
+}
+
+/** Returns the prototype of `BaseChatModel` in the copy of LangChain from which a model comes. */
+export function modelBase(model: object): BaseChatModel | undefined {
+  const isBase = (one: object): boolean => Object.hasOwn(one, "generate") && "_generateUncached" in one;
+  return prototypes(Object(model).bound ?? model).findLast(isBase) as BaseChatModel | undefined;
+}
+
+/** Wraps the calls of all models that share this one's base class, and their retries. */
+export function followModels(model: object): void {
+  const [base, { caller }] = [modelBase(model), Object(Object(model).bound ?? model)];
+  if (base !== undefined) {
+    bases.set(prototypes(base).at(-2) ?? base, base);
+    patch(base, "generate", generating);
+    patch<Stream>(base, "_streamIterator", (stream) => streaming(base, stream));
   }
-  isFollowing = true;
-  followRetries();
-  const { generate, _streamIterator: stream } = base;
-  base.generate = async function (prompts, options, callbacks) {
+  if (caller !== undefined) {
+    followRetries(Object.getPrototypeOf(caller));
+  }
+}
+
+function generating(generate: BaseChatModel["generate"]): BaseChatModel["generate"] {
+  return async function (this: BaseChatModel, given, options, callbacks) {
+    const complete = completer();
+    const prompts = complete ? await Promise.all(given.map((one) => complete(one.map(coerceMessageLikeToMessage)))) : given;
     const invoke = (some = prompts): Promise<LLMResult> => generate.call(this, some, options, callbacks);
     const main = prompts.length === 1 ? idleMainCall() : undefined;
     if (main !== undefined) {
       return attempt(main, this, options, invoke);
     }
+    await beginRun();
     const calls = prompts.flatMap((prompt) => aside(this, () => prompt.map(coerceMessageLikeToMessage), options) ?? []);
     if (calls.length === 0) {
       return invoke();
@@ -44,7 +77,10 @@ export function followModels(): void {
     );
     return results.length === 1 ? (results[0] as LLMResult) : combined(this, results);
   };
-  base._streamIterator = function (input, options) {
+}
+
+function streaming(base: BaseChatModel, stream: Stream): Stream {
+  const followed: Stream = function (this: BaseChatModel, input, options) {
     const chunks = stream.call(this, input, options);
     // A model that cannot stream calls `generate`.
     const canStream = this._streamResponseChunks !== base._streamResponseChunks && !this.disableStreaming;
@@ -52,9 +88,23 @@ export function followModels(): void {
     if (main !== undefined) {
       return streamAttempt(main, this, options, chunks);
     }
-    const call = canStream ? aside(this, () => messagesOf(input), options) : undefined;
-    return call ? streamAside(call, this, options, chunks) : chunks;
+    const follow = (): Chunks => {
+      const call = canStream ? aside(this, () => messagesOf(input), options) : undefined;
+      return call ? streamAside(call, this, options, chunks) : chunks;
+    };
+    const beginning = beginRun();
+    return beginning ? after(beginning, follow) : follow();
   };
+  return function (this: BaseChatModel, input, options) {
+    const completing = completer()?.(messagesOf(input));
+    return completing ? after(completing, (all) => followed.call(this, all, options)) : followed.call(this, input, options);
+  };
+}
+
+/** Returns the function that completes the requests of an attached graph, unless the middleware has done that. */
+function completer(): ((messages: BaseMessage[]) => Promise<BaseMessage[]>) | undefined {
+  const recorder = (mainCall.getStore() ?? providerCall.getStore()) ? undefined : currentInvocation.getStore()?.attached;
+  return recorder && ((messages) => withResults(recorder, session(), messages));
 }
 
 /** Runs a call of the main loop, and charges what the provider calls inside it have used. */
@@ -63,9 +113,9 @@ export function runMainCall(
   model: object,
   invoke: () => PromiseLike<AIMessage> | AIMessage,
 ): Promise<AIMessage> {
-  const attempts = new Attempts(call);
+  const [attempts, base] = [new Attempts(call), modelBase(model)];
   const isFollowed = (["invoke", "generatePrompt", "generate"] as const).every(
-    (name) => Reflect.get(model, name) === base[name],
+    (name) => base !== undefined && Reflect.get(model, name) === base[name],
   );
   const bill = (state: Bill["state"]): Bill | undefined =>
     isFollowed && !attempts.isBusy && attempts.last === undefined ? { state } : attempts.last?.bill;
@@ -77,18 +127,35 @@ export function runMainCall(
   );
 }
 
+export function isMainCall(): boolean {
+  return mainCall.getStore() !== undefined;
+}
+
+function beginRun(): Promise<unknown> | undefined {
+  return isInsideRun() ? undefined : currentInvocation.getStore()?.root.starter?.beginAtAside();
+}
+
+async function* after<T>(beginning: Promise<T>, follow: (value: T) => Chunks): Chunks {
+  yield* follow(await beginning);
+}
+
 function idleMainCall(): Attempts | undefined {
   const main = mainCall.getStore();
   return main?.isBusy || providerCall.getStore() ? undefined : main;
 }
 
 /** A model that delegates to another one reports that one's usage, so only the outer call counts. */
-function aside(model: BaseChatModel, messages: () => BaseMessage[], options: object | undefined): AsideCall | undefined {
+function aside(model: BaseChatModel, messages: () => BaseMessage[], options: object | undefined): ModelStep | undefined {
   const describe = () => {
     const { tools, tool_choice: toolChoice, stop } = { ...Object(model).defaultOptions, ...options } as Record<string, never>;
     return requestOf(model, messages(), tools ?? [], { toolChoice, stop });
   };
-  return providerCall.getStore() ? undefined : (asideCall(describe) ?? currentInvocation.getStore()?.asideCall(describe));
+  if (providerCall.getStore()) {
+    return undefined;
+  }
+  const invocation = currentInvocation.getStore();
+  const mayBeMain = mainCall.getStore() === undefined && Object(options).metadata?.lc_source !== "summarization";
+  return (mayBeMain ? invocation?.modelCall(describe) : undefined) ?? asideCall(describe) ?? invocation?.asideCall(describe);
 }
 
 async function attempt(
@@ -138,7 +205,7 @@ async function* streamAttempt(attempts: Attempts, model: BaseChatModel, options:
 }
 
 async function generateAside(
-  call: AsideCall,
+  call: ModelStep,
   model: BaseChatModel,
   options: object | undefined,
   invoke: () => Promise<LLMResult>,
@@ -160,7 +227,7 @@ async function generateAside(
   }
 }
 
-async function* streamAside(call: AsideCall, model: BaseChatModel, options: object | undefined, chunks: Chunks): Chunks {
+async function* streamAside(call: ModelStep, model: BaseChatModel, options: object | undefined, chunks: Chunks): Chunks {
   const native = await call.begin();
   if (native !== undefined) {
     const [message] = decode(native) as [AIMessage];

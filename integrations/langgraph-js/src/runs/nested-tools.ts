@@ -4,25 +4,30 @@ import type { ToolCall } from "@langchain/core/messages";
 import { ToolMessage } from "@langchain/core/messages";
 import type { StructuredToolInterface } from "@langchain/core/tools";
 import { isCommand } from "@langchain/langgraph";
-import { isError, nestedToolCall, type ToolResult } from "statehouse-client/runs";
+import { isError, isPatched, nestedToolCall, patch, type ToolResult } from "statehouse-client/runs";
 import { outputOf, resultOf } from "./conversion.js";
-import { currentBranch, prototypes } from "./invocations.js";
-import { isControlFlow, pauseGraph, validated, withArguments } from "./tool-calls.js";
+import { currentBranch, currentInvocation, pauseGraph, prototypes, session } from "./invocations.js";
+import { isControlFlow, underGuard, validated } from "./tool-calls.js";
 
 type Tool = StructuredToolInterface;
 type Entry = (this: Tool, input: unknown, config?: { toolCall?: ToolCall }, ...rest: unknown[]) => Promise<unknown>;
 
-const wrapped = new WeakSet<object>();
-
 /** Wraps the method through which all tools of this one's base class run. Outside recorded runs they behave as before. */
 export function protectTools(tool: object): void {
+  const [owner, method] = entryOf(tool);
+  patch(owner, method, guarding);
+}
+
+/** Returns whether the tools of this one's base class reach that wrapper. */
+export function isProtected(tool: object): Promise<boolean> {
+  const [owner, method] = entryOf(tool);
+  return isPatched(owner, method, "invoke", {});
+}
+
+/** Subclasses of StructuredTool end in its `call`. A runnable that was turned into a tool has only `invoke`. */
+function entryOf(tool: object): [owner: object, method: string] {
   const owning = (name: string): object[] => prototypes(tool).filter((one) => Object.hasOwn(one, name));
-  // Subclasses of StructuredTool end in its `call`. A runnable that was turned into a tool has only `invoke`.
-  const [owner, method] = "call" in tool ? [owning("call").at(-1), "call"] : [owning("invoke")[0], "invoke"];
-  if (owner !== undefined && !wrapped.has(owner)) {
-    wrapped.add(owner);
-    Reflect.set(owner, method, guarding(Reflect.get(owner, method)));
-  }
+  return "call" in tool ? [owning("call").at(-1) ?? tool, "call"] : [owning("invoke")[0] ?? tool, "invoke"];
 }
 
 function guarding(original: Entry): Entry {
@@ -31,7 +36,12 @@ function guarding(original: Entry): Entry {
     const [id, args] = [planned?.id ?? config?.toolCall?.id, planned ? planned.args : input];
     const { name } = this;
     const validate = (): Promise<unknown> => validated(this, args);
-    const call = nestedToolCall(this, { id, name, arguments: args, validate, isControlFlow, branch: currentBranch() });
+    const request = { name, arguments: args, validate, isControlFlow, branch: currentBranch() };
+    const planning =
+      id === undefined
+        ? undefined
+        : currentInvocation.getStore()?.attached?.toolCall(session(), { ...request, id, areErrorsShown: true });
+    const call = planning ?? nestedToolCall(this, { ...request, id });
     if (call === undefined) {
       return original.call(this, input, config, ...rest);
     }
@@ -41,7 +51,7 @@ function guarding(original: Entry): Entry {
     };
     const outcome = await call.run((checked) => {
       const revised = checked && (planned ? { ...planned, args: checked.input } : checked.input);
-      const tool = withArguments(this, checked);
+      const tool = underGuard(this, call.guard, checked);
       return original.call(tool, tool === this ? (revised ?? input) : input, config, ...rest);
     }, describe);
     if ("pause" in outcome) {

@@ -3,6 +3,8 @@
 import type { RunnableConfig } from "@langchain/core/runnables";
 import type { StreamMode } from "@langchain/langgraph";
 import { cannotRestore, type Served } from "statehouse-client/runs";
+import { decode } from "./conversion.js";
+import { INPUT, settingsOf } from "./declaration.js";
 import { followInvocations } from "./invocations.js";
 import { restore } from "./stored-turn.js";
 
@@ -23,13 +25,15 @@ export interface Prepared extends RunnableConfig, Record<string, unknown> {
 /** Returns the graph's final state, also if the attempt streams. */
 export async function resumeServed<Output>(
   agent: ServedGraph<Output>,
-  { run, origin, prepared, emit }: Served<Prepared, unknown>,
+  { run, origin, prepared, settings, emit }: Served<Prepared, unknown>,
 ): Promise<Output> {
   const graph: { checkpointer?: unknown } = Object(agent).graph ?? agent;
   const { input: given, streamMode = "updates", ...rest } = prepared ?? {};
-  const recorded = () => ({ messages: restore(origin?.messages ?? []) ?? cannotRestore(run, "input") });
+  const stored = settings([INPUT, ...Object.keys(rest.configurable ?? {})]);
+  const recorded = (): unknown =>
+    INPUT in stored ? decode(stored[INPUT]) : { messages: restore(origin?.messages ?? []) ?? cannotRestore(run, "input") };
   const input = (given ?? (graph.checkpointer ? null : recorded())) as null;
-  const configurable = { ...rest.configurable, thread_id: run.sessionId, statehouse: { runId: run.id } };
+  const configurable = { ...settingsOf(stored), ...rest.configurable, thread_id: run.sessionId, statehouse: { runId: run.id } };
   const config = { ...(origin?.context === "stored" && { context: run.context }), ...rest, configurable };
   followInvocations(graph);
   if (emit === undefined) {

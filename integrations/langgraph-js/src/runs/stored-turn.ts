@@ -24,7 +24,8 @@ export async function storedTurn(
   input?: readonly BaseMessage[],
 ): Promise<StoredTurn> {
   const state = await graph.getState({ configurable: { ...configurable, thread_id: run.sessionId } });
-  const { messages = [] } = state.values as { messages?: unknown };
+  // The state of a workflow is its result, which may be any value.
+  const { messages = [] }: { messages?: unknown } = Object(state.values);
   const stored = Array.isArray(messages) ? messages.filter((one) => BaseMessage.isInstance(one) && one.type !== "system") : [];
   const { position, isAnswered, input: recorded } = await recorder.progress(run, requestOf({}, stored, [], {}).messages);
   if (position >= 0) {
@@ -37,7 +38,8 @@ export async function storedTurn(
   const last: BaseMessage | undefined = stored.at(-1);
   const isOwnInput = input === undefined || previous === "paused" || previous === "ready" || last?.text === input.at(-1)?.text;
   // A graph may keep its agent's messages out of the state.
-  const isHidden = state.createdAt !== undefined && (!("messages" in state.values) || (isAnswered && input === undefined));
+  const isHidden =
+    state.createdAt !== undefined && (!("messages" in Object(state.values)) || (isAnswered && input === undefined));
   return isHidden || (state.tasks.length > 0 && isOwnInput)
     ? { kind: "latest" }
     : { kind: "missing", input: restore(recorded) };

@@ -4,10 +4,10 @@ import type { ToolCall, ToolMessage } from "@langchain/core/messages";
 import type { StructuredToolInterface } from "@langchain/core/tools";
 import { type JsonSchema7Type, Validator } from "@langchain/core/utils/json_schema";
 import { interopParseAsync, isInteropZodSchema } from "@langchain/core/utils/types";
-import { type Command, GraphInterrupt, interrupt, isGraphBubbleUp, type LangGraphRunnableConfig } from "@langchain/langgraph";
-import { type CheckedArguments, NotStarted, type Pause, type Recorder, RunPaused, toJson } from "statehouse-client/runs";
+import { type Command, isGraphBubbleUp, type LangGraphRunnableConfig } from "@langchain/langgraph";
+import { type CheckedArguments, type Guard, NotStarted, type Recorder, toJson } from "statehouse-client/runs";
 import { outputOf, resultOf } from "./conversion.js";
-import { configurable, currentBranch } from "./invocations.js";
+import { currentBranch, pauseGraph } from "./invocations.js";
 import { showAsRecorded } from "./tool-errors.js";
 
 type Tool = StructuredToolInterface;
@@ -35,7 +35,7 @@ export async function interceptTool(
       }
     });
   const execute = async (checked?: CheckedArguments): Promise<ToolOutput> =>
-    tool && call.guard ? once(tool, args, checked, handler) : handler(tool && noting(withoutBatching(tool)));
+    tool && call.guard ? once(tool, call.guard, args, checked, handler) : handler(tool && noting(withoutBatching(tool)));
   const outcome = await call.run(execute, (output) => resultOf(output, id));
   if ("pause" in outcome) {
     pauseGraph(outcome.pause);
@@ -46,25 +46,21 @@ export async function interceptTool(
   return "output" in outcome ? outcome.output : outputOf(outcome.substitute, id, name);
 }
 
-/** Interrupts the graph, or throws `RunPaused` outside one. */
-export function pauseGraph(pause: Pause): never {
-  const { __pregel_read: read, __pregel_checkpointer: checkpointer } = configurable();
-  if (!checkpointer) {
-    throw read ? new GraphInterrupt([{ value: pause }]) : new RunPaused(pause);
-  }
-  // Only a decision in the store counts, so values from `Command({ resume })` are skipped until this throws.
-  while (true) {
-    interrupt(pause);
-  }
-}
-
-/** Returns a tool whose body receives the checked arguments. Validating them again could generate other defaults. */
-export function withArguments(tool: Tool, checked: CheckedArguments | undefined): Tool {
+/**
+ * Returns a tool whose body receives the checked arguments. Validating them again could generate other defaults.
+ *
+ * `tool()` rejects at an abort or a timeout while its function continues. `reconcile` could then report an effect as not done
+ * that is still to come, so with such a guard the function gets a signal that never aborts.
+ */
+export function underGuard(tool: Tool, guard: Guard | undefined, checked: CheckedArguments | undefined): Tool {
   const body: unknown = Reflect.get(tool, "_call");
-  if (checked === undefined || typeof body !== "function") {
+  if ((checked === undefined && !guard?.reconcile) || typeof body !== "function") {
     return tool;
   }
-  const call = (_parsed: unknown, ...rest: unknown[]): unknown => body.call(tool, checked.validated, ...rest);
+  const call = (parsed: unknown, manager: unknown, config: object): unknown => {
+    const shielded = guard?.reconcile ? { ...config, signal: new AbortController().signal } : config;
+    return body.call(tool, checked ? checked.validated : parsed, manager, shielded);
+  };
   return new Proxy(tool, { get: (target, name) => (name === "_call" ? call : Reflect.get(target, name)) });
 }
 
@@ -101,6 +97,7 @@ function withoutBatching(tool: Tool): Tool {
 /** Keeps the layers below a guard from repeating the tool, changing its approved arguments or hiding its error. */
 async function once(
   tool: Tool,
+  guard: Guard,
   args: unknown,
   checked: CheckedArguments | undefined,
   handler: (tool: Tool) => Promise<ToolOutput>,
@@ -111,7 +108,7 @@ async function once(
     if (JSON.stringify(toJson(input.args)) !== approved) {
       throw new NotStarted(`a later middleware changed the arguments of ${tool.name}; list StatehouseMiddleware last`);
     }
-    const revised = withArguments(tool, checked);
+    const revised = underGuard(tool, guard, checked);
     const call = checked && revised === tool ? { ...input, args: checked.input as ToolCall["args"] } : input;
     return withoutBatching(revised).invoke(call, config);
   };
@@ -120,7 +117,7 @@ async function once(
       first ??= start(input, config);
       return first;
     }),
-  );
+  ).finally(() => Promise.allSettled([first]));
   await first;
   return output;
 }

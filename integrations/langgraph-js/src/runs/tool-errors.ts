@@ -8,15 +8,15 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { ToolMessage } from "@langchain/core/messages";
 import { MiddlewareError } from "langchain";
-import { RecordedError, requirePrivateNames } from "statehouse-client/runs";
+import { RecordedError, requirePrivateNames, sharedState } from "statehouse-client/runs";
 import { TESTED } from "./framework.js";
 import { type Graph, isRecordedAgent } from "./graphs.js";
 
 type Chain = (...args: unknown[]) => Promise<unknown>;
 
 /** By error, the message that the model gets if no middleware handles it. By call id, the one that it once got. */
-const unhandled = new AsyncLocalStorage<Map<unknown, ToolMessage> | undefined>();
-const wrapped = new WeakSet<object>();
+const unhandled = sharedState("langgraph/unhandled", () => new AsyncLocalStorage<Map<unknown, ToolMessage> | undefined>());
+const wrapped = sharedState("langgraph/toolNodes", () => new WeakSet<object>());
 
 /** Wraps the chain of hooks in an agent's tool node. */
 export function catchToolErrors(graph: Graph): void {

@@ -1,9 +1,15 @@
 /** Collects the billed units of a response. */
 
-import { type Bill, type Usage, withProviderUsage } from "statehouse-client/runs";
+import { type Bill, type ModelReply, withProviderUsage } from "statehouse-client/runs";
+
+const TOKEN_LIMIT = /^(length|max_tokens|max_output_tokens|model_context_window_exceeded)/i;
 
 /** Returns the bill of a message. `model` and the call's `options` supply the facts that it lacks. */
-export function billOf(message: object | undefined, model?: object, options?: object): Bill & { usage: Usage } {
+export function billOf(
+  message: object | undefined,
+  model?: object,
+  options?: object,
+): Bill & Pick<ModelReply, "usage" | "isTruncated"> {
   const { usage_metadata: usage, response_metadata: about = {}, additional_kwargs: extra = {} } = Object(message);
   const [input, output, fields] = [Object(usage?.input_token_details), Object(usage?.output_token_details), Object(model)];
   const hosted = (type: string): number => [extra.tool_outputs].flat().filter((item) => item?.type === type).length;
@@ -31,6 +37,16 @@ export function billOf(message: object | undefined, model?: object, options?: ob
   };
   return {
     model: text(about.model_name, about.model, extra.model, fields.model),
+    isTruncated: [
+      about.finish_reason,
+      about.finishReason,
+      about.stop_reason,
+      about.stopReason,
+      about.done_reason,
+      about.incomplete_details?.reason,
+      extra.stop_reason,
+      extra.finishReason,
+    ].some((reason) => TOKEN_LIMIT.test(reason)),
     usage: withProviderUsage(counts, about.usage ?? about.metadata?.usage),
   };
 }

@@ -12,7 +12,7 @@ import type { RunnableConfig } from "@langchain/core/runnables";
 export const FENCE = "__statehouse_fence";
 
 /** The method with which a saver invalidates the writes of a run's earlier owners. */
-export const TAKE_OVER = Symbol("takeOver");
+export const TAKE_OVER = Symbol.for("statehouse.langgraph.takeOver");
 
 /** One invocation's right to write its thread. */
 export class Fence {

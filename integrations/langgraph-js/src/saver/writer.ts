@@ -13,6 +13,7 @@ import {
   Conflict,
   type Entry,
   LimitExceeded,
+  type Operation,
   put,
   putIfAbsent,
   type Statehouse,
@@ -27,6 +28,7 @@ import { type Draft, draftOf } from "./draft.js";
 import { ThreadDeleted, ThreadTakenOver } from "./errors.js";
 import { Fence } from "./fence.js";
 import { type Head, type Reference, referencesOf } from "./heads.js";
+import { markerOf } from "./marker.js";
 import { DELETED, Place, TAKEN, threadOf } from "./places.js";
 import type { CheckpointRecord, Write, Written } from "./reader.js";
 import type { Runs } from "./runs.js";
@@ -94,7 +96,8 @@ export class Writer {
     const expected = metadata.source === "fork" ? undefined : seen?.head;
     const change = { operations: [...draft.operations, ...(await indexing(place, newTerms))], require, bytes: draft.bytes };
     const keys = referencesOf(place, checkpoint.channel_versions ?? {}, draft.lists.values());
-    const head = await this.inTurn(place, () => this.advance(config, place, change, keys, expected));
+    const marker = markerOf(place, checkpoint);
+    const head = await this.inTurn(place, () => this.advance(config, place, change, keys, marker, expected));
     const epoch = seen?.epoch;
     const stored = { head: isImport(config) && !head.isLatest ? undefined : head.version, since: head.commitTs };
     this.runs.record(config, place, { ...stored, epoch, lists: draft.lists, terms });
@@ -163,6 +166,7 @@ export class Writer {
     place: Place,
     change: Change,
     references: readonly Reference[],
+    marker: readonly Operation[],
     expected: number | undefined,
   ): Promise<Advanced> {
     const writer = this.runs.writer(config, place);
@@ -173,7 +177,11 @@ export class Writer {
       const version = head?.version ?? (this.settings.singleWriter ? expected : undefined);
       const { id, keys } =
         head?.value !== undefined && head.value.id > place.id ? head.value : { id: place.id, keys: references };
-      const operations = [put(place.agent, place.head, { id, writer, keys }), ...change.operations];
+      const operations = [
+        put(place.agent, place.head, { id, writer, keys }),
+        ...change.operations,
+        ...(id === place.id ? marker : []),
+      ];
       const require = version === undefined ? change.require : [...change.require, versionIs(place.agent, place.head, version)];
       try {
         const { commitTs, versions } = await this.commits.commit(this.groupOf(config, place), {

@@ -25,7 +25,11 @@ export class Answering extends BaseChatModel {
 
   async _generate(messages) {
     const spoken = messages.filter(({ type }) => type !== "system");
-    const { calls = [], text = "" } = await this.answer(
+    const {
+      calls = [],
+      text = "",
+      isTruncated,
+    } = await this.answer(
       spoken.map((one) => ({
         role: ROLES[one.type],
         text: one.text,
@@ -34,7 +38,8 @@ export class Answering extends BaseChatModel {
       })),
       messages[0].text,
     );
-    return { generations: [{ text, message: new AIMessage({ content: text, tool_calls: calls }) }] };
+    const about = isTruncated && { response_metadata: { finish_reason: "length" } };
+    return { generations: [{ text, message: new AIMessage({ content: text, tool_calls: calls, ...about }) }] };
   }
 }
 

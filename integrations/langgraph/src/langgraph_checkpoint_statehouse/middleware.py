@@ -1,44 +1,41 @@
 """Records, guards, explains and reruns agents built with LangChain's `create_agent` or with plain LangGraph.
 
 Needs the extra `langgraph-checkpoint-statehouse[runs]`. Importing this module wraps `stream` and `astream` of LangGraph's
-graphs, to see where a run begins and ends, and methods of `BaseChatModel`, to see the model calls that bypass middleware.
+graphs, to see the runs of those that are not attached, and methods of `BaseChatModel`, to see the model calls that pass no
+middleware.
 """
 
-from collections.abc import Awaitable, Callable, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Sequence
 from functools import partial
-from typing import Any, Unpack
+from typing import Any, TypeVar, Unpack
 
 from langchain.agents.middleware import AgentMiddleware, ModelRequest, ModelResponse
 from langchain_core.language_models import BaseChatModel, LanguageModelInput
-from langchain_core.messages import AIMessage, BaseMessage, convert_to_messages
-from langchain_core.prompt_values import PromptValue
+from langchain_core.messages import AIMessage
 from langchain_core.runnables import Runnable, RunnableConfig, RunnableLambda
 from langchain_core.tools import BaseTool
 from langgraph.prebuilt import ToolNode
 from langgraph.prebuilt.tool_node import ToolCallRequest
+from langgraph.pregel import Pregel
 
 from statehouse import AsyncClient, Client
 from statehouse.runs import GuardError, Recorder
-from statehouse.runs.binding import (
-    MissingResult,
-    ModelCall,
-    ModelReply,
-    RecorderOptions,
-    Resume,
-    or_placeholder,
-    resuming,
-)
+from statehouse.runs.binding import EntryPoint, ModelReply, RecorderOptions, or_placeholder, resuming
 
-from ._runs import chat_models
-from ._runs.barrier import await_input, wait_for_input
-from ._runs.context import agent_branch, node_branch, session
-from ._runs.conversion import decode, definition, output_definition, reply_of, request_of, with_results
-from ._runs.invocations import install
-from ._runs.serve import resumer
+from ._runs import chat_models, streams, tool_calls
+from ._runs.context import agent_branch, node_branch
+from ._runs.conversion import decode, definition, output_definition, reply_of
+from ._runs.discovery import reachable
+from ._runs.entries import Entry, Graph, own_name
+from ._runs.prompts import Prompt, as_messages
+from ._runs.serve import Resumer, entry_points
+from ._runs.steps import attached_call
 from ._runs.stops import bubbling
-from ._runs.tool_calls import AsyncHandler, Handler, arun_tool, report_handled_errors, run_tool
+from ._runs.tool_calls import AsyncHandler, Handler, arun_tool, run_tool
 
 __all__ = ["StatehouseMiddleware", "aresume", "resume"]
+
+G = TypeVar("G", bound=Graph)
 
 Tools = Sequence[BaseTool | Callable[..., Any] | dict[str, Any]]
 
@@ -46,10 +43,11 @@ Tools = Sequence[BaseTool | Callable[..., Any] | dict[str, Any]]
 class StatehouseMiddleware(Recorder, AgentMiddleware[Any, Any, Any]):
     """Records each thread as the session with its `thread_id`, and applies guards and budgets.
 
-    Put it last in the middleware list, so that it sees the final request. `options` are those of `Recorder`.
+    Pass a graph to `attach`, or put this object last in an agent's middleware list, so that it sees the final request.
+    `options` are those of `Recorder`.
     Pass a run's `labels`, `run_id` and `context` as a dict in `config["configurable"]["statehouse"]`.
 
-    Guards and budgets also apply to subagents. To record a subagent's unguarded tools, give it its own instance.
+    Guards and budgets also apply to subagents, and to the other agents of the graph. Theirs are added.
 
     Guards are checked against the tools of the first model request. If another middleware selects tools per request, pass
     all of them as `tools`, and they are checked at once.
@@ -63,6 +61,31 @@ class StatehouseMiddleware(Recorder, AgentMiddleware[Any, Any, Any]):
         self._installed: set[str] = set()
         if tools is not None:
             self._check_guards(tools)
+
+    def attach(self, graph: G, name: str | None = None) -> G:
+        """Returns a copy of a compiled graph, each call of which is a run. The graph needs no middleware.
+
+        Its model calls and the calls of its `ToolNode`s are recorded, and any node may call a guarded function.
+
+        Args:
+            name: The entry point, by which `serve` finds the graph. It defaults to the graph's own name, or else to the
+                agent's. Keep it while runs are unfinished.
+
+        Raises:
+            ValueError: If this recorder has another entry point with that name.
+            GuardError: If a guard of this recorder matches no tool of the graph.
+        """
+        if not isinstance(graph, Pregel):
+            raise TypeError(f"the graph is a {type(graph).__name__}; pass a compiled graph")
+        if name is not None and not (isinstance(name, str) and name):
+            raise ValueError(f"name is {name!r}; it must be a non-empty string")
+        if self.guards and not self._are_guards_checked:
+            # An agent of the graph may have only some of the tools.
+            self._check_guards([one for one in reachable(graph, with_tools=True) if isinstance(one, BaseTool)])
+        entry = Entry(self, name or own_name(graph) or self.agent, is_declared=True)
+        attached = streams.attached(graph, entry)
+        self._register(EntryPoint(self, entry.name, Resumer(attached)), graph)
+        return attached
 
     def wrap_model_call(
         self, request: ModelRequest[Any], handler: Callable[[ModelRequest[Any]], ModelResponse[Any]]
@@ -102,10 +125,10 @@ class StatehouseMiddleware(Recorder, AgentMiddleware[Any, Any, Any]):
         if tools and not self._are_guards_checked:
             self._check_guards(tools)
 
-        def begin(input: LanguageModelInput, hooks: set[str]) -> _Prompt:
-            if self.guards and not hooks & self._installed:
+        def begin(input: LanguageModelInput, hooks: set[str]) -> Prompt:
+            if self.guards and not (hooks & self._installed or attached_call()):
                 raise GuardError("the guards would not apply; run the tools in house.tool_node(tools)")
-            return _Prompt(self, llm, _messages(input), tools, settings)
+            return Prompt(self, llm, as_messages(input), tools, settings)
 
         def describe(answer: AIMessage) -> ModelReply:
             return self._describe(ModelResponse([answer]))
@@ -131,23 +154,26 @@ class StatehouseMiddleware(Recorder, AgentMiddleware[Any, Any, Any]):
         """Replaces `ToolNode(tools, **options)` in a plain graph."""
         return ToolNode(tools, wrap_tool_call=self.wrap_tool_call, awrap_tool_call=self.awrap_tool_call, **options)
 
-    def _resumer(self, agent: Any) -> Resume:
-        return resumer(self, agent)
+    def _entry_points(self, agent: Any) -> list[EntryPoint]:
+        attached = [one.resume.graph for one in self._registry.of(agent) if isinstance(one.resume, Resumer)]
+        return [one for graph in attached or [agent] for one in entry_points(self, graph)]
 
     def _check_guards(self, tools: Tools) -> None:
         # A dict describes a tool that the provider runs.
-        names = [definition(tool)["name"] for tool in tools if not isinstance(tool, dict)]
+        definitions = [definition(tool) for tool in tools if not isinstance(tool, dict)]
+        names = {one["name"]: one.get("description") or "" for one in definitions}
         self.require_tools(names, "If this is only a selection, pass all tools to StatehouseMiddleware as tools=")
+        self.note_tools(names)
         self._are_guards_checked = True
 
-    def _prompt(self, request: ModelRequest[Any]) -> "_Prompt":
+    def _prompt(self, request: ModelRequest[Any]) -> Prompt:
         if not self._are_guards_checked:
             self._check_guards(request.tools)
         settings = {"tool_choice": request.tool_choice, **request.model_settings}
         if output := request.response_format:
             settings["output"] = or_placeholder(output_definition, output)
         messages = [request.system_message, *request.messages] if request.system_message else request.messages
-        return _Prompt(self, request.model, messages, request.tools, settings)
+        return Prompt(self, request.model, messages, request.tools, settings)
 
     def _describe(self, response: ModelResponse[Any]) -> ModelReply:
         return reply_of(response.result, response.structured_response, self._settings.mask)
@@ -157,44 +183,6 @@ class StatehouseMiddleware(Recorder, AgentMiddleware[Any, Any, Any]):
 
     async def _arun_tool(self, request: ToolCallRequest, handler: AsyncHandler) -> Any:
         return await arun_tool(self, request, handler)
-
-
-class _Prompt:
-    """A model request. Once its call has been started, `completed` has its messages if results had to be inserted."""
-
-    def __init__(
-        self,
-        recorder: Recorder,
-        model: object,
-        messages: Sequence[BaseMessage],
-        tools: Tools,
-        settings: Mapping[str, Any],
-    ) -> None:
-        self._recorder, cache = recorder, recorder._settings.journals.get(session()).converted
-        self._convert = partial(request_of, model, tools=tools, settings=settings, cache=cache)
-        self._messages, self._request = messages, self._convert(messages)
-        self._is_intercepted = chat_models.is_intercepted(model)
-        self.completed: list[Any] | None = None
-
-    def call(self, branch: str | None) -> ModelCall:
-        wait_for_input()
-        self._insert(self._recorder.missing_results(session(), self._request.messages))
-        return self._start(branch)
-
-    async def acall(self, branch: str | None) -> ModelCall:
-        await await_input()
-        self._insert(await self._recorder.amissing_results(session(), self._request.messages))
-        return self._start(branch)
-
-    def _start(self, branch: str | None) -> ModelCall:
-        call = self._recorder.model_call(session(), self._request, branch=branch)
-        call.meter.sees_all = self._is_intercepted
-        return call
-
-    def _insert(self, missing: Sequence[MissingResult]) -> None:
-        if missing:
-            self.completed = with_results(self._messages, len(self._messages) - len(self._request.messages), missing)
-            self._request = self._convert(self.completed)
 
 
 def resume(graph: Runnable[Any, Any], session_id: str, config: RunnableConfig | None = None, **options: Any) -> Any:
@@ -221,7 +209,7 @@ def _with_thread(config: RunnableConfig | None, thread_id: str) -> RunnableConfi
     return merged
 
 
-def _completed(request: ModelRequest[Any], prompt: _Prompt) -> ModelRequest[Any]:
+def _completed(request: ModelRequest[Any], prompt: Prompt) -> ModelRequest[Any]:
     if prompt.completed is None:
         return request
     return request.override(messages=prompt.completed[1:] if request.system_message else prompt.completed)
@@ -232,12 +220,6 @@ def _restore(native: Any) -> ModelResponse[Any]:
     return ModelResponse(fields["messages"], fields["structured"])
 
 
-def _messages(input: LanguageModelInput) -> list[BaseMessage]:
-    if isinstance(input, PromptValue):
-        return input.to_messages()
-    return convert_to_messages([input] if isinstance(input, str) else input)
-
-
-install()
+streams.install()
 chat_models.install()
-report_handled_errors()
+tool_calls.install()

@@ -7,20 +7,37 @@ A callback could charge such a call, but not replay it. So `install` wraps the m
 from collections.abc import AsyncIterator, Iterator
 from contextlib import aclosing
 from functools import partial, wraps
+from inspect import unwrap
+from operator import is_
 from typing import Any
 
 from langchain_core.language_models import BaseChatModel
 from langchain_core.messages import AIMessageChunk, BaseMessage, message_chunk_to_message
 from langchain_core.outputs import ChatGeneration, ChatResult
 
-from statehouse.runs.binding import Bill, Json, ModelReply, ModelRequest, ProviderCall, enclosing_mask, is_intercepting
+from statehouse.runs.binding import (
+    Bill,
+    Json,
+    ModelCall,
+    ModelReply,
+    ModelRequest,
+    ProviderCall,
+    current_metering,
+    enclosing_mask,
+    is_intercepting,
+)
 
-from .conversion import decode, model_name, reply_of, request_of
+from .context import node_branch
+from .conversion import decode, model_name, neutral, reply_of, request_of
+from .prompts import Prompt, as_messages
+from .steps import abefore_step, attached_call, before_step, require_hook, running_call
 from .stops import bubbling
 from .usage import bill_of
 
 _UNRECORDED = ("run_manager", "tools", "extra_", "ls_", "config", "api_key", "headers")
 """The prefixes of the arguments that are not settings, or that may hold credentials."""
+
+_installed: dict[str, Any] = {}
 
 
 def install() -> None:
@@ -33,68 +50,126 @@ def install() -> None:
     }
     for name, hook in hooks.items():
         original = getattr(BaseChatModel, name)
-        setattr(BaseChatModel, name, wraps(original)(hook(original)))
+        _installed[name] = wraps(original)(hook(original))
+        setattr(BaseChatModel, name, _installed[name])
 
 
-def is_intercepted(model: object) -> bool:
-    """Whether every call of a model passes the wrapped methods."""
-    path = ("invoke", "ainvoke", "generate", "agenerate", "_generate_with_cache", "_agenerate_with_cache")
-    return all(getattr(type(model), name, None) is getattr(BaseChatModel, name) for name in path)
+def require_installed(has_budget: bool) -> None:
+    """Checks that no other library has removed a wrapper. It may have put its own around them."""
+    for name, hook in _installed.items():
+        if unwrap(getattr(BaseChatModel, name), stop=partial(is_, hook)) is not hook:
+            problem = f"BaseChatModel.{name} was replaced, so model calls would be neither recorded nor charged"
+            require_hook(has_budget, f"{problem}; import the library that replaces it before StatehouseMiddleware")
+
+
+class _Request:
+    """One intercepted call of a chat model. `input` is what the model gets."""
+
+    def __init__(self, model: BaseChatModel, input: Any, options: Json) -> None:
+        self._model, self._options, self._mask, self.input = model, options, enclosing_mask(), input
+        meter = current_metering().meter
+        self._is_metered = bool(meter and meter.applies)
+
+    def call(self) -> ProviderCall:
+        if prompt := self._main_prompt():
+            return self._provider_call(prompt.call(node_branch()), prompt)
+        if not self._is_metered:
+            before_step(None)
+        return self._provider_call()
+
+    async def acall(self) -> ProviderCall:
+        if prompt := self._main_prompt():
+            return self._provider_call(await prompt.acall(node_branch()), prompt)
+        if not self._is_metered:
+            await abefore_step(None)
+        return self._provider_call()
+
+    def _main_prompt(self) -> Prompt | None:
+        """Recognizes the main loop of an attached graph: a node's request that offers tools or has the run's messages.
+
+        If the run began without messages, all requests of its nodes count.
+        """
+        attached = None if self._is_metered else attached_call()
+        if attached is None or attached.tool is not running_call():
+            return None
+        messages, tools = as_messages(self.input), self._tools()
+        if (
+            tools
+            or not attached.input
+            or any(one.type == "human" and neutral(one) in attached.input for one in reversed(messages))
+        ):
+            return Prompt(attached.recorder, self._model, messages, tools, self._settings())
+        return None
+
+    def _provider_call(self, main: ModelCall | None = None, prompt: Prompt | None = None) -> ProviderCall:
+        self.input = (prompt and prompt.completed) or self.input
+        return ProviderCall(model_name(self._model), self._request, self._describe, self._bill, main)
+
+    def _request(self) -> ModelRequest:
+        return request_of(self._model, as_messages(self.input), self._tools(), self._settings())
+
+    def _tools(self) -> list[Any]:
+        return [one.get("function", one) if isinstance(one, dict) else one for one in self._options.get("tools") or ()]
+
+    def _settings(self) -> Json:
+        return {name: value for name, value in self._options.items() if not name.startswith(_UNRECORDED)}
+
+    def _describe(self, response: Any) -> ModelReply:
+        return reply_of(_messages(response), None, self._mask)
+
+    def _bill(self, response: Any) -> Bill | None:
+        return bill_of(_messages(response)[0], self._model) if response else None
 
 
 def _generate(original: Any) -> Any:
     def generate(model: BaseChatModel, messages: Any, *rest: Any, **options: Any) -> Any:
-        invoke = partial(original, model, messages, *rest, **options)
+        if not is_intercepting():
+            return original(model, messages, *rest, **options)
         with bubbling():
-            return _call(model, messages, options).run(invoke, _result) if is_intercepting() else invoke()
+            request = _Request(model, messages, options)
+            return request.call().run(partial(original, model, request.input, *rest, **options), _result)
 
     return generate
 
 
 def _agenerate(original: Any) -> Any:
     async def generate(model: BaseChatModel, messages: Any, *rest: Any, **options: Any) -> Any:
-        invoke = partial(original, model, messages, *rest, **options)
+        if not is_intercepting():
+            return await original(model, messages, *rest, **options)
         with bubbling():
-            return await (_call(model, messages, options).arun(invoke, _result) if is_intercepting() else invoke())
+            request = _Request(model, messages, options)
+            call = await request.acall()
+            return await call.arun(partial(original, model, request.input, *rest, **options), _result)
 
     return generate
 
 
 def _stream(original: Any) -> Any:
     def stream(model: BaseChatModel, input: Any, *rest: Any, **options: Any) -> Iterator[Any]:
-        chunks = original(model, input, *rest, **options)
-        yield from _call(model, input, options).stream(chunks, _chunks) if is_intercepting() else chunks
+        if not is_intercepting():
+            yield from original(model, input, *rest, **options)
+            return
+        with bubbling():
+            request = _Request(model, input, options)
+            yield from request.call().stream(original(model, request.input, *rest, **options), _chunks)
 
     return stream
 
 
 def _astream(original: Any) -> Any:
     async def stream(model: BaseChatModel, input: Any, *rest: Any, **options: Any) -> AsyncIterator[Any]:
-        chunks = original(model, input, *rest, **options)
-        if is_intercepting():
-            chunks = _call(model, input, options).astream(chunks, _chunks)
-        async with aclosing(chunks):
-            async for chunk in chunks:
-                yield chunk
+        with bubbling():
+            if is_intercepting():
+                request = _Request(model, input, options)
+                call = await request.acall()
+                chunks = call.astream(original(model, request.input, *rest, **options), _chunks)
+            else:
+                chunks = original(model, input, *rest, **options)
+            async with aclosing(chunks):
+                async for chunk in chunks:
+                    yield chunk
 
     return stream
-
-
-def _call(model: BaseChatModel, input: Any, options: Json) -> ProviderCall:
-    mask = enclosing_mask()
-
-    def request() -> ModelRequest:
-        settings = {name: value for name, value in options.items() if not name.startswith(_UNRECORDED)}
-        tools = [one.get("function", one) if isinstance(one, dict) else one for one in options.get("tools") or ()]
-        return request_of(model, model._convert_input(input).to_messages(), tools, settings)
-
-    def describe(response: Any) -> ModelReply:
-        return reply_of(_messages(response), None, mask)
-
-    def bill(response: Any) -> Bill | None:
-        return bill_of(_messages(response)[0], model) if response else None
-
-    return ProviderCall(model_name(model), request, describe, bill)
 
 
 def _messages(response: ChatResult | list[Any]) -> list[BaseMessage]:

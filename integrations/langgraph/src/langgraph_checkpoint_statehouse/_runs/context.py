@@ -2,12 +2,12 @@
 
 from langchain_core.runnables.config import var_child_runnable_config
 
-from statehouse.runs.binding import enclosing_session, locate_session_with
+from statehouse.runs.binding import enclosing_session, guarded_session, locate_session_with
 
 
 def session() -> str:
     """Returns the session into which the calling code records."""
-    session_id = enclosing_session() or _thread_id()
+    session_id = enclosing_session() or _thread_id() or guarded_session()
     if not session_id:
         raise ValueError('a recorded agent needs a session; pass {"configurable": {"thread_id": ...}} as the config')
     return session_id

@@ -33,6 +33,7 @@ from statehouse.runs.binding import (
     call_part,
     has_placeholder,
     media_part,
+    member,
     or_placeholder,
     placeholder,
     text_part,
@@ -49,6 +50,8 @@ Converted = dict[str, tuple[object, Json]]
 
 _ROLES = {"human": "user", "HumanMessageChunk": "user", "ai": "assistant", "AIMessageChunk": "assistant"}
 _SAMPLING = ("temperature", "top_p", "top_k", "max_tokens", "reasoning", "reasoning_effort", "thinking")
+_FINISH_REASONS = ("finish_reason", "stop_reason", "stopReason", "done_reason")
+_TOKEN_LIMITS = ("length", "max_tokens", "max_output_tokens", "context_window")
 _VOLATILE = ("id", "index", "extras")
 
 
@@ -166,7 +169,19 @@ def reply_of(messages: Sequence[BaseMessage], structured: Any, mask: Mask) -> Mo
     """Describes a response: the model's message, any that acknowledge structured output, and the parsed output."""
     answer = next((message for message in messages if isinstance(message, AIMessage)), AIMessage(""))
     native = or_placeholder(encode, {"messages": list(messages), "structured": structured}, mask)
-    return ModelReply(neutral(answer), native, bill=bill_of(answer))
+    return ModelReply(neutral(answer), native, bill=bill_of(answer), is_truncated=is_truncated(answer))
+
+
+def finish_reason(message: BaseMessage) -> str:
+    """Returns the provider's reason for ending a response; empty if it has given none."""
+    about = message.response_metadata
+    reasons = [*map(about.get, _FINISH_REASONS), member(about, "incomplete_details", "reason")]
+    return next((str(one) for one in reasons if one), "")
+
+
+def is_truncated(message: BaseMessage) -> bool:
+    """Whether a token limit has cut a response. LangChain completes the JSON of its last tool call, so that looks valid."""
+    return any(limit in finish_reason(message).lower() for limit in _TOKEN_LIMITS)
 
 
 def result_of(output: Any, call_id: str, mask: Mask) -> ToolResult:

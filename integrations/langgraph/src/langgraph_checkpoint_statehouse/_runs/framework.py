@@ -5,7 +5,7 @@ from statehouse.adapter import require_private_names
 PRIVATE_NAMES = {
     ("langgraph", ">=1.3.2,<2"): {
         "langgraph._internal._config": ["ensure_config", "merge_configs"],
-        "langgraph._internal._constants": ["CONFIG_KEY_CHECKPOINTER", "CONFIG_KEY_DURABILITY"],
+        "langgraph._internal._constants": ["CONFIG_KEY_CHECKPOINTER", "CONFIG_KEY_DURABILITY", "TASKS"],
     },
     ("langgraph-prebuilt", ">=1.2,<2"): {
         "langgraph.prebuilt": [
@@ -19,7 +19,6 @@ PRIVATE_NAMES = {
         "langchain_core.language_models": [
             "BaseChatModel._generate_with_cache",
             "BaseChatModel._agenerate_with_cache",
-            "BaseChatModel._convert_input",
             "BaseChatModel._get_ls_params",
         ],
         "langchain_core.tools.base": ["_handle_tool_error", "_handle_validation_error"],

@@ -1,51 +1,55 @@
-"""Makes each outermost invocation of a graph a run.
-
-LangGraph has no hook that knows the graph and precedes the loading of its checkpoint, and middleware hooks for the start and
-the end would add nodes. So `install` wraps `Pregel.stream` and `Pregel.astream`, through which every invocation passes. A
-graph in which no recorder takes part behaves as before.
-"""
+"""One outermost invocation of a graph, which is an attempt at a run."""
 
 import copy
-from collections.abc import AsyncIterator, Callable, Generator, Iterator, Mapping
+import re
+from collections.abc import Iterator, Mapping
 from concurrent.futures import Future
-from contextlib import AbstractContextManager, aclosing, closing, contextmanager, nullcontext
-from contextvars import ContextVar
-from functools import wraps
+from contextlib import contextmanager, suppress
+from dataclasses import replace
+from hashlib import sha256
 from typing import Any, Literal
 from uuid import UUID
 from weakref import ref
 
-from langchain_core.messages import HumanMessage, convert_to_messages
+from langchain_core.messages import HumanMessage
 from langchain_core.runnables import RunnableConfig
-from langchain_core.tracers.context import register_configure_hook
 from langgraph._internal._config import ensure_config, merge_configs
-from langgraph._internal._constants import CONFIG_KEY_CHECKPOINTER, CONFIG_KEY_DURABILITY
+from langgraph._internal._constants import CONFIG_KEY_CHECKPOINTER, CONFIG_KEY_DURABILITY, TASKS
 from langgraph.callbacks import GraphCallbackHandler, GraphInterruptEvent
-from langgraph.checkpoint.base import BaseCheckpointSaver, CheckpointTuple
+from langgraph.checkpoint.base import BaseCheckpointSaver
 from langgraph.errors import EmptyInputError
-from langgraph.pregel import Pregel
+from langgraph.runtime import RunControl
 from langgraph.types import Command, StateSnapshot
 
-from statehouse.runs import RunSuperseded
-from statehouse.runs.binding import Json, RunScope, current_rerun, enclosing_session, text_part, to_json
+from statehouse.runs import GuardError, Recorder, RunNotRestorable, RunSuperseded
+from statehouse.runs.binding import Answer, Declaration, Json, RunScope, current_rerun
 
 from .._common.fence import FENCE, Fence
 from ..saver import StatehouseSaver
 from .barrier import INPUT_STORED, signaling
-from .conversion import decode, neutral
-from .discovery import recorder_of
-from .serve import is_agent, lost_input
-from .tool_calls import Backstop, Graph, with_enclosing_guards
-
-Entry = Callable[[], AbstractContextManager[None]]
+from .chat_models import require_installed
+from .conversion import decode
+from .delivery import Delivery, EventDelivery
+from .discovery import entry_of, survey
+from .entries import ATTACH, Graph, is_agent
+from .inputs import (
+    CONTEXT,
+    INPUT,
+    bound_input,
+    identifying_messages,
+    lost_input,
+    messages_in,
+    settings_of,
+    storable_input,
+)
+from .plans import Call, Plan, Thread, arun, run
+from .steps import FRAME, INVOCATION, AttachedCall, Frame
+from .tool_calls import backstop, raise_interrupt
 
 _RUN = "statehouse_run"
 """The checkpoint metadata that names the run, if that was known before the graph started."""
 
-_INVOCATION = "__statehouse_invocation"
-"""The configuration through which a graph finds its run in a thread that lacks the caller's context."""
-
-_BACKSTOP: ContextVar[Backstop | None] = ContextVar("statehouse_backstop", default=None)
+_INTERRUPT_ID = re.compile("[0-9a-f]{32}")
 
 
 class _Interrupts(GraphCallbackHandler):
@@ -65,176 +69,359 @@ class _Interrupts(GraphCallbackHandler):
             self._scope.interrupt()
 
 
-class _Invocation:
-    """One outermost invocation. `input` and `config` are what the graph gets."""
+class Invocation:
+    """Once `begin` has been carried out, `input`, `config` and `options` are what the graph gets.
 
-    def __init__(self, graph: Graph, input: Any, config: RunnableConfig | None, merged: Mapping[str, Any]) -> None:
-        self._graph, self._recorder, self._merged = graph, recorder_of(graph), merged
-        self._mode, self.input = _mode_of(input), input
-        options = merged.get("statehouse")
-        self.scope = RunScope(
-            str(merged["thread_id"]), self._recorder, mode=self._mode, options=options, supersede="session"
-        )
-        self.config = merge_configs(config, {"callbacks": [_Interrupts(self.scope)]})
-        self._configure({_INVOCATION: ref(self)})
+    Args:
+        merged: The `configurable` of the graph, the call and the calling code.
+        is_detached: Whether a tool has started it as a run of its own.
+    """
+
+    def __init__(
+        self,
+        graph: Graph,
+        input: Any,
+        config: RunnableConfig | None,
+        options: Json,
+        merged: Mapping[str, Any],
+        is_detached: bool,
+    ) -> None:
+        self.input, self.config, self.options = input, config or {}, options
+        self.delivery = Delivery(graph, options)
+        self.is_at_breakpoint = False
+        """Whether it only reports a state, and ends with `GraphDrained`."""
+        self._graph, self._entry, self._merged, self._mode = graph, entry_of(graph), merged, _mode_of(input)
+        self._is_declared, self._is_detached = bool(self._entry and self._entry.is_declared), is_detached
+        self._session_id = str(merged["thread_id"])
+        self._run_options = merged.get("statehouse")
+        self._is_named = isinstance(self._run_options, Mapping) and self._run_options.get("run_id") is not None
         saver = merged.get(CONFIG_KEY_CHECKPOINTER, graph.checkpointer)
-        self._saver = saver if isinstance(saver, BaseCheckpointSaver) else None
-        self._thread: RunnableConfig = {"configurable": {"thread_id": self.scope.session_id, "checkpoint_ns": ""}}
+        self._thread = Thread(graph, saver, self._session_id) if isinstance(saver, BaseCheckpointSaver) else None
+        self._given = input
+        self._fence = Fence(self._session_id)
+        self._spoken = messages_in(input) if self._is_declared else []
         self._stored: Future[BaseException | None] | None = None
-        self._fence = Fence(self.scope.session_id)
-        if self._recorder:
-            self._configure({FENCE: self._fence})
-        if isinstance(input, dict) and input.keys() - {"messages"}:
-            self.scope.origin["state"] = True
-        if self.scope.served and not self._saver:
-            self.input = lost_input(graph, self.scope.served, with_history=True)
+        self._is_admitted = self._has_events = False
+        self._scope: RunScope | None = None
 
-    def begin(self) -> None:
+    @property
+    def scope(self) -> RunScope:
+        assert self._scope is not None
+        return self._scope
+
+    def begin(self) -> Plan[None]:
+        """Owns the run, unless its first step can start it, and decides with which input the graph continues it."""
+        is_answer = self._is_named and self._mode == "continue"
+        self._open(Answer(_answer_of(self.input), (yield from self._question())) if is_answer else None)
         if self._is_eager:
-            self.scope.acquire(self._messages())
-            self._mark()
-            if self._may_have_rival and isinstance(self._saver, StatehouseSaver):
-                self._saver._take_over(self._fence)
-        if self._saver and self._is_repeated:
-            own = list(self._saver.list(self._thread, filter={_RUN: self.scope.info.id}, limit=1))
-            self._continue(own, list(self._saver.list(self._thread, filter={"source": "input"}, limit=1)))
-        elif self._may_be_lost:
-            self._restore_input(self._graph.get_state(self._state_config))
-
-    async def abegin(self) -> None:
-        if self._is_eager:
-            await self.scope.aacquire(self._messages())
-            self._mark()
-            if self._may_have_rival and isinstance(self._saver, StatehouseSaver):
-                await self._saver._atake_over(self._fence)
-        if self._saver and self._is_repeated:
-            own = [one async for one in self._saver.alist(self._thread, filter={_RUN: self.scope.info.id}, limit=1)]
-            self._continue(
-                own, [one async for one in self._saver.alist(self._thread, filter={"source": "input"}, limit=1)]
-            )
-        elif self._may_be_lost:
-            self._restore_input(await self._graph.aget_state(self._state_config))
-
-    def watch_input(self, options: Json) -> None:
-        self.scope.note_context(options.get("context"))
-        durability = options.get("durability") or self._merged.get(CONFIG_KEY_DURABILITY, "async")
-        # LangGraph stores no input for an invocation that repeats the `run_id` in its metadata, as its server does.
-        is_stored = (
-            durability != "exit" and options.get("checkpoint_during") is not False and not self._has_graph_run_id
-        )
-        if durability == "exit":
-            self.scope.origin["unstored"] = True
-        if self._recorder and self._saver and self._mode == "new" and self.input is not None and is_stored:
-            self._stored = Future()
-            self._configure({CONFIG_KEY_CHECKPOINTER: signaling(self._saver, self._stored)})
+            yield from self._take_run()
+        if self._is_repeated:
+            yield from self._repeat()
+        elif self.input is None and "checkpoint_id" not in self._merged:
+            yield from self._restore_input()
+        if isinstance(self.input, Command) and self.input.resume is not None:
+            yield from self._address_answer(self.input)
+        self._watch_input()
 
     @contextmanager
     def active(self) -> Iterator[None]:
         """Applies while the graph computes. The code that consumes a stream is not part of the run."""
-        backstop, stored = _BACKSTOP.set(_BACKSTOP.get() or Backstop()), INPUT_STORED.set(self._stored)
-        try:
-            with self.scope.active():
+        with self.scope.active(), backstop():
+            attached = AttachedCall(self._entry.recorder, self._spoken) if self._entry and self._is_declared else None
+            frame, stored = FRAME.set(Frame(self, attached)), INPUT_STORED.set(self._stored)
+            try:
                 yield
+            finally:
+                INPUT_STORED.reset(stored)
+                FRAME.reset(frame)
+
+    def admit(self, recorder: Recorder | None) -> None:
+        """Owns the run before a step that would not start it, or whose recorder the search has missed."""
+        if not self._is_admitted:
+            run(self._admit(recorder))
+
+    async def aadmit(self, recorder: Recorder | None) -> None:
+        """Async version of `admit`."""
+        if not self._is_admitted:
+            await arun(self._admit(recorder))
+
+    def check_end(self) -> Plan[None]:
+        """Raises if a graph has found nothing to continue although a call was approved, as after a node was renamed."""
+        if self._mode == "continue" and not self.scope.served and self.scope.previous in ("ready", "failed"):
+            yield Call(self.scope.require_progress, self.scope.arequire_progress)
+
+    def end(self, error: BaseException | None, is_dropped: bool) -> Plan[None]:
+        """Releases the run. It has completed if the consumer has left the stream after the final answer."""
+        if self._scope is None:
+            return
+        try:
+            if is_dropped and (self._has_events or isinstance(error, GeneratorExit)):
+                with suppress(Exception):
+                    error = None if self.delivery.is_answered or (yield from self._has_no_step_left()) else error
         finally:
-            INPUT_STORED.reset(stored)
-            _BACKSTOP.reset(backstop)
+            yield Call(self.scope.release, self.scope.arelease, error)
+
+    @property
+    def _messages(self) -> list[Json]:
+        return identifying_messages(self._given) if self._mode == "new" else []
+
+    def _open(self, answer: Answer | None) -> None:
+        entry, is_new = self._entry, self._mode == "new"
+        declared = Declaration(
+            entry.name if entry else None,
+            is_inferred=not self._is_declared,
+            input=bound_input(self.input) if is_new and self._is_named else None,
+            settings=self._settings(),
+            answer=answer,
+            is_self_contained=self._is_declared,
+        )
+        scope = self._scope = RunScope(
+            self._session_id,
+            entry.recorder if entry else None,
+            mode=self._mode,
+            options=self._run_options,
+            supersede="session",
+            declared=declared,
+            is_detached=self._is_detached,
+        )
+        scope.on_pause = raise_interrupt
+        scope.note_context(self.options.get("context"))
+        if isinstance(self.input, dict) and self.input.keys() - {"messages"}:
+            scope.origin["state"] = True
+        self._add_callbacks()
+        self._configure({INVOCATION: ref(self)})
+        if entry:
+            self._configure({FENCE: self._fence})
+            recorders = [entry.recorder, *survey(self._graph).recorders]
+            for recorder in recorders:
+                scope.include(recorder)
+            require_installed(any(one._settings.reserve for one in recorders))
+        elif self._is_named and is_new:
+            self._mark(scope.info.id)
+
+    def _settings(self) -> Json:
+        settings = settings_of(self._merged)
+        if (context := self.options.get("context")) is not None:
+            own = self._run_options.get("context") if isinstance(self._run_options, Mapping) else None
+            # Without `attach`, the application chooses what is stored, by making it the run's context.
+            settings[CONTEXT] = context if self._is_declared or (type(context) is dict and context == own) else object()
+        if self._entry and self._is_declared and self._mode == "new":
+            settings |= storable_input(self.input, self._entry.recorder._settings.mask)
+        return settings
+
+    def _add_callbacks(self) -> None:
+        given: Any = ensure_config(self._graph.config, self.config).get("callbacks")
+        self._has_events = any(hasattr(one, "tap_output_aiter") for one in getattr(given, "handlers", given) or ())
+        events = [EventDelivery(self.delivery)] if self._has_events else []
+        self.config = merge_configs(self.config, {"callbacks": [_Interrupts(self.scope), *events]})
 
     @property
     def _is_eager(self) -> bool:
-        """Whether the run must be owned before the graph reads or changes its thread."""
-        if self._recorder is None or self._mode is None:
+        """Whether the run is owned before the graph starts. It otherwise starts in the commit of its first request."""
+        if self._entry is None:
             return False
-        return self._mode == "continue" or "run_id" in self.scope.options or self._recorder.on_message == "refuse"
+        if self._is_declared or self._mode is None:
+            return self._is_declared
+        found = survey(self._graph)
+        return self._must_own_first or (len(found.recorders) == 1 and not found.starts_with_recorder)
 
     @property
-    def _may_have_rival(self) -> bool:
-        """Whether an overtaken worker may still write. Its first successor may have failed before it fenced the thread."""
-        previous = self.scope.previous
-        return previous in ("abandoned", "failed") or (self.scope.info.crashes > 0 and previous != "completed")
+    def _must_own_first(self) -> bool:
+        """Whether the verdict on the run decides if the graph may change its thread."""
+        is_refusing = self._entry is not None and self._entry.recorder.on_message == "refuse"
+        return self._mode == "continue" or self._is_named or is_refusing
 
-    @property
-    def _has_graph_run_id(self) -> bool:
-        return "run_id" in ensure_config(self._graph.config, self.config)["metadata"]
+    def _take_run(self) -> Plan[None]:
+        scope, self._is_admitted = self.scope, True
+        yield Call(scope.acquire, scope.aacquire, self._messages)
+        self._mark(scope.info.id)
+        previous, saver = scope.previous, self._thread and self._thread.saver
+        # An overtaken worker may still write. Its first successor may have failed before it fenced the thread.
+        may_have_rival = previous in ("abandoned", "failed") or (scope.info.crashes > 0 and previous != "completed")
+        if may_have_rival and isinstance(saver, StatehouseSaver):
+            yield Call(saver._take_over, saver._atake_over, self._fence)
+        if INPUT in scope.settings.values:
+            self._spoken = self._spoken or messages_in(decode(scope.settings.values[INPUT]))
+        if self._mode != "new" and not scope.served:
+            self._restore_settings()
+
+    def _restore_settings(self) -> None:
+        """Adds the values with which the run began, except those that the caller has given again."""
+        stored = self.scope.settings
+        given = {*self._merged, INPUT, *([] if self.options.get("context") is None else [CONTEXT])}
+        if self._is_declared and (lost := [name for name in stored.lost if name not in given]):
+            what = "the context argument" if lost[0] == CONTEXT else f"configurable[{lost[0]!r}]"
+            raise RunNotRestorable(f"run {self.scope.info.id} began with {what}, which was not stored; pass it again")
+        values = {name: value for name, value in stored.values.items() if name not in given}
+        if CONTEXT in values:
+            self.options["context"] = values.pop(CONTEXT)
+        self._configure(values)
 
     @property
     def _is_repeated(self) -> bool:
-        return self._mode == "new" and self._is_eager and self.scope.previous is not None
+        """Whether an earlier invocation has delivered this message or this answer."""
+        if self._entry is None or self.scope.served:
+            return False
+        if self._mode == "new":
+            return self._must_own_first and self.scope.previous is not None
+        return self.scope.answered is not None
 
-    @property
-    def _may_be_lost(self) -> bool:
-        """Whether an agent continues a run that broke off, of which its thread may have no checkpoint."""
-        is_broken = is_agent(self._graph) and self.scope.previous in ("abandoned", "failed")
-        return bool(
-            (is_broken or self.scope.served)
-            and self._saver
-            and self.input is None
-            and "checkpoint_id" not in self._merged
-        )
-
-    @property
-    def _state_config(self) -> RunnableConfig:
-        return merge_configs(self._thread, {"configurable": {CONFIG_KEY_CHECKPOINTER: self._saver}})
-
-    def _restore_input(self, state: StateSnapshot) -> None:
-        """Sends the recorded input again if the thread is still where the previous run left it."""
-        served = self.scope.served
-        if served and not is_agent(self._graph):
-            if not state.tasks and not self._has_stored_run(state):
-                self.input = lost_input(self._graph, served, with_history=False)
+    def _repeat(self) -> Plan[None]:
+        """Drops input that the thread already has. If later turns follow it, the graph only reports the run's end."""
+        scope, thread = self.scope, self._thread
+        if thread is None or (scope.answered and scope.answered == (yield from self._question())):
             return
-        responses = (message for one in self.scope.responses for message in decode(one.native)["messages"])
+        own = yield from thread.latest({_RUN: scope.info.id})
+        if own or self._mode != "new":
+            self.input = None
+        inputs = (yield from thread.latest({"source": "input"})) if own else []
+        if inputs and inputs[0] > own[0]:
+            if scope.previous != "completed":
+                raise RunSuperseded(f"thread {scope.session_id} has moved past run {scope.info.id}")
+            self._configure({"checkpoint_id": own[0], CONFIG_KEY_CHECKPOINTER: _read_only(thread.saver)})
+        elif self.input is None and scope.previous == "paused" and self._has_breakpoints:
+            yield from self._stay_at_breakpoint(thread)
+
+    @property
+    def _has_breakpoints(self) -> bool:
+        given = self.options.get("interrupt_before") or self.options.get("interrupt_after")
+        return bool(given or self._graph.interrupt_before_nodes or self._graph.interrupt_after_nodes)
+
+    def _stay_at_breakpoint(self, thread: Thread) -> Plan[None]:
+        """LangGraph takes an empty input as the permission to pass a breakpoint, which a repetition does not give."""
+        state = yield from thread.state()
+        if state.next and not state.interrupts:
+            self.is_at_breakpoint, self.options["control"] = True, RunControl()
+            self.options["control"].request_drain()
+            self._configure({CONFIG_KEY_CHECKPOINTER: _read_only(thread.saver)})
+            self.scope.interrupt()
+
+    def _question(self) -> Plan[str]:
+        """Identifies the interrupt or the breakpoint at which the thread waits; empty if there is none."""
+        if self._entry is None or self._thread is None:
+            return ""
+        state = yield from self._thread.state()
+        places = [state.config["configurable"].get("checkpoint_id"), *sorted(one.id for one in state.interrupts)]
+        return sha256(repr(places).encode()).hexdigest()[:32] if state.next else ""
+
+    def _address_answer(self, command: Command[Any]) -> Plan[None]:
+        """Names the interrupt that an answer is for.
+
+        LangGraph keeps an unaddressed answer with the checkpoint, and gives it to the task's next interrupt as soon as the
+        thread is continued without input.
+        """
+        if self._entry is None or self._thread is None or "checkpoint_id" in self._merged or _is_map(command.resume):
+            return
+        interrupts = (yield from self._thread.state()).interrupts
+        if len(interrupts) == 1:
+            self.input = replace(command, resume={interrupts[0].id: command.resume})
+
+    def _restore_input(self) -> Plan[None]:
+        """Sends the run's input again if the thread is still where the previous run left it."""
+        scope, thread, served = self.scope, self._thread, self.scope.served
+        is_broken = bool(served) or scope.previous in ("abandoned", "failed")
+        if INPUT in scope.settings.values and (is_broken or thread is None):
+            if thread is None or not (yield from thread.latest({_RUN: scope.info.id})):
+                given = served.input if served else None
+                self.input = decode(scope.settings.values[INPUT]) if given is None else given
+        elif served and thread is None:
+            self.input = lost_input(self._graph, served, with_history=True)
+        elif thread and is_broken and is_agent(self._graph):
+            self._restore_messages((yield from thread.state()))
+        elif thread and served and not self._has_stored_run((yield from thread.state())):
+            self.input = lost_input(self._graph, served, with_history=False)
+
+    def _restore_messages(self, state: StateSnapshot) -> None:
+        scope, served = self.scope, self.scope.served
+        responses = (message for one in scope.responses for message in decode(one.native)["messages"])
         stored = {one.id for one in state.values.get("messages", ())}
         # Unlike `next`, `tasks` includes a step whose writes were stored just before the crash.
-        if state.tasks or stored & {one.id for one in responses if one.id}:
+        if (state.tasks and not self._is_of_earlier_run(state)) or stored & {one.id for one in responses if one.id}:
             return
         if served:
             if (state.metadata or {}).get(_RUN) != served.info.id:
                 self.input = lost_input(self._graph, served, with_history=not stored)
             return
-        parts = [one["parts"] for one in self.scope.input]
-        if not parts or self.scope.is_input_masked or any(len(one) != 1 or one[0]["type"] != "text" for one in parts):
-            raise EmptyInputError(
-                f"thread {self.scope.session_id} lacks the input of its last run; send the message again"
-            )
+        parts = [one["parts"] for one in scope.input]
+        if not parts or scope.is_input_masked or any(len(one) != 1 or one[0]["type"] != "text" for one in parts):
+            raise EmptyInputError(f"thread {scope.session_id} lacks the input of its last run; send the message again")
         self.input = {"messages": [HumanMessage(one[0]["content"]) for one in parts]}
 
     def _has_stored_run(self, state: StateSnapshot) -> bool:
         """Whether a plain graph's last checkpoint belongs to this run. Its input precedes its first step, if it is stored."""
         served = self.scope.served
         is_input_stored = served and served.run.path.first_request and not served.origin.get("unstored")
-        return bool(state.metadata and (is_input_stored or state.metadata.get(_RUN) == self.scope.info.id))
+        is_own = state.metadata and (is_input_stored or state.metadata.get(_RUN) == self.scope.info.id)
+        return bool(is_own or (state.tasks and not self._is_of_earlier_run(state)))
 
-    def _messages(self) -> list[Json]:
-        """Returns the input as the messages that identify the run."""
-        if self._mode != "new":
-            return []
-        try:
-            given = self.input["messages"]
-            return [neutral(one) for one in convert_to_messages(given if isinstance(given, list) else [given])]
-        except (KeyError, TypeError, ValueError, NotImplementedError):
-            return [{"role": "user", "parts": [text_part(repr(to_json(self.input)))]}]
+    def _is_of_earlier_run(self, state: StateSnapshot) -> bool:
+        """Whether a worker died between starting the run and storing its input, over the steps that another run left."""
+        served = self.scope.served
+        is_other = (state.metadata or {}).get(_RUN, self.scope.info.id) != self.scope.info.id
+        return bool(is_other and served and not served.run.path.first_request)
 
-    def _mark(self) -> None:
-        self.config = merge_configs(self.config, {"metadata": {_RUN: self.scope.info.id}})
+    def _watch_input(self) -> None:
+        options = self.options
+        durability = options.get("durability") or self._merged.get(CONFIG_KEY_DURABILITY, "async")
+        if durability == "exit":
+            self.scope.origin["unstored"] = True
+        if not ((self._entry or self._is_named) and self._thread and self._mode == "new" and self.input is not None):
+            return
+        # LangGraph stores no input for an invocation that repeats the `run_id` in its metadata, as its server does.
+        has_graph_run_id = "run_id" in ensure_config(self._graph.config, self.config)["metadata"]
+        if durability != "exit" and options.get("checkpoint_during") is not False and not has_graph_run_id:
+            self._stored = Future()
+            self._configure({CONFIG_KEY_CHECKPOINTER: signaling(self._thread.saver, self._stored)})
+
+    def _admit(self, recorder: Recorder | None) -> Plan[None]:
+        scope = self.scope
+        if self._entry and recorder is None and self._mode == "new":
+            yield Call(scope.acquire, scope.aacquire, self._messages)
+        elif self._entry is None and recorder and self._is_named and self._mode and not current_rerun():
+            scope.adopt(recorder)
+            yield Call(scope.acquire, scope.aacquire, self._messages)
+            if (yield from self._is_applied_twice()):
+                raise GuardError(
+                    f"{scope.options['run_id']} was delivered again, but the graph had taken it as new input before "
+                    f"{recorder.agent} was found; {ATTACH}"
+                )
+        self._is_admitted = recorder is not None or self._entry is not None
+
+    def _is_applied_twice(self) -> Plan[bool]:
+        scope = self.scope
+        if self._mode != "new" or self._thread is None or scope.previous in (None, "failed", "abandoned"):
+            return scope.answered is not None
+        return len((yield from self._thread.latest({_RUN: scope.info.id, "source": "input"}, 2))) != 1
+
+    def _has_no_step_left(self) -> Plan[bool]:
+        """Whether the last state that the stream has delivered is final."""
+        if not (self.delivery.has_state and self._thread and (self._entry or self._is_admitted)):
+            return False
+        if (yield from self._thread.state()).next:
+            return False
+        channels = yield from self._thread.pending_channels()
+        return not any(name == TASKS or name in self._graph.trigger_to_nodes for name in channels)
+
+    def _mark(self, run_id: str) -> None:
+        self.config = merge_configs(self.config, {"metadata": {_RUN: run_id}})
 
     def _configure(self, values: dict[str, Any]) -> None:
         self.config = merge_configs(self.config, {"configurable": values})
-
-    def _continue(self, own: list[CheckpointTuple], inputs: list[CheckpointTuple]) -> None:
-        """Drops input that the thread already has. If later turns follow it, the graph only reports the run's end."""
-        if not own or not self._saver:
-            return
-        self.input, last = None, own[0].checkpoint["id"]
-        if inputs and inputs[0].checkpoint["id"] > last:
-            if self.scope.previous != "completed":
-                raise RunSuperseded(f"thread {self.scope.session_id} has moved past run {self.scope.info.id}")
-            self._configure({"checkpoint_id": last, CONFIG_KEY_CHECKPOINTER: _read_only(self._saver)})
 
 
 def _mode_of(input: Any) -> Literal["new", "continue"] | None:
     if isinstance(input, Command):
         return None if input.resume is None else "continue"
     return "continue" if input is None else "new"
+
+
+def _answer_of(input: Command[Any] | None) -> Any:
+    return input and bound_input([input.resume, input.update, input.goto])
+
+
+def _is_map(answer: Any) -> bool:
+    """Whether LangGraph takes an answer as one for each of several interrupt ids."""
+    return isinstance(answer, dict) and all(isinstance(key, str) and _INTERRUPT_ID.fullmatch(key) for key in answer)
 
 
 def _read_only(saver: BaseCheckpointSaver[Any]) -> BaseCheckpointSaver[Any]:
@@ -247,97 +434,3 @@ def _read_only(saver: BaseCheckpointSaver[Any]) -> BaseCheckpointSaver[Any]:
     view = copy.copy(saver)
     vars(view).update(put=ignore, put_writes=ignore, aput=aignore, aput_writes=aignore)
     return view
-
-
-def _place(graph: Graph, input: Any, config: RunnableConfig | None) -> _Invocation | Entry:
-    """Returns an outermost invocation, or else the context in which the graph joins its caller's run, if it has one."""
-    if enclosing_session():
-        return nullcontext
-    merged = ensure_config(graph.config, config)["configurable"]
-    if merged.get("thread_id") is None or not RunScope(str(merged["thread_id"])).is_outermost:
-        return _with_backstop if current_rerun() else nullcontext
-    caller: _Invocation | None = merged[_INVOCATION]() if _INVOCATION in merged else None
-    if caller and not caller.scope.is_released and caller.scope.session_id == str(merged["thread_id"]):
-        return caller.active
-    return _Invocation(graph, input, config, merged)
-
-
-@contextmanager
-def _with_backstop() -> Iterator[None]:
-    token = _BACKSTOP.set(_BACKSTOP.get() or Backstop())
-    try:
-        yield
-    finally:
-        _BACKSTOP.reset(token)
-
-
-def _inside(enter: Entry, chunks: Generator[Any, None, None]) -> Iterator[Any]:
-    with closing(chunks):
-        while True:
-            with enter():
-                chunk = next(chunks, chunks)
-            if chunk is chunks:
-                return
-            yield chunk
-
-
-def _stream(original: Any, graph: Graph, input: Any, config: RunnableConfig | None, options: Json) -> Iterator[Any]:
-    run = _place(graph, input, config)
-    if not isinstance(run, _Invocation):
-        with run():
-            graph = with_enclosing_guards(graph)
-        yield from _inside(run, original(graph, input, config, **options))
-        return
-    try:
-        run.begin()
-        run.watch_input(options)
-        yield from _inside(run.active, original(graph, run.input, run.config, **options))
-    except BaseException as error:
-        run.scope.release(error)
-        raise
-    run.scope.release()
-
-
-async def _astream(
-    original: Any, graph: Graph, input: Any, config: RunnableConfig | None, options: Json
-) -> AsyncIterator[Any]:
-    run, failure = _place(graph, input, config), None
-    try:
-        if isinstance(run, _Invocation):
-            await run.abegin()
-            run.watch_input(options)
-            enter: Entry = run.active
-            input, config = run.input, run.config
-        else:
-            enter = run
-            with enter():
-                graph = with_enclosing_guards(graph)
-        async with aclosing(original(graph, input, config, **options)) as chunks:
-            while True:
-                with enter():
-                    chunk = await anext(chunks, chunks)
-                if chunk is chunks:
-                    return
-                yield chunk
-    except BaseException as error:
-        failure = error
-        raise
-    finally:
-        if isinstance(run, _Invocation):
-            await run.scope.arelease(failure)
-
-
-def install() -> None:
-    """Wraps the two methods. Call it once."""
-    original, async_original = Pregel.stream, Pregel.astream
-
-    @wraps(original)
-    def stream(self: Graph, input: Any, config: RunnableConfig | None = None, **options: Any) -> Iterator[Any]:
-        return _stream(original, self, input, config, options)
-
-    @wraps(async_original)
-    def astream(self: Graph, input: Any, config: RunnableConfig | None = None, **options: Any) -> AsyncIterator[Any]:
-        return _astream(async_original, self, input, config, options)
-
-    Pregel.stream, Pregel.astream = stream, astream  # type: ignore[method-assign]
-    register_configure_hook(_BACKSTOP, inheritable=False)

@@ -30,6 +30,8 @@ class ToolOnce:
     def invoke(self, call: Mapping[str, Any], *options: Any, **named: Any) -> Any:
         if self._may_start(call):
             try:
+                if is_async_only(self._tool):
+                    raise NotStarted(f"{self._tool.name} is asynchronous; call the graph with ainvoke or astream")
                 self._outputs.append(self._tool.invoke(dict(call), *options, **named))
             except BaseException as error:
                 self._error = error
@@ -64,6 +66,11 @@ class ToolOnce:
         if self._error is None and not self._outputs:
             raise RuntimeError(f"{self._tool.name} is guarded and is already running")
         return self.checked(self._outputs[0] if self._outputs else None)
+
+
+def is_async_only(tool: BaseTool) -> bool:
+    """Whether a tool has no implementation that `invoke` could call."""
+    return bool(getattr(tool, "coroutine", None)) and getattr(tool, "func", True) is None
 
 
 def _only(arguments: Mapping[str, Any], names: Mapping[str, Any]) -> dict[str, Any]:

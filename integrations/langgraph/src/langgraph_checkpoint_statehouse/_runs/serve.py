@@ -1,97 +1,135 @@
 """Continues a served run in a graph."""
 
 import asyncio
+from collections.abc import Iterator
 from contextlib import aclosing, closing
 from functools import partial
 from typing import Any
 
-from langchain_core.messages import AIMessage, BaseMessage, HumanMessage, SystemMessage, ToolMessage
+from langchain_core.runnables import Runnable
+from langchain_core.tools import BaseTool
+from langgraph.checkpoint.base import BaseCheckpointSaver
 from langgraph.pregel import Pregel
 
 from statehouse.runs import GuardError, Recorder
-from statehouse.runs.binding import Json, Resume, ServedRun, in_thread, media_uri
+from statehouse.runs.binding import EntryPoint, Json, ServedRun, in_thread, served_entry_points
 
-from .conversion import neutral
-from .discovery import recorder_of
-
-_AGENTS = ("langchain_create_agent", "deepagents")
-
-
-def is_agent(graph: Pregel[Any, Any, Any, Any]) -> bool:
-    """Whether a graph's input is the user's messages."""
-    return (graph.config or {}).get("metadata", {}).get("ls_integration") in _AGENTS
+from .discovery import reachable, survey
+from .entries import ATTACH, Graph, declared_entry, own_name
+from .inputs import CONTEXT, INPUT
+from .once import is_async_only
 
 
-def resumer(recorder: Recorder, graph: object) -> Resume:
-    """Refuses a graph without the recorder, which would run the pending tool calls unguarded."""
+def entry_points(recorder: Recorder, graph: object) -> list[EntryPoint]:
+    """Returns the entry points of a graph's runs. Refuses a graph that would run their pending tool calls unguarded."""
     if not isinstance(graph, Pregel):
         raise TypeError(f"the agent is a {type(graph).__name__}; pass a compiled graph")
-    found = recorder_of(graph)
-    if found is None or found.agent != recorder.agent:
-        raise GuardError(f"{recorder.agent} is not the outermost recorder that this graph's nodes refer to")
-    return partial(_resume, graph)
+    declared, found, resume = declared_entry(graph), survey(graph).recorders, Resumer(graph)
+    agents = [one.agent for one in found]
+    if declared:
+        # A graph that has the middleware may have started runs before it was attached.
+        earlier = [EntryPoint(one, name, resume) for one in found for name in {own_name(graph), None}]
+        return [*earlier, EntryPoint(declared.recorder, declared.name, resume)]
+    if recorder.agent not in agents:
+        raise GuardError(f"{recorder.agent} is not the outermost recorder that this graph's nodes refer to; {ATTACH}")
+    recorders = [recorder, *(one for one in found if one.agent != recorder.agent)]
+    _refuse_ambiguous(recorder, graph)
+    return [EntryPoint(one, name, resume) for one in recorders for name in {own_name(graph), None}]
 
 
-def lost_input(graph: Pregel[Any, Any, Any, Any], served: ServedRun, *, with_history: bool) -> Any:
-    """Returns the input of a run that no checkpoint has."""
-    if served.input is not None:
-        return served.input
-    if not is_agent(graph) or served.origin.get("state"):
-        raise served.lacks("input", "no checkpoint has its input")
-    messages = served.restore_messages(
-        "input", lambda some: [*map(_message, some)], lambda some: [*map(neutral, some)], with_history=with_history
-    )
-    return {"messages": messages}
+class Resumer:
+    """The function with which `serve` continues the runs of one graph."""
+
+    def __init__(self, graph: Graph) -> None:
+        self.graph = graph
+        self._needs_event_loop = any(map(_is_async_only, reachable(graph)))
+
+    async def __call__(self, served: ServedRun) -> Any:
+        graph, emit, options = self.graph, served.emit, _restored_options(self.graph, served)
+        is_blocking = served.is_blocking and not (self._needs_event_loop and await _can_be_awaited(graph, served))
+        if emit is None:
+            options.pop("stream_mode", None)
+            if is_blocking:
+                return await in_thread(partial(graph.invoke, None, **options))
+            return await graph.ainvoke(None, **options)
+        stream, loop = _Stream(options, graph.stream_mode), asyncio.get_running_loop()
+
+        async def deliver(part: Any) -> None:
+            for chunk in stream.chunks(part):
+                await emit(chunk)
+
+        def consume() -> None:
+            parts: Any = graph.stream(None, **stream.options)
+            with closing(parts):
+                for part in parts:
+                    asyncio.run_coroutine_threadsafe(deliver(part), loop).result()
+
+        if is_blocking:
+            await in_thread(consume)
+        else:
+            parts: Any = graph.astream(None, **stream.options)
+            async with aclosing(parts):
+                async for part in parts:
+                    await deliver(part)
+        return stream.state
 
 
-def _message(message: Json) -> BaseMessage:
-    role, parts = message["role"], message["parts"]
-    if role == "tool":
-        return ToolMessage(parts[0]["response"], tool_call_id=parts[0]["id"])
-    blocks: list[Any] = [
-        {"type": "text", "text": one["content"]}
-        if one["type"] == "text"
-        else {"type": "image_url", "image_url": {"url": media_uri(one)}}
-        for one in parts
-        if one["type"] != "tool_call"
-    ]
-    content = blocks[0].get("text", blocks) if len(blocks) == 1 else blocks or ""
-    if role != "assistant":
-        return HumanMessage(content) if role == "user" else SystemMessage(content)
-    calls = (one for one in parts if one["type"] == "tool_call")
-    return AIMessage(
-        content, tool_calls=[{"id": one["id"], "name": one["name"], "args": one["arguments"]} for one in calls]
-    )
+def _refuse_ambiguous(recorder: Recorder, graph: Graph) -> None:
+    """Refuses to serve two graphs whose runs look alike, if they implement a guarded tool differently."""
+    own = dict(_guarded_functions(recorder, graph))
+    for entry in served_entry_points(recorder):
+        other = entry.resume.graph if isinstance(entry.resume, Resumer) else None
+        if other is None or declared_entry(other) or own_name(other) != own_name(graph):
+            continue
+        for name, function in _guarded_functions(recorder, other):
+            if own.get(name, function) != function:
+                raise GuardError(
+                    f"{recorder.agent} already serves a graph of the same name with another {name}, so either could "
+                    "execute the other's calls; use graph = house.attach(graph, name=...) for each"
+                )
 
 
-async def _resume(graph: Any, served: ServedRun) -> Any:
-    served.restore_context("context")
-    options, emit = served.options, served.emit
+def _guarded_functions(recorder: Recorder, graph: Graph) -> Iterator[tuple[str, object]]:
+    tools = {one.name: one for one in reachable(graph) if isinstance(one, BaseTool) and one.name in recorder.guards}
+    for name, tool in tools.items():
+        yield name, getattr(tool, "func", None) or getattr(tool, "coroutine", None) or tool
+
+
+def _restored_options(graph: Graph, served: ServedRun) -> Json:
+    """Returns the arguments from `prepare`, completed by those with which the run began."""
+    options, stored = served.options, served.run.stored_settings
+    if CONTEXT not in stored.values:
+        served.restore_context("context")
     config = options["config"] = dict(options.get("config") or {})
-    config["configurable"] = {**config.get("configurable", {}), "thread_id": served.info.session_id}
-    if emit is None:
-        options.pop("stream_mode", None)
-        return await (
-            in_thread(partial(graph.invoke, None, **options)) if served.is_blocking else graph.ainvoke(None, **options)
-        )
-    stream, loop = _Stream(options, graph.stream_mode), asyncio.get_running_loop()
+    given = config.get("configurable", {})
+    for name in stored.lost:
+        if name == CONTEXT and "context" not in options:
+            raise served.lacks("context", "its context argument was not stored")
+        if name not in (INPUT, CONTEXT, *given, *(graph.config or {}).get("configurable", ())):
+            raise served.lacks("config", f"configurable[{name!r}] is not JSON, or is masked, and was not stored")
+    values = served.settings(supplied=stored.lost)
+    values.pop(INPUT, None)
+    if CONTEXT in values:
+        options.setdefault("context", values.pop(CONTEXT))
+    config["configurable"] = {**values, **given, "thread_id": served.info.session_id}
+    return options
 
-    async def deliver(part: Any) -> None:
-        for chunk in stream.chunks(part):
-            await emit(chunk)
 
-    def consume() -> None:
-        with closing(graph.stream(None, **stream.options)) as parts:
-            for part in parts:
-                asyncio.run_coroutine_threadsafe(deliver(part), loop).result()
+def _is_async_only(part: object) -> bool:
+    """Whether a part of a graph is a tool or a node that `invoke` cannot run."""
+    if isinstance(part, BaseTool):
+        return is_async_only(part)
+    return isinstance(part, Runnable) and bool(getattr(part, "afunc", None)) and getattr(part, "func", None) is None
 
-    if served.is_blocking:
-        await in_thread(consume)
-    else:
-        async with aclosing(graph.astream(None, **stream.options)) as parts:
-            async for part in parts:
-                await deliver(part)
-    return stream.state
+
+async def _can_be_awaited(graph: Graph, served: ServedRun) -> bool:
+    """Some checkpointers are only synchronous."""
+    try:
+        if isinstance(graph.checkpointer, BaseCheckpointSaver):
+            await graph.checkpointer.aget_tuple({"configurable": {"thread_id": served.info.session_id}})
+    except NotImplementedError:
+        return False
+    return True
 
 
 class _Stream:
@@ -101,7 +139,7 @@ class _Stream:
         wanted = options.get("stream_mode") or default_mode
         self._is_single = isinstance(wanted, str)
         self._modes = [wanted] if self._is_single else list(wanted)
-        self.options = options | {"stream_mode": list({*self._modes, "values"})}
+        self.options: Json = options | {"stream_mode": list({*self._modes, "values"})}
         self.state: Any = None
 
     def chunks(self, part: Any) -> list[Any]:

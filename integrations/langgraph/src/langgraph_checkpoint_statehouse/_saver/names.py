@@ -10,6 +10,7 @@ Each thread is one agent. The checkpoint namespace appears between the first two
     t//TRANSCRIPT            the item numbers of a transcript's entries
     deleted                  written when the thread is deleted
     taken                    written when a worker takes over an abandoned run; see `_fence`
+    0/statehouse-thread/…    the thread marker; see `marker`
 
 `_index` describes the keys that list checkpoints across threads.
 """
@@ -19,9 +20,12 @@ from dataclasses import dataclass
 from langchain_core.runnables import RunnableConfig
 
 from statehouse import item_key
+from statehouse.adapter import THREAD_MARKERS
 
 from .._common.escaping import escape, unescape
 
+ADAPTER = "langgraph"
+MARKER = THREAD_MARKERS + ADAPTER
 DELETED = "deleted"
 TAKEN = "taken"
 FOLLOW = "keys"

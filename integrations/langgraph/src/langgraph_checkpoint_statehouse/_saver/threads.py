@@ -25,7 +25,8 @@ from . import index as _index
 from . import transcripts as _transcripts
 from .checkpoints import Checkpoints, item_numbers
 from .listing import all_threads, ensure_index
-from .names import DELETED, PREFIXES, Place, agent
+from .marker import marker
+from .names import DELETED, MARKER, PREFIXES, Place, agent
 from .values import items, transcript_ref
 from .writer import batches
 
@@ -43,14 +44,14 @@ def delete(codec: Codec, thread_id: str) -> Flow[None]:
     indexed = sorted(_index_keys(codec, (yield from _records(name, "c/"))))
     unindex = [Delete(_index.AGENT, key) for key in indexed[:_KEYS_MAX]]
     try:
-        done = yield commit([*(DeletePrefix(name, prefix) for prefix in PREFIXES), mark, *unindex])
+        done = yield commit([*(DeletePrefix(name, prefix) for prefix in (*PREFIXES, MARKER)), mark, *unindex])
         # A run may have added checkpoints after the records were read.
         removed = (Place.of_key(name, one.key) for one in done.deleted if one.key.startswith("c/"))
         indexed = sorted({*indexed, *map(_index.checkpoint_key, removed)} - {one.key for one in unindex})
     except LimitExceeded:
         # The thread is too large for one commit. Without its heads it no longer exists, whatever happens to the rest.
         heads = yield keys(name, "h/")
-        done = yield commit([mark, *(Delete(name, key) for key in heads[:_KEYS_MAX])])
+        done = yield commit([mark, *(Delete(name, key) for key in (MARKER, *heads[:_KEYS_MAX]))])
         rest = [key for key in (yield keys(name)) if key.startswith(PREFIXES)]
         # Records go first, so that a listing never finds one without its items.
         yield from _delete(name, sorted(rest, key=lambda key: not key.startswith("c/")), done.commit_ts)
@@ -105,7 +106,9 @@ def copy(codec: Codec, source: str, target: str) -> Flow[None]:
         moment = (yield commit(piece)).commit_ts
     for piece in batches(Put(to, head.key, head.value) for head in heads):
         try:
-            yield commit(piece, [VersionIs(to, put.key, versions[put.key]) for put in piece])
+            latest = (Place.of_key(to, put.key).at(put.value["id"]) for put in piece)
+            markers = [put for place in latest if place in records for put in marker(place, records[place])]
+            yield commit([*piece, *markers], [VersionIs(to, put.key, versions[put.key]) for put in piece])
         except Conflict:
             yield from _delete(to, (put.key for put in rest), moment)
             raise taken from None
@@ -167,7 +170,7 @@ def _retain(codec: Codec, name: str, choice: Choice) -> Flow[None]:
         ancestors = _ancestors(codec, known, kept)
         unneeded = (unneeded | known.keys()) - kept - ancestors.keys()
         indexed |= _index_keys(codec, records)
-        operations, conditions = _heads(name, heads, kept)
+        operations, conditions = _heads(name, heads, {place: records[place] for place in kept})
         # The newest are deleted in the same commit as the heads change, so that no head points at a deleted record.
         room = max(_KEYS_MAX - len(operations), 0)
         older = gone[: max(len(gone) - room, 0)]
@@ -230,14 +233,18 @@ def _ancestors(codec: Codec, known: Records, kept: set[Place]) -> dict[Place, di
     }
 
 
-def _heads(name: str, heads: Iterable[Entry], kept: set[Place]) -> tuple[list[Operation], list[Condition]]:
+def _heads(name: str, heads: Iterable[Entry], kept: Records) -> tuple[list[Operation], list[Condition]]:
     """Points each head at the latest kept checkpoint. The new versions make runs in progress check their parents again."""
     newest: defaultdict[str, str] = defaultdict(str)
     for place in kept:
         newest[place.namespace] = max(newest[place.namespace], place.id)
     operations: list[Operation] = []
     for head in heads:
-        id = newest[Place.of_key(name, head.key).namespace]
-        value: dict[str, Any] = {"id": id, "last": head.value["last"]}
-        operations.append(Put(name, head.key, value) if id else Delete(name, head.key))
+        place = Place.of_key(name, head.key)
+        if id := newest[place.namespace]:
+            operations.append(Put(name, head.key, {"id": id, "last": head.value["last"]}))
+            operations += marker(place.at(id), kept[place.at(id)].value)
+        else:
+            operations.append(Delete(name, head.key))
+            operations += [] if place.namespace else [DeletePrefix(name, MARKER)]
     return operations, [VersionIs(name, head.key, head.version) for head in heads]

@@ -39,6 +39,7 @@ from . import transcripts as _transcripts
 from . import versions
 from .cache import Cache, Latest
 from .checkpoints import Checkpoints, references
+from .marker import marker
 from .memory import Head, Memory, Parent, Ticket, comes_from_run, unique
 from .names import DELETED, FOLLOW, TAKEN, Place
 from .values import Division
@@ -196,6 +197,7 @@ class Writer:
             *rest,
             *transcripts,
             *_index.entries(place, (term for term in record["terms"] if term not in inherited)),
+            *(marker(place, record) if newest == place.id else ()),
             Put(place.agent, place.checkpoint, record),
             Put(place.agent, place.head, {"id": newest, "last": division.last, **keys}),
         ]

@@ -1,0 +1,49 @@
+/** Derives from an invocation what its run must be continued with. */
+
+import { type BaseMessage, type BaseMessageLike, coerceMessageLikeToMessage } from "@langchain/core/messages";
+import { orPlaceholder } from "statehouse-client/runs";
+import { requestOf } from "./conversion.js";
+import type { Graph } from "./graphs.js";
+
+type Values = Readonly<Record<string, unknown>>;
+
+/** The settings of an attached graph's run that hold its input, and the id of the checkpoint that preceded it. */
+export const [INPUT, AFTER] = ["@input", "@after"];
+/** The names that locate a thread or a node, and those of this package. */
+const NOT_SETTINGS = /^(__|@|(thread_id|checkpoint_(id|ns|map)|statehouse)$)/;
+
+/** Returns a graph's own name, if it has been given one. */
+export function nameOfGraph({ name }: { readonly name?: string | undefined }): string | undefined {
+  return name === "LangGraph" ? undefined : name || undefined;
+}
+
+/** Returns whether `createAgent` built a graph. */
+export function isAgentGraph(graph: Graph): boolean {
+  return "model_request" in graph.nodes;
+}
+
+/** Returns the application's own `configurable` values, apart from those that are bound to the graph. */
+export function settingsOf(configurable: Values = {}, graph?: Graph): Values {
+  const bound = graph?.config?.configurable ?? {};
+  return Object.fromEntries(
+    Object.entries(configurable).filter(([name, one]) => !NOT_SETTINGS.test(name) && one !== bound[name]),
+  );
+}
+
+/** Returns the input to which a run id is bound. The history before the last message may grow between deliveries. */
+export function boundInput(graph: Graph, input: unknown): unknown {
+  if (typeof input !== "object" || input === null || !("messages" in input)) {
+    return input;
+  }
+  const messages = orPlaceholder<unknown>(
+    () => requestOf({}, messagesIn(input), [], {}).messages.findLast(({ role }) => role === "user"),
+    () => input.messages,
+  );
+  // `createAgent` adds the thread's state to the input.
+  return isAgentGraph(graph) ? { messages } : { ...input, messages };
+}
+
+export function messagesIn(input: unknown): BaseMessage[] {
+  const { messages = [] } = input as { messages?: unknown };
+  return [messages].flat().map((one) => coerceMessageLikeToMessage(one as BaseMessageLike));
+}

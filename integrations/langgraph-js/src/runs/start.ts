@@ -1,0 +1,227 @@
+/** Decides whether an outermost invocation acquires its run before the graph starts, and with which input it starts. */
+
+import type { RunnableConfig } from "@langchain/core/runnables";
+import { isCommand, type StateSnapshot } from "@langchain/langgraph";
+import {
+  type AcquiredRun,
+  cannotRestore,
+  type Declaration,
+  GuardError,
+  isRerun,
+  orPlaceholder,
+  type Recorder,
+  RunLost,
+  type RunScope,
+  RunSuperseded,
+} from "statehouse-client/runs";
+import { Fence, TAKE_OVER } from "../saver/fence.js";
+import { stored } from "../saver/in-flight.js";
+import { Place } from "../saver/places.js";
+import { decode, encode, requestOf } from "./conversion.js";
+import { AFTER, INPUT, isAgentGraph, messagesIn, settingsOf } from "./declaration.js";
+import { type Graph, liveRecorders } from "./graphs.js";
+import { storedTurn } from "./stored-turn.js";
+
+/** How long the search for a recorder that the graph does not show waits for one cluster. */
+const LOOKUP_MS = 5000;
+
+/** The parts of an invocation. */
+export interface Invoked {
+  readonly graph: Graph;
+  readonly input: unknown;
+  readonly config: RunnableConfig;
+  readonly session: string;
+  readonly scope: RunScope;
+  readonly declared: Declaration;
+  readonly recorders: readonly Recorder[];
+  readonly isAttached: boolean;
+}
+
+/** The graph's input, or the final state of a run that the thread has moved past. */
+export type Start = { readonly input: unknown } | { readonly values: object };
+
+/** Owns the run before the graph loads a checkpoint to continue, or stores a message that may be refused or repeated. */
+export class Starter {
+  acquired: AcquiredRun | undefined;
+  /** Set if the invocation is known to be a recorded run before it starts. */
+  fence: Fence | undefined;
+  /** The `configurable` values with which the run began, and which the caller has not passed again. */
+  restored: Readonly<Record<string, unknown>> = {};
+  private readonly isContinuation: boolean;
+  private readonly runId: string | undefined;
+  private beginning: Promise<unknown> | undefined;
+  private deliveryCheck: Promise<void> | undefined;
+
+  constructor(private readonly invoked: Invoked) {
+    this.isContinuation = invoked.scope.options.isContinuation === true;
+    this.runId = invoked.scope.options.runId;
+  }
+
+  /** `resumer` acquires a continued run if the graph shows no recorder. */
+  async start(resumer: Recorder | undefined): Promise<Start> {
+    const { graph, input, session, recorders } = this.invoked;
+    const recorder = await this.recorder(resumer);
+    this.fence = recorder || recorders.length > 0 ? fenceOf(session) : undefined;
+    if (recorder === undefined) {
+      return { input };
+    }
+    await this.declare();
+    const acquired = await this.acquire(recorder);
+    const hasBrokenOff = acquired?.previous === "abandoned" || acquired?.previous === "failed";
+    // An earlier successor may have failed before it took the thread over.
+    if (this.fence !== undefined && (hasBrokenOff || (acquired?.run.crashes && acquired.previous !== "completed"))) {
+      const saver: { [TAKE_OVER]?: (fence: Fence) => Promise<void> } = Object(graph.checkpointer);
+      await saver[TAKE_OVER]?.(this.fence);
+    }
+    if (!acquired?.previous || !graph.checkpointer) {
+      return { input };
+    }
+    this.restore(acquired);
+    if (acquired.answered !== undefined && (acquired.answered === "" || acquired.answered !== questionOf(await this.state()))) {
+      return { input: null };
+    }
+    const { values = {} } = acquired.settings ?? {};
+    if (!isCommand(input) && AFTER in values && values[AFTER] === checkpointOf(await this.state())) {
+      return { input: input ?? decode(values[INPUT] ?? cannotRestore(acquired.run, "input")) };
+    }
+    return (this.isContinuation ? hasBrokenOff && !input : this.runId !== undefined)
+      ? this.continueTurn(recorder, acquired)
+      : { input };
+  }
+
+  /** Begins the run at a model call that precedes the first recorded step, so that a crash after it can be recovered. */
+  beginAtAside(): Promise<unknown> | undefined {
+    const { graph, session, recorders } = this.invoked;
+    const [recorder, other] = new Set(recorders);
+    const thread = Place.of({ configurable: { thread_id: session } });
+    if (recorder && !other && thread && graph.checkpointer && !(this.acquired || this.isContinuation || isAgentGraph(graph))) {
+      this.beginning ??= stored(graph.checkpointer, thread).then(() => this.acquire(recorder));
+    }
+    return this.beginning;
+  }
+
+  /** Throws `GuardError` at the first step of a completed run whose recorder was not found before its message was added again. */
+  async refuseRepeatedDelivery(recorder: Recorder): Promise<void> {
+    const { graph, session } = this.invoked;
+    if (this.runId !== undefined && graph.checkpointer && !(this.acquired || this.isContinuation || isRerun())) {
+      this.deliveryCheck ??= runsOf(recorder, session).then((runs) => {
+        if (runs.some(({ id, status }) => id === this.runId && status === "completed")) {
+          const remedy = "invoke the graph through const agent = house.attach(graph)";
+          throw new GuardError(`run ${this.runId} has completed, but the graph would repeat it; ${remedy}`);
+        }
+      });
+      await this.deliveryCheck;
+    }
+  }
+
+  state(): Promise<StateSnapshot> {
+    const { graph, config, session } = this.invoked;
+    return graph.getState({ configurable: { ...config.configurable, thread_id: session } });
+  }
+
+  private async recorder(resumer: Recorder | undefined): Promise<Recorder | undefined> {
+    const { recorders, isAttached } = this.invoked;
+    if (!(isAttached || this.isContinuation || this.runId !== undefined)) {
+      return recorders.find(({ onMessage }) => onMessage === "refuse");
+    }
+    return recorders[0] ?? resumer ?? (await this.hiddenRecorder());
+  }
+
+  /** Only a node's own code may know the recorder. A repeated delivery finds it by the runs that the first has left. */
+  private async hiddenRecorder(): Promise<Recorder | undefined> {
+    const { graph, input, session } = this.invoked;
+    const candidates = this.runId !== undefined && graph.checkpointer && !isRerun() ? liveRecorders() : [];
+    if (candidates.length === 0 || checkpointOf(await this.state()) === "") {
+      return undefined;
+    }
+    const found = await Promise.all(
+      candidates.map(async (inStore) => {
+        const runs = await runsOf(inStore[0], session);
+        const run = runs.find(({ id }) => id === this.runId) ?? (isCommand(input) ? runs.at(-1) : undefined);
+        return run && inStore.find(({ agent }) => agent === run.agent);
+      }),
+    );
+    return found.find(Boolean);
+  }
+
+  private async declare(): Promise<void> {
+    const { graph, input, declared, isAttached } = this.invoked;
+    if (isCommand(input) && input.resume !== undefined && this.runId !== undefined && graph.checkpointer) {
+      declared.answer = { value: input.resume, question: questionOf(await this.state()) };
+    }
+    if (isAttached && !this.isContinuation) {
+      const after = graph.checkpointer ? checkpointOf(await this.state()) : undefined;
+      declared.settings = { ...declared.settings, [AFTER]: after, [INPUT]: storableInput(graph, input) };
+    }
+  }
+
+  private async acquire(recorder: Recorder): Promise<AcquiredRun | undefined> {
+    const { scope, session } = this.invoked;
+    const messages = this.messages();
+    this.acquired = await recorder.acquire(scope, session, messages && requestOf({}, messages, [], {}));
+    return this.acquired;
+  }
+
+  private restore({ run, settings }: AcquiredRun): void {
+    const { graph, config, isAttached } = this.invoked;
+    const given = settingsOf(config.configurable, graph);
+    const lost = settings?.lost.find((name) => name !== INPUT && !(name in given));
+    if (isAttached && lost !== undefined) {
+      cannotRestore(run, `configurable.${lost}`);
+    }
+    this.restored = { ...settingsOf(settings?.values), ...given };
+  }
+
+  private async continueTurn(recorder: Recorder, acquired: AcquiredRun): Promise<Start> {
+    const { graph, input, config, session } = this.invoked;
+    const turn = await storedTurn(graph, config, recorder, acquired, this.messages());
+    // The checkpoint of an attached graph is known to have the input.
+    const isMissing = turn.kind === "missing" && !(AFTER in (acquired.settings?.values ?? {}));
+    if (this.isContinuation && !(this.runId !== undefined && turn.kind === "earlier")) {
+      if (isMissing && turn.input === undefined) {
+        const remedy = "send the run's input again, or return input from the option prepare of serve";
+        throw new Error(`thread ${session} has no checkpoint of run ${acquired.run.id}; ${remedy}`);
+      }
+      return { input: isMissing ? { messages: turn.input } : input };
+    }
+    if (turn.kind === "earlier" && acquired.previous !== "completed" && !turn.isAnswered) {
+      throw new RunSuperseded(acquired.run);
+    }
+    return turn.kind === "earlier" ? turn : { input: isMissing ? input : null };
+  }
+
+  private messages(): ReturnType<typeof messagesIn> | undefined {
+    return this.isContinuation
+      ? undefined
+      : orPlaceholder(
+          () => messagesIn(this.invoked.input),
+          () => [],
+        );
+  }
+}
+
+/** Returns the input as JSON, or unchanged and so as lost, if JSON would not give it back. */
+function storableInput(graph: Graph, input: unknown): unknown {
+  const own = isAgentGraph(graph) ? { ...Object(input), messages: messagesIn(input) } : input;
+  const { messages } = Object(own);
+  return messages === undefined ? own : { ...Object(own), messages: encode(messages) };
+}
+
+function runsOf(recorder: Recorder, session: string): ReturnType<Recorder["runs"]> {
+  return recorder.runs(session, { signal: AbortSignal.timeout(LOOKUP_MS) }).catch(() => []);
+}
+
+function checkpointOf({ config, createdAt }: StateSnapshot): string {
+  return createdAt === undefined ? "" : String(config.configurable?.checkpoint_id);
+}
+
+/** Identifies the open interrupts of a thread. */
+function questionOf(state: StateSnapshot): string {
+  const ids = state.tasks.flatMap(({ interrupts }) => interrupts.map(({ id }) => id));
+  return ids.length > 0 ? [checkpointOf(state), ...ids].join(" ") : "";
+}
+
+function fenceOf(thread: string): Fence {
+  const text = `another worker has taken over the run of thread '${thread}'`;
+  return new Fence(thread, () => new RunLost(text, "FENCED", { reason: "run_lost" }));
+}

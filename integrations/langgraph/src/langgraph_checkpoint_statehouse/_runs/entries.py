@@ -1,0 +1,44 @@
+"""The entry point as which a graph starts runs."""
+
+from dataclasses import dataclass
+from typing import Any
+
+from langgraph.pregel import Pregel
+
+from statehouse.runs import Recorder
+
+Graph = Pregel[Any, Any, Any, Any]
+
+ENTRY = "_statehouse_entry"
+"""The class attribute in which an attached graph has its entry. Copies of the graph keep their class."""
+
+ATTACH = "use graph = house.attach(graph)"
+"""The remedy wherever a guarantee would rest on an inference that has failed."""
+
+_DEFAULT_NAME = "LangGraph"
+_AGENTS = ("langchain_create_agent", "deepagents")
+
+
+@dataclass(frozen=True)
+class Entry:
+    """A graph's recorder and name. Both were given to `attach` if `is_declared`, and are otherwise inferred."""
+
+    recorder: Recorder
+    name: str | None
+    is_declared: bool
+
+
+def declared_entry(graph: Graph) -> Entry | None:
+    """Returns the entry of an attached graph."""
+    entry: Entry | None = getattr(graph, ENTRY, None)
+    return entry
+
+
+def own_name(graph: Graph) -> str | None:
+    """Returns the name that the application has given a graph."""
+    return None if graph.name == _DEFAULT_NAME else graph.name
+
+
+def is_agent(graph: Graph) -> bool:
+    """Whether a graph's input is the user's messages."""
+    return (graph.config or {}).get("metadata", {}).get("ls_integration") in _AGENTS
