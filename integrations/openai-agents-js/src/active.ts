@@ -2,7 +2,7 @@
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import { type RunContext, ToolCallError } from "@openai/agents";
-import { type AsideCall, currentCall, GuardError, type ModelRequest } from "statehouse-client/runs";
+import { type AsideCall, GuardError, type ModelRequest, toolSession } from "statehouse-client/runs";
 import type { NativeResponse } from "./conversion.js";
 
 /** The state of one runner call, shared by its recorded models and tools. */
@@ -10,6 +10,8 @@ export interface ActiveRun {
   readonly sessionId: string;
   /** Starts a model call that may precede the run's first step, such as that of an input guardrail. */
   asideCall(request: ModelRequest): AsideCall;
+  /** Whether the run began at a declared entry point. */
+  readonly isAttached: boolean;
   /** The name of the agent whose turn it is. */
   agent: string;
   /** The pending check of the guards against tools that only a run can list. */
@@ -29,11 +31,7 @@ export const activeRun = new AsyncLocalStorage<ActiveRun>();
 
 /** Returns the session of the tool call that the calling code runs in. A subagent records into that session. */
 export function enclosingSession(): string | undefined {
-  try {
-    return currentCall().sessionId;
-  } catch {
-    return undefined;
-  }
+  return toolSession();
 }
 
 /** Returns the active run, unless the calling code belongs to one of its subagents. */

@@ -2,10 +2,20 @@
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import { Agent, Handoff, type RunContext, type Tool } from "@openai/agents";
-import { GuardError, hasEnclosingGuard, isInsideRun, isRerun, type Recorder, refuseIfGuarded } from "statehouse-client/runs";
+import {
+  GuardError,
+  hasEnclosingGuard,
+  isInsideRun,
+  isRerun,
+  patch,
+  type Recorder,
+  refuseIfGuarded,
+  refuseInRerun,
+} from "statehouse-client/runs";
 import { type ActiveRun, activeRun, outermostRun } from "./active.js";
 import { followModel, followModels } from "./asides.js";
 import { observeServers } from "./failures.js";
+import { checkCopy } from "./framework.js";
 import { recordedModel } from "./models.js";
 import { isAgentTool, isIntercepted, nestedTool, recordedTool } from "./tools.js";
 import { viewOf } from "./views.js";
@@ -96,6 +106,11 @@ export function findAgent(root: AnyAgent, name: string | undefined): AnyAgent {
   return reachable(root, false).find((one) => one.name === name) ?? root;
 }
 
+/** Returns an agent and those to which it can hand off. A later turn may begin with any of them. */
+export function startingAgents(root: AnyAgent): AnyAgent[] {
+  return reachable(root, false).map(originalOf);
+}
+
 /**
  * Refuses a setup in which a guard or a rerun would not apply. Returns the rest of the check if there are MCP
  * tools, which only a run can list.
@@ -103,8 +118,9 @@ export function findAgent(root: AnyAgent, name: string | undefined): AnyAgent {
 export function checkSetup(root: AnyAgent, recorder: Recorder): ActiveRun["checkGuards"] {
   const agents = reachable(root, true);
   for (const agent of agents) {
+    checkCopy(agent, recorder);
     for (const tool of agent.tools) {
-      requireInterceptable(agent, tool, recorder);
+      requireInterceptable(tool, recorder);
     }
   }
   const names = agents.flatMap(({ tools }) => tools.flatMap((tool) => (tool.type === "function" ? tool.name : [])));
@@ -131,8 +147,11 @@ export function guardUnrecordedAgents(): void {
   }
   areUnrecordedGuarded = true;
   followModels();
-  const listTools = Agent.prototype.getAllTools;
-  Agent.prototype.getAllTools = async function (this: AnyAgent, ...args) {
+  patch(Agent.prototype, "getAllTools", withGuards);
+}
+
+function withGuards(listTools: AnyAgent["getAllTools"]): AnyAgent["getAllTools"] {
+  return async function (this: AnyAgent, ...args) {
     followModel(this.model);
     // A rerun has no run before its first step, and would mistake a recorded agent for an unrecorded one.
     if (isRerun() && !isInsideRun() && (wrapped.has(this) || listing.getStore() === this)) {
@@ -141,13 +160,17 @@ export function guardUnrecordedAgents(): void {
     return (await listTools.apply(this, args)).map((tool) => {
       if (tool.type !== "function") {
         refuseIfGuarded(tool.name, "only function tools can be guarded");
+        if (LOCAL_TOOLS.includes(tool.type)) {
+          refuseInRerun(tool.name);
+        }
         return tool;
       }
-      if (isIntercepted(tool) || !hasEnclosingGuard(tool.name)) {
+      // A rerun must stop every tool that `live` does not name.
+      if (isIntercepted(tool) || !(hasEnclosingGuard(tool.name) || (isRerun() && listing.getStore() !== this))) {
         return tool;
       }
       observeServers(this.mcpServers);
-      return nestedTool(tool);
+      return nestedTool(tool, hasEnclosingGuard(tool.name));
     });
   };
 }
@@ -174,13 +197,10 @@ async function beginTurn(agent: AnyAgent, context: RunContext): Promise<void> {
   await check?.(context);
 }
 
-function requireInterceptable(agent: AnyAgent, tool: Tool, recorder: Recorder): void {
+function requireInterceptable(tool: Tool, recorder: Recorder): void {
   const isGuarded = recorder.guards.has(tool.name);
   if (isAgentTool(tool) && !subagents.has(tool) && recorder.guards.size > 0) {
     throw new GuardError(`guards cannot be checked against the tools of ${tool.name}; use runner.wrap(agent).asTool(...)`);
-  }
-  if (isGuarded && !wrapped.get(agent)?.recorder.guards.has(tool.name)) {
-    throw new GuardError(`${agent.name} was wrapped by a runner that has no guard for ${tool.name}`);
   }
   if (isGuarded && tool.type !== "function") {
     throw new GuardError(`${tool.name} has the type ${tool.type}; only function tools can be guarded`);

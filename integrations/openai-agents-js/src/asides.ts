@@ -5,22 +5,27 @@
  * behave as before.
  */
 
+import { AsyncLocalStorage } from "node:async_hooks";
 import {
+  getGlobalTraceProvider,
   type Model,
   type ModelProvider,
   type ModelRequest,
   OpenAIChatCompletionsModel,
   OpenAIResponsesModel,
   Runner,
+  type TraceProvider,
 } from "@openai/agents";
-import { type AsideCall, asideCall, isInsideRun } from "statehouse-client/runs";
+import { type AsideCall, asideCall, isInsideRun, isRerun, patch, reportFailedPatch, sharedState } from "statehouse-client/runs";
 import { activeRun } from "./active.js";
 import { respond, stream } from "./calls.js";
 import { insideModel } from "./client-retries.js";
 import { requestOf } from "./conversion.js";
+import { ONE_COPY } from "./framework.js";
 import { isRecordedModel, nameOf } from "./models.js";
 
-const extended = new WeakSet<object>();
+const extended = sharedState("openai-agents/extended", () => new WeakSet<object>());
+const mustCharge = sharedState("openai-agents/mustCharge", () => new AsyncLocalStorage<true>());
 /** The names under which providers have returned models. */
 const names = new WeakMap<Model, string>();
 
@@ -28,14 +33,15 @@ const names = new WeakMap<Model, string>();
 export function followModels(): void {
   extend(OpenAIChatCompletionsModel.prototype);
   extend(OpenAIResponsesModel.prototype);
-  const { run } = Runner.prototype;
-  Runner.prototype.run = function (this: Runner, ...args: Parameters<typeof run>) {
-    if (isRecording()) {
-      followModel(this.config.model);
-      followProvider(this.config.modelProvider);
-    }
-    return run.apply(this, args);
-  } as typeof run;
+  patch<(this: Runner, ...args: unknown[]) => unknown>(Runner.prototype, "run", (run) => {
+    return function (...args) {
+      if (isRecording()) {
+        followModel(this.config.model);
+        followProvider(this.config.modelProvider);
+      }
+      return run.apply(this, args);
+    };
+  });
 }
 
 /** Extends a model that a run is about to use. */
@@ -43,6 +49,23 @@ export function followModel(model: Model | string | undefined): void {
   if (typeof model === "object" && isRecording() && !isRecordedModel(model)) {
     extend(model);
   }
+}
+
+/**
+ * Runs a task in which a model call that has not passed the patches throws `GuardError`. All copies of the SDK open their
+ * spans at one provider, even if tracing is disabled.
+ */
+export function requiringCharges<T>(task: () => T): T {
+  patch<TraceProvider["createSpan"]>(getGlobalTraceProvider(), "createSpan", (createSpan) => {
+    return function (this: TraceProvider, options, parent) {
+      const isModelCall = mustCharge.getStore() && ["generation", "response"].includes(options.data.type);
+      if (isModelCall && isInsideRun() && !isRerun() && insideModel.getStore() === undefined) {
+        reportFailedPatch(true, "this model comes from another copy of the SDK", ONE_COPY);
+      }
+      return Reflect.apply(createSpan, this, [options, parent]);
+    };
+  });
+  return mustCharge.run(true, task);
 }
 
 function isRecording(): boolean {

@@ -18,7 +18,7 @@ export function respond({ step, model, request, agent }: Call, send: Model["getR
   const meter = new Meter(model, request);
   return step.run(
     async () => {
-      await followClientRetries();
+      await followClientRetries(model);
       return insideModel.run({ step }, async () => send.call(model, await meter.watched()));
     },
     (response) => ({ ...replyOf({ output: response.output, id: response.responseId, agent }), ...meter.bill(response) }),
@@ -37,7 +37,7 @@ export async function* stream(
   }
   const meter = new Meter(model, request);
   const source = (async function* () {
-    await followClientRetries();
+    await followClientRetries(model);
     yield* send.call(model, await meter.watched());
   })();
   const read = () => insideModel.run({ step }, () => source.next());

@@ -1,8 +1,11 @@
 /** Recovers the failures that the SDK hides from a tool's caller, which a guard would otherwise store as successes. */
 
 import { AsyncLocalStorage } from "node:async_hooks";
+import * as v8 from "node:v8";
 import { type MCPServer, MCPServerSSE, MCPServerStdio, MCPServerStreamableHttp, RunContext, tool } from "@openai/agents";
-import { GuardError } from "statehouse-client/runs";
+import { StatehouseError } from "statehouse-client";
+import { GuardError, RunPaused } from "statehouse-client/runs";
+import { innermost } from "./active.js";
 import { TESTED } from "./framework.js";
 
 /** How one invocation of a tool went. */
@@ -15,6 +18,8 @@ export interface Invocation {
   readonly isErrorResult: boolean;
 }
 
+const DEFAULT_ERROR_TEXT = "An error occurred while running the tool.";
+
 const mcpCall = new AsyncLocalStorage<{ isError: boolean }>();
 const observed = new WeakSet<object>();
 let selfTest: Promise<void> | undefined;
@@ -24,8 +29,9 @@ let selfTest: Promise<void> | undefined;
  *
  * `tool()` keeps `execute` and `errorFunction` in a closure, and joins them with `execute(...).catch(errorFunction)`. It offers
  * no hook that sees the error, so this notes the promise on which `catch` is called last before `invoke` first yields.
+ * With `awaitsFunction`, a timeout is reported only once the function has ended.
  */
-export async function observe(invoke: () => Promise<unknown>): Promise<Invocation> {
+export async function observe(invoke: () => Promise<unknown>, awaitsFunction = false): Promise<Invocation> {
   const [mcp, original] = [{ isError: false }, Promise.prototype.catch];
   let execution: Promise<unknown> | undefined;
   let thrown: Invocation["thrown"];
@@ -42,8 +48,38 @@ export async function observe(invoke: () => Promise<unknown>): Promise<Invocatio
   execution?.catch((error: unknown) => {
     thrown = { error };
   });
-  const output = await invocation;
+  const output = await invocation.finally(() => awaitsFunction && Promise.allSettled([execution]));
   return { output, thrown, isErrorResult: mcp.isError };
+}
+
+/**
+ * Invokes a tool without a patch. Only the SDK's default text shows that it has thrown. Statehouse's own errors are then
+ * recovered from the promises that `invoke` has chained to before it first yields.
+ */
+export async function unobserved(invoke: () => Promise<unknown>): Promise<Invocation> {
+  const [mcp, chained] = [{ isError: false }, [] as Promise<unknown>[]];
+  const stop = onChaining((promise) => chained.push(promise));
+  const invocation = (async () => mcpCall.run(mcp, invoke))();
+  stop();
+  let error: unknown;
+  for (const promise of chained) {
+    promise.then(undefined, (reason: unknown) => {
+      error = innermost(reason);
+    });
+  }
+  const output = await invocation;
+  const hasThrown = typeof output === "string" && output.startsWith(DEFAULT_ERROR_TEXT);
+  const isOwn = error instanceof RunPaused || (hasThrown && error instanceof StatehouseError);
+  return { output, thrown: isOwn ? { error } : undefined, isErrorResult: mcp.isError || hasThrown };
+}
+
+function onChaining(listener: (promise: Promise<unknown>) => void): () => void {
+  try {
+    return v8.promiseHooks.onInit((_promise, parent) => parent && listener(parent)) as () => void;
+  } catch {
+    // Other runtimes lack these hooks. The model then gets the SDK's text.
+    return () => undefined;
+  }
 }
 
 /** Throws `GuardError` unless `observe` works with the installed SDK and runtime. */

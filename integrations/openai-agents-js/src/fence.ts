@@ -11,7 +11,7 @@ import { NotFound, type Statehouse, StatehouseError, Unavailable } from "stateho
 import { currentRun, type Recorder, RunCancelled, type RunInfo, RunLost, type RunScope } from "statehouse-client/runs";
 
 /** The method with which a session invalidates the writes that earlier owners of its runs have in flight. */
-export const TAKE_OVER = Symbol("takeOver");
+export const TAKE_OVER = Symbol.for("statehouse.openai-agents.takeOver");
 
 /** The fence of the session write in progress. */
 export const writeFence = new AsyncLocalStorage<Fence>();
@@ -106,7 +106,7 @@ export class Fence {
       return undefined;
     }
     return read().catch((error: unknown) => {
-      if (error instanceof Unavailable && this.recorder.guards.size === 0) {
+      if (error instanceof Unavailable && !this.recorder.hasGuards) {
         skipsUntil.set(this.recorder, performance.now() + OUTAGE_BACKOFF_MS);
       }
       return error instanceof StatehouseError ? undefined : Promise.reject(error);

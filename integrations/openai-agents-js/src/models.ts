@@ -6,7 +6,7 @@ import { activeSession, outermostRun } from "./active.js";
 import { type Call, replayed, respond, stream } from "./calls.js";
 import { argumentsOf, isObject, type NativeResponse, requestOf, responseOf } from "./conversion.js";
 import { callsIn } from "./history.js";
-import { withPairedCalls } from "./pairing.js";
+import { withLateResults, withPairedCalls } from "./pairing.js";
 
 const originals = new WeakMap<Model, Model>();
 
@@ -57,14 +57,14 @@ class Calls {
     if (answer !== undefined) {
       return responseOf(answer);
     }
-    const response = await respond(this.call(request), this.inner.getResponse);
+    const response = await respond(await this.call(request), this.inner.getResponse);
     noteMalformed(response);
     return response;
   }
 
   async *getStreamedResponse(request: ModelRequest): AsyncIterable<StreamEvent> {
     const answer = takeAnswer();
-    for await (const event of answer ? replayed(answer) : stream(this.call(request), this.inner.getStreamedResponse)) {
+    for await (const event of answer ? replayed(answer) : stream(await this.call(request), this.inner.getStreamedResponse)) {
       if (event.type === "response_done") {
         noteMalformed(event.response);
       }
@@ -72,7 +72,8 @@ class Calls {
     }
   }
 
-  private call(request: ModelRequest): Call {
+  private async call(given: ModelRequest): Promise<Call> {
+    const request = await withLateResults(this.recorder, activeSession(), given);
     const agent = outermostRun()?.agent;
     const step = this.recorder.modelCall(activeSession(), requestOf(this.name, request, agent));
     return { step, model: this.inner, request: withPairedCalls(request), agent };

@@ -1,10 +1,9 @@
 /** Repairs a request whose history separates tool calls from their results. Providers reject such a request. */
 
 import type { AgentInputItem, ModelRequest, protocol } from "@openai/agents";
-import { resultItem } from "./conversion.js";
+import { type Recorder, UNKNOWN_OUTCOME } from "statehouse-client/runs";
+import { neutral, resultItem } from "./conversion.js";
 import { hasRole } from "./history.js";
-
-const UNKNOWN = "The outcome of this call is unknown. It may have taken effect.";
 
 /**
  * Returns the request with exactly one result after each function call, and none without a call.
@@ -25,7 +24,7 @@ function paired(items: readonly AgentInputItem[]): AgentInputItem[] {
   const waiting = new Map<string, protocol.FunctionCallItem>();
   const repaired: AgentInputItem[] = [];
   const endStep = (): void => {
-    repaired.push(...[...waiting.values()].map((call) => results.get(call.callId) ?? resultItem(call, UNKNOWN)));
+    repaired.push(...[...waiting.values()].map((call) => results.get(call.callId) ?? resultItem(call, UNKNOWN_OUTCOME)));
     waiting.clear();
   };
   for (const [index, item] of items.entries()) {
@@ -49,4 +48,16 @@ function paired(items: readonly AgentInputItem[]): AgentInputItem[] {
   }
   endStep();
   return repaired;
+}
+
+/** Replaces the unknown outcomes that an earlier turn has stored by what is known now. */
+export async function withLateResults(recorder: Recorder, session: string, request: ModelRequest): Promise<ModelRequest> {
+  const items = typeof request.input === "string" ? [] : request.input;
+  const unknown = items.filter((item) => item.type === "function_call_result" && Object(item.output).text === UNKNOWN_OUTCOME);
+  if (unknown.length === 0) {
+    return request;
+  }
+  const dangling = await recorder.danglingCalls(session, neutral(items.filter((item) => !unknown.includes(item))));
+  const results = new Map(dangling.map(({ id, name, result }) => [id, resultItem({ name, callId: id }, result.content)]));
+  return { ...request, input: items.map((item) => (unknown.includes(item) && results.get(Object(item).callId)) || item) };
 }

@@ -1,7 +1,7 @@
 /** Records, guards, explains and reruns agents built with the OpenAI Agents SDK. */
 
 import {
-  Agent,
+  type Agent,
   type AgentInputItem,
   type NonStreamRunOptions,
   type RunConfig,
@@ -15,9 +15,11 @@ import {
 } from "@openai/agents";
 import { type Statehouse, StatehouseError } from "statehouse-client";
 import {
+  type AnyEntry,
   beforeRerun,
   checkRunOptions,
   currentRun,
+  type Declaration,
   type Ending,
   GuardError,
   isInsideRun,
@@ -28,13 +30,17 @@ import {
   RunPaused,
   RunScope,
   resuming,
+  type ServeAllOptions,
+  type Served,
   type ServeOptions,
 } from "statehouse-client/runs";
 import { type ActiveRun, activeRun, enclosingSession, innermost } from "./active.js";
-import { type AnyAgent, Copies, checkSetup, guardUnrecordedAgents, isWrapped, originalOf } from "./agents.js";
+import { type AnyAgent, Copies, checkSetup, guardUnrecordedAgents, isWrapped, originalOf, startingAgents } from "./agents.js";
+import { requiringCharges } from "./asides.js";
+import { itemsOf, neutral } from "./conversion.js";
 import { observeServers } from "./failures.js";
 import { Fence } from "./fence.js";
-import { requireFramework } from "./framework.js";
+import { checkPatches, requireFramework } from "./framework.js";
 import { recordedModel, recordedProvider } from "./models.js";
 import { historyOf, Restorer } from "./serve.js";
 import { type AnyState, type Input, keepUnwritten, type Start, Starter, withoutDanglingCalls } from "./start.js";
@@ -132,11 +138,28 @@ export class StatehouseRunner extends Recorder {
   }
 
   /**
+   * Declares an agent as an entry point, and returns its recorded copy for `run`. `serve()` continues its runs with this
+   * agent, and no other agent can. `name` defaults to the agent's.
+   */
+  attach<TAgent extends AnyAgent>(agent: TAgent, { name = agent?.name }: { name?: string | undefined } = {}): TAgent {
+    if (!isAgent(agent)) {
+      throw new TypeError("attach takes the agent with which the runs begin");
+    }
+    const [root, copy] = [originalOf(agent), this.wrap(agent)];
+    checkSetup(copy, this);
+    this.declare(name, root, this.#resumer(root));
+    for (const other of startingAgents(root).filter((one) => this.declaredFor(one).length === 0)) {
+      this.declare(`${name}/${other.name}`, other, this.#resumer(other));
+    }
+    return copy;
+  }
+
+  /**
    * Resumes this agent's approved, reconciled, handed-back and abandoned runs, and resolves after its shutdown.
    *
    * A `StatehouseSession` is opened again. Any other persistent session must come from `prepare`.
    */
-  serve<TAgent extends AgentOf<TContext>, TContext = undefined>(
+  override serve<TAgent extends AgentOf<TContext>, TContext = undefined>(
     agent: TAgent,
     options?: ServeOptions<
       Prepared<TContext, TAgent>,
@@ -144,26 +167,29 @@ export class StatehouseRunner extends Recorder {
       RunStreamEvent
     >,
   ): Promise<void>;
-  async serve(agent: AnyAgent, options: ServeOptions<Prepared<unknown, AnyAgent>, Result, RunStreamEvent> = {}): Promise<void> {
-    if (!(agent instanceof Agent)) {
+  /** Resumes the runs of all entry points that the process has declared in the namespace. */
+  override serve(options?: ServeAllOptions): Promise<void>;
+  /** Resumes the runs of one entry function. */
+  override serve(entry: AnyEntry, options?: ServeAllOptions): Promise<void>;
+  override async serve(
+    agent: AnyAgent | AnyEntry | ServeAllOptions = {},
+    options?: ServeOptions<Prepared<unknown, AnyAgent>, Result, RunStreamEvent>,
+  ): Promise<void> {
+    if (typeof agent === "function") {
+      return super.serve(agent as AnyEntry, options);
+    }
+    if (options === undefined && Object.getPrototypeOf(Object(agent)) === Object.prototype) {
+      return super.serve(agent as ServeAllOptions);
+    }
+    if (!isAgent(agent)) {
       throw new TypeError("serve takes the agent with which the runs begin");
     }
     checkSetup(this.wrap(agent), this);
-    return this.serveWith(async ({ run, origin, prepared, emit }) => {
-      const { input, ...given } = prepared ?? {};
-      const restorer = new Restorer(run, origin, input);
-      const session = "session" in given ? given.session : restorer.session(this.#db);
-      const context = origin?.context === "stored" && { context: run.context };
-      const all = { ...context, ...given, session, sessionId: run.sessionId, stream: emit !== undefined };
-      const result = await this.#invoke(agent, undefined, all as Options, restorer);
-      if (result instanceof StreamedRunResult) {
-        for await (const event of result) {
-          await emit?.(event);
-        }
-        await result.completed;
-      }
-      return result;
-    }, options);
+    const entries = startingAgents(agent).flatMap((one) => [
+      ...this.declaredFor(one),
+      this.entryPoint(one.name || undefined, this.#resumer(one)),
+    ]);
+    return this.serveWith(this.#resumer(agent), options ?? {}, entries);
   }
 
   /** Returns the recorded copy of an agent. Use it for a subagent: `runner.wrap(agent).asTool(...)`. */
@@ -171,9 +197,15 @@ export class StatehouseRunner extends Recorder {
     return new Copies(this).wrap(agent) as TAgent;
   }
 
+  protected override async aroundEntry(task: () => unknown): Promise<unknown> {
+    await checkPatches(this);
+    return this.hasBudget ? requiringCharges(task) : task();
+  }
+
   async #invoke(original: AnyAgent, input: Input | AnyState | undefined, given: Options, restorer?: Restorer): Promise<Result> {
     const { sessionId: named, statehouse, runConfig, session: unfenced, ...options } = given;
-    const sessionId = enclosingSession() ?? named ?? (await unfenced?.getSessionId());
+    const sessionId =
+      enclosingSession() ?? named ?? (await unfenced?.getSessionId()) ?? (isInsideRun() && currentRun().sessionId);
     if (!sessionId) {
       throw new TypeError("a recorded run needs a session; pass session or sessionId");
     }
@@ -182,18 +214,22 @@ export class StatehouseRunner extends Recorder {
     }
     const agent = this.wrap(original);
     const checkGuards = checkSetup(agent, this);
+    await checkPatches(this);
     const isOwner = !(isRerun() || (isInsideRun() && currentRun().sessionId === sessionId));
     const isContinuation = input === undefined || input instanceof RunState ? true : undefined;
     const origin = { history: historyOf(unfenced), context: options.context };
+    const declared = this.#declaration(originalOf(original), input);
     const scope = new RunScope({
       ...checkRunOptions(statehouse),
       session: sessionId,
       isContinuation,
       origin,
       signal: options.signal,
+      declared,
     });
     const active: ActiveRun = {
       sessionId,
+      isAttached: !declared.isInferred,
       agent: agent.name,
       checkGuards,
       asideCall: (request) => this.asideCall(scope, sessionId, request),
@@ -218,7 +254,7 @@ export class StatehouseRunner extends Recorder {
     const finish = async ({ interruptions, state }: Result): Promise<Ending> => {
       if (isOwner && interruptions.length === 0) {
         await slot.clear();
-      } else if (isOwner && this.guards.size > 0) {
+      } else if (isOwner && this.hasGuards) {
         await slot.save({ statehouse_run: scope.enter(currentRun).id, ...serialize(state) });
       }
       return { isInterrupted: interruptions.length > 0 };
@@ -227,7 +263,7 @@ export class StatehouseRunner extends Recorder {
     const fail = async (thrown: unknown): Promise<never> => {
       const error = innermost(thrown) instanceof StatehouseError ? innermost(thrown) : thrown;
       const state = error instanceof RunPaused && thrown instanceof ToolCallError ? thrown.state : undefined;
-      if (isOwner && this.guards.size > 0 && start && state) {
+      if (isOwner && this.hasGuards && start && state) {
         // The caller must learn of the pause even if this write fails.
         await keepUnwritten(slot, scope.enter(currentRun).id, start, state).catch(() => undefined);
       }
@@ -259,6 +295,35 @@ export class StatehouseRunner extends Recorder {
     return result;
   }
 
+  #resumer(agent: AnyAgent): (served: Served<Prepared<unknown, AnyAgent>, RunStreamEvent>) => Promise<Result> {
+    return async ({ run, origin, prepared, emit }) => {
+      const { input, ...given } = prepared ?? {};
+      const restorer = new Restorer(run, origin, input);
+      const session = "session" in given ? given.session : restorer.session(this.#db);
+      const context = origin?.context === "stored" && { context: run.context };
+      const all = { ...context, ...given, session, sessionId: run.sessionId, stream: emit !== undefined };
+      const result = await this.#invoke(agent, undefined, all as Options, restorer);
+      if (result instanceof StreamedRunResult) {
+        for await (const event of result) {
+          await emit?.(event);
+        }
+        await result.completed;
+      }
+      return result;
+    };
+  }
+
+  /** Binds the run to the last user message, since the history before it grows between deliveries. */
+  #declaration(agent: AnyAgent, input: Input | AnyState | undefined): Declaration {
+    const entry = this.declaredFor(agent)[0]?.name;
+    const [last] = typeof input === "string" || Array.isArray(input) ? neutral(itemsOf(input).slice(-1)) : [];
+    return {
+      entry: entry ?? (agent.name || undefined),
+      isInferred: entry === undefined,
+      input: last?.role === "user" ? last : undefined,
+    };
+  }
+
   #runner(given: StatehouseRunOptions["runConfig"]): Runner {
     const base = given instanceof Runner ? given : new Runner(given);
     const { model, modelProvider } = base.config;
@@ -269,6 +334,11 @@ export class StatehouseRunner extends Recorder {
     });
     return Object.assign(runner, { emit: base.emit.bind(base) });
   }
+}
+
+/** An agent from another copy of the SDK counts, so that `checkSetup` can name the remedy. */
+function isAgent(value: unknown): value is AnyAgent {
+  return typeof Object(value).getAllTools === "function";
 }
 
 function hasAnswer(state: AnyState): boolean {

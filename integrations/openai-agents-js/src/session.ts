@@ -4,7 +4,7 @@
  * Each session is an agent with the keys `items/N` and the key `span`, which holds the range of visible numbers and is written by
  * every change. The keys `operations/FIRST/ID` record the history transactions that were applied since the span began at `FIRST`.
  * Keys below the span are ignored, and deleted after the commit that hid them. A worker that acquires a recorded run writes the
- * key `fence`, on which the writes of recorded runs are conditional.
+ * key `fence`, on which the writes of recorded runs are conditional. Each change of the span also writes the thread marker.
  */
 
 import {
@@ -64,6 +64,8 @@ export const LOCATION = Symbol("location");
 
 const SPAN = "span";
 const FENCE = "fence";
+const MARKER = "0/statehouse-thread/openai-agents-js";
+const KEYS = [SPAN, FENCE, "operations/#/*", "items/#"];
 const EMPTY: Span = { first: 1, next: 1 };
 const DELETE_BATCH = 1000;
 /** Item types that record no tool call. */
@@ -234,6 +236,7 @@ export class StatehouseSession
     for (let number = start + encoded.length; number < next; number++) {
       tx.delete(this.agent, itemKey("items", number));
     }
+    tx.put(this.agent, MARKER, { head: SPAN, keys: KEYS, ...(hasOpenCall(encoded) && { pending: true }) });
     return { first, next: start + encoded.length };
   }
 
@@ -312,6 +315,13 @@ export class StatehouseSession
     }
     return fate.commit;
   }
+}
+
+/** Returns whether encoded items have a call without its result, as those of a run that stops for an approval do. */
+function hasOpenCall(encoded: readonly unknown[]): boolean {
+  const items = encoded as readonly ({ type?: unknown; callId?: unknown } | null)[];
+  const results = new Set(items.filter((item) => item?.type === "function_call_result").map((item) => item?.callId));
+  return items.some((item) => item?.type === "function_call" && !results.has(item.callId));
 }
 
 /** Agent IDs cannot be empty, and those that start with @ are reserved. */

@@ -68,7 +68,7 @@ export class Starter {
     const { recorder, scope, fence, slot, agent, session, sessionId } = this.place;
     const [tail, given] = [await this.items(TAIL_ITEMS), itemsOf(input)];
     // The SDK may store the input only at the end of the turn, so `resume` takes it from the recording if it can.
-    const mustKeep = recorder.guards.size > 0 && !(typeof input === "string" && recorder.masked(input) === input);
+    const mustKeep = recorder.hasGuards && !(typeof input === "string" && recorder.masked(input) === input);
     const isAtRest = (tail.length === 0 || isAnswered(tail)) && unanswered(given).length === 0;
     const [isOrdinary, cancelled] = await Promise.all([
       isAtRest && scope.options.runId === undefined && (mustKeep ? this.isDown() : this.hasUnfinishedRun().then((has) => !has)),
@@ -303,7 +303,7 @@ export class Starter {
   }
 
   private async stored(): Promise<StoredState | undefined> {
-    return this.place.recorder.guards.size > 0 ? orNothing(this.place.slot.load()) : undefined;
+    return this.place.recorder.hasGuards ? orNothing(this.place.slot.load()) : undefined;
   }
 
   private async items(limit?: number): Promise<Items> {

@@ -6,9 +6,12 @@ import { type FunctionTool, invokeFunctionTool, type RunContext } from "@openai/
 import * as internal from "@openai/agents-core/utils/internal";
 import { QuotaExceeded, StatehouseError } from "statehouse-client";
 import {
+  CallRefused,
   type CheckedArguments,
   Diverged,
   GuardError,
+  hasEnclosingGuard,
+  isRerun,
   nestedToolCall,
   RecordedError,
   type Recorder,
@@ -18,9 +21,10 @@ import {
   type ToolRequest,
   type ToolResult,
 } from "statehouse-client/runs";
-import { activeSession, innermost, outermostRun } from "./active.js";
+import { activeRun, activeSession, innermost, outermostRun } from "./active.js";
 import { argumentsOf, storedOutput } from "./conversion.js";
-import { type Invocation, observe, requireObservable } from "./failures.js";
+import { type Invocation, observe, requireObservable, unobserved } from "./failures.js";
+import { checkToolCopy } from "./framework.js";
 
 // biome-ignore lint/suspicious/noExplicitAny: the SDK's own `Tool` type leaves these parameters open
 export type AnyFunctionTool = FunctionTool<any, any, any>;
@@ -31,6 +35,8 @@ type Begin = (request: ToolRequest) => ToolCall | undefined;
 const FATAL = [RunPaused, RunLost, GuardError, QuotaExceeded, Diverged];
 
 const nestedOriginals = new WeakMap<object, AnyFunctionTool>();
+/** By the getters and the functions that `protect` has made, the `invoke` that each stands for. */
+const protectedInvokers = new WeakMap<object, AnyFunctionTool["invoke"]>();
 const recordedInvokers = new WeakSet<object>();
 /** The guarded calls in progress beside the calling code, apart from those of enclosing and nested agents. */
 const siblings = new AsyncLocalStorage<Set<Promise<unknown>>>();
@@ -40,8 +46,11 @@ class Interrupted extends Error {}
 
 /** Returns a copy of a tool whose calls are recorded and guarded. */
 export function recordedTool(given: AnyFunctionTool, recorder: Recorder): AnyFunctionTool {
-  const tool = nestedOriginals.get(given) ?? given;
-  const guard = recorder.guards.get(tool.name);
+  const guard = recorder.guards.get(given.name);
+  if (guard !== undefined) {
+    protect(given);
+  }
+  const tool = unprotected(given);
   const begin = (request: ToolRequest): ToolCall => recorder.toolCall(activeSession(), request);
   const outer = intercepted(tool, begin, guard !== undefined);
   if (!guard?.approval) {
@@ -60,8 +69,9 @@ export function recordedTool(given: AnyFunctionTool, recorder: Recorder): AnyFun
 }
 
 /** Returns a copy of an unrecorded agent's tool that passes the guard of an enclosing run. */
-export function nestedTool(tool: AnyFunctionTool): AnyFunctionTool {
-  const nested = intercepted(tool, (request) => nestedToolCall(tool.invoke, request), true);
+export function nestedTool(given: AnyFunctionTool, isGuarded: boolean): AnyFunctionTool {
+  const tool = unprotected(given);
+  const nested = intercepted(tool, (request) => nestedToolCall(tool.invoke, request), isGuarded);
   nestedOriginals.set(nested, tool);
   return nested;
 }
@@ -81,6 +91,36 @@ export function withSiblings<T>(task: () => T): T {
   return siblings.run(new Set(), task);
 }
 
+/**
+ * Makes the application's own tool object pass its guard inside a run, even if another copy of the SDK or the application
+ * calls it. Elsewhere it keeps its `invoke`, by which the SDK finds its schema.
+ */
+function protect(tool: AnyFunctionTool): void {
+  const original: AnyFunctionTool["invoke"] | undefined = Object.getOwnPropertyDescriptor(tool, "invoke")?.value;
+  if (original === undefined || protectedInvokers.has(original) || isIntercepted(tool) || isAgentTool(tool)) {
+    return;
+  }
+  const guarded: typeof original = (...call) => nestedTool(withInvoke(tool, original), true).invoke(...call);
+  const get = (): typeof original => (isGuardedByCaller(tool) ? guarded : original);
+  function set(this: object, value: unknown): void {
+    Object.defineProperty(this, "invoke", { value, writable: true, enumerable: true, configurable: true });
+  }
+  protectedInvokers.set(get, original).set(guarded, original);
+  Reflect.defineProperty(tool, "invoke", { get, set });
+}
+
+/** Returns a tool without the guard that `protect` or `nestedTool` has added. */
+function unprotected(tool: AnyFunctionTool): AnyFunctionTool {
+  const { get, value } = Object.getOwnPropertyDescriptor(tool, "invoke") ?? {};
+  const original = protectedInvokers.get(get ?? value);
+  return original ? withInvoke(tool, original) : (nestedOriginals.get(tool) ?? tool);
+}
+
+function withInvoke(tool: AnyFunctionTool, value: AnyFunctionTool["invoke"]): AnyFunctionTool {
+  const invoke = { value, writable: true, enumerable: true, configurable: true };
+  return Object.create(Object.getPrototypeOf(tool), { ...Object.getOwnPropertyDescriptors(tool), invoke });
+}
+
 function asSibling<T>(running: Promise<T>): Promise<T> {
   const others = siblings.getStore()?.add(running);
   return running.finally(() => others?.delete(running));
@@ -96,6 +136,7 @@ async function drainSiblings(): Promise<void> {
 }
 
 function intercepted(tool: AnyFunctionTool, begin: Begin, isGuarded: boolean): AnyFunctionTool {
+  checkToolCopy(tool, isGuarded);
   const invoke: AnyFunctionTool["invoke"] = (context, input, details) => {
     const call = begin(requestOf(tool, details?.toolCall?.callId ?? "", input));
     return call ? new ToolRun(tool, call, context, input, details).run() : tool.invoke(context, input, details);
@@ -107,12 +148,16 @@ function intercepted(tool: AnyFunctionTool, begin: Begin, isGuarded: boolean): A
     return tool.needsApproval(context, result?.success ? result.value : input, callId);
   };
   const outer = Object.create(Object.getPrototypeOf(tool), Object.getOwnPropertyDescriptors(tool));
-  return Object.assign(outer, {
+  // The SDK's own timeout would tell the model, which might call the tool again.
+  const get = (): number | undefined => (isGuarded || isGuardedByCaller(tool) ? undefined : tool.timeoutMs);
+  return Object.assign(Object.defineProperty(outer, "timeoutMs", { get, enumerable: true, configurable: true }), {
     invoke,
     ...(internal.hasDynamicFunctionToolApprovalPolicy(tool) && { needsApproval }),
-    // The SDK's own timeout would tell the model, which might call the tool again.
-    ...(isGuarded && { timeoutMs: undefined }),
   });
+}
+
+function isGuardedByCaller({ name }: AnyFunctionTool): boolean {
+  return !isRerun() && hasEnclosingGuard(name);
 }
 
 function requestOf(tool: AnyFunctionTool, id: string, input: string): ToolRequest {
@@ -189,16 +234,22 @@ class ToolRun {
       call.guard
         ? invokeFunctionTool({ tool: limited, runContext: context, input, details })
         : tool.invoke(context, input, details);
+    // A tool that `tool()` did not build has no handler that hides its errors, and a guarded function sees its own.
+    const mustObserve = prepared !== undefined && (call.guard !== undefined || !activeRun.getStore()?.isAttached);
     let invocation: Invocation;
     try {
-      // A tool that `tool()` did not build has no handler that hides its errors.
-      invocation = prepared ? await observe(invoke) : { output: await invoke(), isErrorResult: false };
+      // After a timeout, `reconcile` could report an effect as not done that is still to come.
+      invocation = await (mustObserve ? observe(invoke, call.guard?.reconcile !== undefined) : unobserved(invoke));
     } catch (error) {
       throw isFatal(innermost(error)) ? innermost(error) : error;
     }
     const error = innermost(invocation.thrown?.error);
-    if (invocation.thrown && (call.guard || isFatal(error))) {
+    if (invocation.thrown && (call.guard || isFatal(error) || error instanceof CallRefused)) {
       throw error;
+    }
+    // The SDK's own text would ask the model to try again.
+    if (!mustObserve && invocation.isErrorResult && call.refusal !== undefined) {
+      throw call.refusal;
     }
     if (invocation.thrown) {
       call.noteError(error);

@@ -4,6 +4,7 @@ import type { Model, ModelRequest, StreamEvent, Usage } from "@openai/agents";
 import * as internal from "@openai/agents-core/utils/internal";
 import { type Bill, type ModelReply, requirePrivateNames, withProviderUsage } from "statehouse-client/runs";
 import { TESTED } from "./framework.js";
+import { loadTracking } from "./tracking.js";
 
 type Counts = Readonly<Record<string, number>>;
 
@@ -19,18 +20,15 @@ interface Tracking {
   createModelFailureUsageScope(request: ModelRequest, onUsage: (usage: Usage) => void): { request: ModelRequest };
 }
 
+/** Without this module, as in a bundle, failures are charged as estimates. */
 let tracking: Promise<Tracking | undefined> | undefined;
-
-/** The SDK exports only the reporting side of this module. Without it, as in a bundle, failures are charged as estimates. */
-async function loadTracking(): Promise<Tracking> {
-  return import(new URL("../runner/usageTracking.mjs", import.meta.resolve("@openai/agents-core/utils/internal")).href);
-}
 
 /** Watches one model call. */
 export class Meter {
   /** The members of the provider's response or chunks. */
   private readonly data: Record<string, unknown> = {};
   private isStarted = false;
+  private isTruncated = false;
   private failureUsage: Usage | undefined;
 
   constructor(
@@ -40,7 +38,7 @@ export class Meter {
 
   /** Returns the request to send. The model reports the usage of a truncated or failed response through it. */
   async watched(): Promise<ModelRequest> {
-    tracking ??= loadTracking().catch(() => undefined);
+    tracking ??= (loadTracking() as Promise<Tracking>).catch(() => undefined);
     const loaded = await tracking;
     if (loaded === undefined) {
       return this.request;
@@ -56,11 +54,16 @@ export class Meter {
   note(event: StreamEvent): void {
     const raw = event.type === "model" ? Object(event.event) : {};
     this.isStarted = true;
+    this.isTruncated ||= isAtTokenLimit(raw.response ?? raw);
     Object.assign(this.data, Object.fromEntries(Object.entries(raw.response ?? raw).filter(([, value]) => value)));
   }
 
   /** Returns the bill of a response. */
-  bill(response: { usage: Tokens; providerData?: unknown; output?: readonly object[] }): Pick<ModelReply, "model" | "usage"> {
+  bill(response: {
+    usage: Tokens;
+    providerData?: unknown;
+    output?: readonly object[];
+  }): Pick<ModelReply, "model" | "usage" | "isTruncated"> {
     const { usage, providerData, output = [] } = response;
     const data = { ...this.data, ...Object(providerData) };
     const hosted = (name: string): number =>
@@ -85,7 +88,8 @@ export class Meter {
       providerUrl: Object(this.model)._client?.baseURL,
       serviceTier: data.service_tier,
     };
-    return { model: typeof model === "string" ? model : undefined, usage: withProviderUsage(counts, data.usage) };
+    const isTruncated = this.isTruncated || isAtTokenLimit(data);
+    return { isTruncated, model: typeof model === "string" ? model : undefined, usage: withProviderUsage(counts, data.usage) };
   }
 
   /** Returns the bill of a failed call, and passes the reported usage on to the SDK. */
@@ -97,6 +101,13 @@ export class Meter {
     internal.reportModelFailureUsage(this.request, error, usage);
     return this.bill({ usage });
   }
+}
+
+/** Reads a response or a chunk of the Chat Completions API, the Responses API or the adapter for the AI SDK. */
+function isAtTokenLimit(data: unknown): boolean {
+  const { choices, incomplete_details: incomplete, finishReason } = Object(data);
+  const reasons = [choices?.[0]?.finish_reason, incomplete?.reason, finishReason?.unified ?? finishReason];
+  return reasons.some((reason) => reason === "length" || reason === "max_output_tokens");
 }
 
 function count(details: Counts | readonly Counts[] | undefined, name: string): number {

@@ -202,13 +202,13 @@ test("values that JSON lacks round-trip", async () => {
   assert.deepEqual(await session.getItems(), items);
 });
 
-test("clearing a session leaves only its span", async () => {
+test("clearing a session leaves only its span and its marker", async () => {
   const opened = { ...options(), sessionId: "s" };
   const session = new StatehouseSession(opened);
   await session.applyHistoryTransaction({ operationId: "1", transaction: { type: "append_items", items: said("a") } });
   await session.clearSession();
   for await (const key of new Statehouse(opened).keys("s")) {
-    assert.equal(key, "span");
+    assert.match(key, /^(span|0\/statehouse-thread\/openai-agents-js)$/);
   }
 });
 

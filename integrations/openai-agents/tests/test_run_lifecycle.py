@@ -95,7 +95,8 @@ async def test_a_run_that_fails_and_is_resumed_again_stores_each_item_once(desk)
     with pytest.raises(RuntimeError):
         await desk.resume()
     answers = [
-        (await again).final_output for again in (desk.resume(), desk.resume(), desk.say("refund A", run_id="r1"))
+        (await again).final_output
+        for again in (desk.resume(), desk.resume(), desk.say("refund A then refund C", run_id="r1"))
     ]
     assert answers == ["refunded A; refunded C"] * 3
     assert await desk.history() == ["user", *STEP, *STEP, "assistant"]

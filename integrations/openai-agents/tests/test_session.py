@@ -4,12 +4,12 @@ import asyncio
 import json
 import math
 import threading
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Awaitable, Callable
 from typing import Any
 
 import pytest
 import released
-from adapters import PATIENCE, STEPS, ConstructorCases, ErrorCases, Rendezvous, leader_killed
+from adapters import PATIENCE, STEPS, ConstructorCases, ErrorCases, ExpiryCases, Rendezvous, leader_killed
 from agents import Agent, Runner, RunState, SessionSettings, SQLiteSession, function_tool
 from agents.memory import SessionABC
 from nodes import Cluster
@@ -243,6 +243,36 @@ class TestConstructor(ConstructorCases):
 
     async def texts(self, adapter: StatehouseSession) -> list[str]:
         return texts(await adapter.get_items())
+
+
+class TestExpiry(ExpiryCases):
+    adapter = "openai-agents"
+
+    async def finish(self, client: AsyncClient, id: str) -> None:
+        await Runner.run(agent(), "one", session=StatehouseSession(id, client, namespace=client.options.namespace))
+
+    async def wait(self, client: AsyncClient, id: str) -> Callable[[], Awaitable[object]]:
+        @function_tool(needs_approval=True)
+        def refund(order: int) -> str:
+            """Pays an order back."""
+            return "paid"
+
+        clerk = Agent[None](name="clerk", model=Clerk(), tools=[refund])
+        session = StatehouseSession(id, client, namespace=client.options.namespace)
+        state = (await Runner.run(clerk, "refund order 7", session=session)).to_state()
+        state.approve(state.get_interruptions()[0])
+        return lambda: Runner.run(clerk, state, session=session)
+
+
+async def test_markers_that_differ_do_not_make_a_merge_conflict(address: str, namespace: str) -> None:
+    call: Any = {"type": "function_call", "call_id": "1", "name": "refund", "arguments": "{}"}
+    async with AsyncClient(address, namespace=namespace) as client:
+        await client.timelines.create("try")
+        main, branch = (StatehouseSession("s", client, namespace=namespace, timeline=one) for one in (None, "try"))
+        await main.add_items(said("main"))
+        await branch.add_items([call])
+        await client.timelines.merge("try")
+        assert await main.get_items() == [*said("main"), call]
 
 
 class TestErrors(ErrorCases):

@@ -26,7 +26,7 @@ function messagesOf(input) {
 /** Returns a model whose responses come from `answer`. */
 export function modelOf(answer) {
   async function getResponse({ input }) {
-    const { calls, text } = await answer(messagesOf(input));
+    const { calls, text, isTruncated } = await answer(messagesOf(input));
     const content = [{ type: "output_text", text }];
     const output = calls?.map(({ id, name, args, raw }) => ({
       type: "function_call",
@@ -34,7 +34,12 @@ export function modelOf(answer) {
       name,
       arguments: raw ?? JSON.stringify(args),
     })) ?? [{ type: "message", id: randomUUID(), role: "assistant", status: "completed", content }];
-    return { output, usage: new Usage({ inputTokens: 100, outputTokens: 10, totalTokens: 110 }) };
+    const providerData = isTruncated && { choices: [{ finish_reason: "length" }] };
+    return {
+      output,
+      ...(providerData && { providerData }),
+      usage: new Usage({ inputTokens: 100, outputTokens: 10, totalTokens: 110 }),
+    };
   }
   async function* getStreamedResponse(request) {
     yield { type: "response_done", response: { id: randomUUID(), ...(await getResponse(request)) } };

@@ -8,7 +8,7 @@ from typing import Any
 
 from agents import AgentsException, RunContextWrapper
 from statehouse.runs import GuardError
-from statehouse.runs.binding import current_scope, enclosing_session, locate_session_with
+from statehouse.runs.binding import enclosing_session, guarded_session, locate_session_with
 
 GuardCheck = Callable[[RunContextWrapper[Any]], Awaitable[None]]
 
@@ -50,8 +50,7 @@ def unwrapping() -> Iterator[None]:
 
 def active_session() -> str:
     """Returns the session into which a model call or a tool call is recorded."""
-    scope = current_scope()
-    if session_id := enclosing_session() or _own_session() or (scope and scope.session_id):
+    if session_id := enclosing_session() or _own_session() or guarded_session():
         return session_id
     raise GuardError("a wrapped agent must be run by StatehouseRunner, or as a tool of an agent that is")
 

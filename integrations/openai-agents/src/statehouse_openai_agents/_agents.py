@@ -23,7 +23,7 @@ from statehouse.runs.binding import current_rerun, enclosing_session
 
 from ._active import ACTIVE, GuardCheck
 from ._models import recorded_model
-from ._tools import recorded_tool
+from ._tools import recorded_tool, require_nested_guards
 
 _ORIGINAL = "_statehouse_original"
 _RUNNER = "_statehouse_runner"
@@ -40,7 +40,7 @@ class Copies:
         self._copies: dict[int, Agent[Any]] = {}
 
     def wrap(self, agent: Agent[Any]) -> Agent[Any]:
-        agent = getattr(agent, _ORIGINAL, agent)
+        agent = original_of(agent)
         if id(agent) in self._copies:
             return self._copies[id(agent)]
         # `Agent.clone` calls the constructor, which a subclass may have replaced.
@@ -81,6 +81,15 @@ def is_wrapped(agent: object) -> bool:
     return hasattr(agent, _ORIGINAL)
 
 
+def original_of(agent: Agent[Any]) -> Agent[Any]:
+    return getattr(agent, _ORIGINAL, agent)
+
+
+def starting_agents(root: Agent[Any]) -> list[Agent[Any]]:
+    """Returns an agent and those to which it can hand off. A later turn may begin with any of them."""
+    return [*map(original_of, _reachable(root, with_tools=False))]
+
+
 def find_agent(root: Agent[Any], name: str | None) -> Agent[Any]:
     """Returns the agent with this name among those to which `root` can hand off, or else `root`."""
     return next((one for one in _reachable(root, with_tools=False) if one.name == name), root)
@@ -91,6 +100,7 @@ def check_setup(root: Agent[Any], recorder: Recorder) -> GuardCheck | None:
 
     Returns the rest of the check if there are MCP tools, which only a run can list.
     """
+    require_nested_guards(recorder)
     agents = list(_reachable(root, with_tools=True))
     for one in agents:
         if not is_wrapped(one) and recorder.guards:
@@ -111,7 +121,9 @@ def check_setup(root: Agent[Any], recorder: Recorder) -> GuardCheck | None:
 def _require_interceptable(agent: Agent[Any], recorder: Recorder) -> None:
     for tool in agent.tools:
         if tool.name in recorder.guards and tool.name not in getattr(agent, _RUNNER).guards:
-            raise GuardError(f"{agent.name} was wrapped by a runner that has no guard for {tool.name}")
+            raise GuardError(
+                f"{agent.name} was wrapped by a runner that has no guard for {tool.name}; wrap it with its caller's runner"
+            )
         if not isinstance(tool, FunctionTool) and tool.name in recorder.guards:
             raise GuardError(f"{tool.name} is a {type(tool).__name__}; only function tools can be guarded")
         if isinstance(tool, _LOCAL_TOOLS) and current_rerun():

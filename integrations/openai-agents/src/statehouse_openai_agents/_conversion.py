@@ -81,7 +81,10 @@ def reply_of(response: Any) -> ModelReply:
     items = [one.model_dump(mode="json", exclude_none=True, by_alias=True) for one in response.output]
     message = {"role": "assistant", "parts": [part for one in neutral(items) for part in one["parts"]]}
     response_id = response.response_id if hasattr(response, "response_id") else response.id
-    return ModelReply(message, {"output": items, "id": response_id}, bill=openai_bill(response))
+    is_truncated = any(item.get("status") == "incomplete" for item in items)
+    return ModelReply(
+        message, {"output": items, "id": response_id}, bill=openai_bill(response), is_truncated=is_truncated
+    )
 
 
 def validator_of(tool: FunctionTool) -> Callable[[Any], Any]:

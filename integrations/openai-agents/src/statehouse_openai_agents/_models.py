@@ -21,7 +21,7 @@ from statehouse.runs.binding import (
 
 from ._active import ACTIVE, active_session
 from ._conversion import definitions, items_of, neutral, reply_of
-from ._pairing import with_paired_calls
+from ._pairing import with_late_results, with_paired_calls
 from ._tools import choose_approval_policies
 
 _REQUEST = signature(Model.get_response)
@@ -61,7 +61,7 @@ class RecordedModel(Model):
         return getattr(self.inner, name)
 
     async def get_response(self, *args: Any, **kwargs: Any) -> ModelResponse:
-        given = arguments_of(args, kwargs)
+        given = await self._arguments(args, kwargs)
         if (native := _take_answer()) is not None:
             return restore_response(native)
         args, kwargs = _repaired(given, args, kwargs)
@@ -72,7 +72,7 @@ class RecordedModel(Model):
         return response
 
     async def stream_response(self, *args: Any, **kwargs: Any) -> AsyncIterator[Any]:
-        given = arguments_of(args, kwargs)
+        given = await self._arguments(args, kwargs)
         async with aclosing(self._events(self._call(given), *_repaired(given, args, kwargs))) as events:
             async for event in events:
                 if isinstance(event, ResponseCompletedEvent):
@@ -111,6 +111,10 @@ class RecordedModel(Model):
             finally:
                 if not is_finished:
                     await call.afail(failure)
+
+    async def _arguments(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Mapping[str, Any]:
+        given = arguments_of(args, kwargs)
+        return {**given, "input": await with_late_results(self._recorder, active_session(), given["input"])}
 
     def _call(self, given: Mapping[str, Any]) -> ModelCall:
         run = ACTIVE.get()

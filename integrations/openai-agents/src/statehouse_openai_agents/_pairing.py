@@ -1,11 +1,13 @@
 """Repairs a request whose history separates tool calls from their outputs. Providers reject such a request."""
 
 from collections.abc import Sequence
+from typing import Any
 
-from ._conversion import output_item
+from statehouse.runs import Recorder
+from statehouse.runs.binding import UNKNOWN_OUTCOME
+
+from ._conversion import neutral, output_item
 from ._history import Item, split_last_turn
-
-_UNKNOWN = "The outcome of this call is unknown. It may have taken effect."
 
 
 def with_paired_calls(items: Sequence[Item]) -> list[Item]:
@@ -21,7 +23,7 @@ def with_paired_calls(items: Sequence[Item]) -> list[Item]:
     repaired: list[Item] = []
 
     def end_step() -> None:
-        repaired.extend(outputs.get(call_id) or output_item(call_id, _UNKNOWN) for call_id in waiting)
+        repaired.extend(outputs.get(call_id) or output_item(call_id, UNKNOWN_OUTCOME) for call_id in waiting)
         waiting.clear()
 
     for index, item in enumerate(items):
@@ -46,3 +48,13 @@ def with_paired_calls(items: Sequence[Item]) -> list[Item]:
 
 def _is_output(item: Item) -> bool:
     return bool(item.get("type") == "function_call_output")
+
+
+async def with_late_results(recorder: Recorder, session_id: str, input: Any) -> Any:
+    """Replaces the unknown outcomes that an earlier turn has stored by what is known now."""
+    others: Any = input if isinstance(input, str) else [item for item in input if item.get("output") != UNKNOWN_OUTCOME]
+    if len(others) == len(input):
+        return input
+    missing = await recorder.amissing_results(session_id, neutral(others))
+    results = {one.call_id: output_item(one.call_id, one.result.content) for one in missing}
+    return [results.get(item.get("call_id"), item) if item.get("output") == UNKNOWN_OUTCOME else item for item in input]

@@ -53,6 +53,8 @@ def lost_input(served: ServedRun, *, with_history: bool) -> Any:
     """Returns the input of a run that neither a session nor a state has."""
     if served.input is not None:
         return served.input
+    if not served.run.path.first_request and (stored := served.settings().get("input")):
+        return stored
     return served.restore_messages(
         "input", lambda some: [item for one in some for item in _items(one)], neutral, with_history=with_history
     )

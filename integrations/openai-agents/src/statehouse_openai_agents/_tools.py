@@ -15,15 +15,19 @@ from agents.agent_tool_state import get_agent_tool_state_scope, peek_agent_tool_
 from agents.tool import maybe_invoke_function_tool_failure_error_function, set_function_tool_failure_error_function
 from agents.tool_context import ToolContext
 from statehouse import QuotaExceeded, StatehouseError
-from statehouse.runs import Diverged, GuardError, Pause, Recorder, RunLost, RunPaused
+from statehouse.runs import CallRefused, Diverged, GuardError, Pause, Recorder, RunLost, RunPaused
 from statehouse.runs.binding import (
     ToolCall,
+    ToolCheck,
     ToolResult,
+    current_rerun,
     enclosing_session,
     guarding_recorder,
+    lost_context_check,
     note_tool_error,
     or_placeholder,
     refuse_in_rerun,
+    require_live,
 )
 
 from ._active import Stopped, active_session
@@ -33,8 +37,8 @@ from ._mcp import mcp_call
 _RECORDED = "_statehouse_recorded"
 _POLICIES = "_statehouse_policies"
 """The attributes of a recorded tool. The policies are its own `needs_approval`, and the one that also asks the guard."""
-_FATAL = (Stopped, RunPaused, RunLost, GuardError, QuotaExceeded, Diverged)
-"""The errors that end the run instead of reaching the model."""
+_FATAL = (Stopped, RunPaused, RunLost, GuardError, QuotaExceeded, Diverged, CallRefused)
+"""The errors that the SDK must not turn into a result. They end the run, or the core reports them to the model."""
 
 _SDK_LOOP_ITERATIONS = 50
 """More event loop iterations than the SDK takes between a call's approval check and its invocation."""
@@ -53,6 +57,7 @@ class _Interrupted(Exception):
 def recorded_tool(tool: FunctionTool, recorder: Recorder, *, can_interrupt: bool = True) -> FunctionTool:
     """Returns a copy of a tool whose calls are recorded and guarded. Without `can_interrupt`, a pause always raises."""
     guard, validate = recorder.guards.get(tool.name), validator_of(tool)
+    recorder.note_tools({tool.name: tool.description})
 
     def begin(call_id: str, arguments: Any) -> ToolCall:
         return recorder.tool_call(
@@ -122,10 +127,20 @@ def guard_unrecorded_agents() -> None:
 
     @wraps(list_tools)
     async def get_all_tools(*args: Any, **kwargs: Any) -> list[Tool]:
-        return [_guarded(tool) for tool in await list_tools(*args, **kwargs)]
+        check = lost_context_check()
+        return [_guarded(tool, check) for tool in await list_tools(*args, **kwargs)]
 
     setattr(get_all_tools, _RECORDED, True)
     AgentBase.get_all_tools = get_all_tools  # type: ignore[method-assign]
+
+
+def require_nested_guards(recorder: Recorder) -> None:
+    """Refuses guards by name if another library has removed the extension through which they reach subagents."""
+    if recorder.guards and not hasattr(AgentBase.get_all_tools, _RECORDED):
+        raise GuardError(
+            f"the extension of Agent.get_all_tools is gone, so {recorder.agent} does not see its subagents; "
+            "replace guards= with @runner.guard on each tool's function"
+        )
 
 
 @contextmanager
@@ -138,16 +153,33 @@ def sibling_calls() -> Iterator[None]:
         _siblings.reset(token)
 
 
-def _guarded(tool: Tool) -> Tool:
+def _guarded(tool: Tool, check: ToolCheck | None) -> Tool:
     if hasattr(tool, _RECORDED):
         return tool
     recorder = guarding_recorder(tool.name)
     if recorder is None:
         refuse_in_rerun(tool.name)
-        return tool
+        return _checked(tool, check) if isinstance(tool, FunctionTool) and (check or current_rerun()) else tool
     if not isinstance(tool, FunctionTool):
         raise GuardError(f"{tool.name} is a {type(tool).__name__}; only function tools can be guarded")
     return recorded_tool(tool, recorder, can_interrupt=False)
+
+
+def _checked(tool: FunctionTool, check: ToolCheck | None) -> FunctionTool:
+    """Returns a copy of an unrecorded tool that ends the run where it must not execute."""
+
+    async def invoke(context: ToolContext[Any], text: str) -> Any:
+        try:
+            require_live(tool.name)
+            if check:
+                check(tool.name, tool.description)
+        except GuardError as error:
+            raise Stopped(error) from error
+        return await tool.on_invoke_tool(context, text)
+
+    outer = copy.copy(tool)
+    outer.on_invoke_tool = invoke
+    return outer
 
 
 class _Invocation:

@@ -7,10 +7,20 @@ from typing import Any, TypeVar
 
 from agents import Agent, Model, RunConfig, Runner, RunResult, RunResultStreaming, RunState, Session
 from statehouse.runs import GuardError, Recorder, RunOptions, RunPaused
-from statehouse.runs.binding import Resume, RunScope, ServedRun, current_rerun, enclosing_session
+from statehouse.runs.binding import (
+    Declaration,
+    EntryPoint,
+    Resume,
+    RunScope,
+    ServedRun,
+    current_rerun,
+    enclosing_session,
+    guarded_session,
+)
 
 from ._active import ACTIVE, ActiveRun, unwrapping
-from ._agents import Copies, check_setup, is_wrapped
+from ._agents import Copies, check_setup, is_wrapped, original_of, starting_agents
+from ._conversion import items_of, neutral
 from ._fence import Fence
 from ._models import RecordedProvider, recorded_model
 from ._providers import intercept_models
@@ -84,13 +94,37 @@ class StatehouseRunner(Recorder):
         """
         return await _Invocation(self, agent, None, session, session_id, statehouse, options).run(Runner.run)
 
+    def attach(self, agent: Agent[Any], *, name: str | None = None) -> Agent[Any]:
+        """Declares an agent as an entry point, and returns its recorded copy for `run`.
+
+        Its runs begin before their first step, and `serve()` continues them with this agent. `name` defaults to the agent's.
+        """
+        root, *others = starting_agents(agent)
+        name = root.name if name is None else name
+        self._register(EntryPoint(self, name, self._resumer(root)), root)
+        for other in others:
+            if not self._entry_name(other):
+                self._register(EntryPoint(self, f"{name}/{other.name}", self._resumption(other)), other)
+        return self.wrap(root)
+
     def wrap(self, agent: Agent[Any]) -> Agent[Any]:
         """Returns the recorded copy of an agent. Use it for a subagent: `runner.wrap(agent).as_tool(...)`."""
         return Copies(self).wrap(agent)
 
+    def _entry_points(self, agent: Agent[Any]) -> list[EntryPoint]:
+        agents = starting_agents(agent)
+        inferred = [EntryPoint(self, one.name or None, self._resumption(one)) for one in reversed(agents)]
+        return [
+            *inferred,
+            *super()._entry_points(agents[0]),
+            *(entry for one in agents for entry in self._registry.of(one)),
+        ]
+
     def _resumer(self, agent: Agent[Any]) -> Resume:
         check_setup(self.wrap(agent), self)
+        return self._resumption(agent)
 
+    def _resumption(self, agent: Agent[Any]) -> Resume:
         async def resume(served: ServedRun) -> RunResult | RunResultStreaming:
             async with reopened(self._db, served) as options:
                 if served.emit is None:
@@ -122,11 +156,14 @@ class _Invocation:
         self._runner, self._input, self._session, self._options = runner, input, session, options
         session_id = _id_of(session, session_id)
         self._active = ActiveRun(session_id, agent.name, check_setup(self.agent, runner))
+        entry = runner._entry_name(original_of(agent))
+        self._is_attached = entry is not None
         self._scope = RunScope(
             session_id,
             runner,
             mode="resume" if input is None else "continue" if isinstance(input, RunState) else None,
             options=run_options,
+            declared=_declaration(entry, agent, input),
         )
         self._scope.origin.update(origin_of(runner._db, session, options))
         self._scope.note_context(options.get("context"))
@@ -160,7 +197,9 @@ class _Invocation:
             return Start(self.agent, input, session)
         if current_rerun() and input is not None:
             return await without_dangling_calls(runner, self._scope.session_id, Start(self.agent, input, session))
-        starter = Starter(runner, self._scope, self._slot, self.agent, session, self._options, self._uses_states)
+        starter = Starter(
+            runner, self._scope, self._slot, self.agent, session, self._options, self._uses_states, self._is_attached
+        )
         if input is None:
             return await starter.without_input()
         return await (starter.with_state(input) if isinstance(input, RunState) else starter.with_input(input))
@@ -189,7 +228,15 @@ class _Invocation:
         return options | {"run_config": dataclasses.replace(config, model=model, model_provider=provider)}
 
 
+def _declaration(entry: str | None, agent: Agent[Any], input: Any) -> Declaration:
+    """Binds the run to the last user message, since the history before it grows between deliveries."""
+    messages = [] if input is None or isinstance(input, RunState) else neutral(items_of(input)[-1:])
+    message = messages[-1] if messages and messages[-1]["role"] == "user" else None
+    settings = {"input": input} if entry and message else {}
+    return Declaration(entry or agent.name, is_inferred=entry is None, input=message, settings=settings)
+
+
 def _id_of(session: Session | None, session_id: str) -> str:
-    if found := enclosing_session() or session_id or (session.session_id if session is not None else ""):
+    if found := enclosing_session() or session_id or (session.session_id if session is not None else guarded_session()):
         return found
     raise ValueError("a recorded run needs a session; pass session= or session_id=")

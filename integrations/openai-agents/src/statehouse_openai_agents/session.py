@@ -3,6 +3,7 @@
 Each session is an agent with three head keys. `items` is the list, numbered by the server. Items up to the number in `cleared`
 are hidden, and deleted afterwards. `popped` is written whenever items are removed from the end. Numbers are never reused.
 A worker that acquires a recorded run writes the key `fence`, on which the writes of recorded runs are conditional.
+Each change of a head key also writes the thread marker.
 """
 
 import logging
@@ -29,7 +30,7 @@ from statehouse import (
     VersionIs,
     item_key,
 )
-from statehouse.adapter import AsyncAdapter, KeyedLocks, pack, unpack
+from statehouse.adapter import AsyncAdapter, KeyedLocks, pack, thread_marker, unpack
 from statehouse.erasure import Erasure, LabelErasure, Progress, Shared, Target
 
 from ._fence import WRITE_FENCE
@@ -41,6 +42,7 @@ _Change = Append | Put | Delete
 
 _HEAD_KEYS = ("items", "cleared", "popped")
 _FENCE = "fence"
+_KEYS = ("items", "items/#", "popped", _FENCE, "cleared")
 _NOT_TOOLS = (None, "message", "reasoning", "compaction")
 """Item types that record no tool call."""
 _log = logging.getLogger(__name__)
@@ -211,26 +213,26 @@ class StatehouseSession(AsyncAdapter, SessionABC):
         async with _write_locks[self._runs]:
             run = self._runs.get(wrapper) if self._single_writer else None
             require = [] if run is None else self._unchanged(run.versions)
-            appends = self._appends(items)
+            changes = self._marked(self._appends(items))
             try:
-                commit = await self._commit_fenced(*appends, require=require)
+                commit = await self._commit_fenced(*changes, require=require)
             except Conflict as error:
                 if run is None:
                     raise
                 await self._settle_overtaken(run, items)
                 message = f"another run changed session {self.session_id!r} after this run read it; run again"
                 raise SessionChanged(message, error.code, error.details) from error
-            self._record(wrapper, appends, commit)
+            self._record(wrapper, changes, commit)
             if run is not None:
                 is_input = all(_field(item, "role") in ("user", "system", "developer") for item in items)
-                run.unanswered = [item_key("items", number) for number in commit.versions] if is_input else []
+                run.unanswered = [item_key("items", number) for number in commit.versions[:-1]] if is_input else []
 
     async def _settle_overtaken(self, run: Run, items: list[TResponseInputItem]) -> None:
         """Stores a rejected run's tool calls, so that a retry does not repeat them, or else retracts its input."""
         unanswered, run.unanswered = run.unanswered, []
         tools = [index for index, item in enumerate(items) if _field(item, "type") not in _NOT_TOOLS]
         if tools:
-            await self._commit_fenced(*self._appends(items[: tools[-1] + 1]))
+            await self._commit_fenced(*self._marked(self._appends(items[: tools[-1] + 1])))
         elif unanswered:
             # No head key is written, so the other run is not disturbed.
             await self._commit_fenced(*(Delete(self._agent, key) for key in unanswered))
@@ -305,8 +307,10 @@ class StatehouseSession(AsyncAdapter, SessionABC):
             head = await self._head()
             changes, result = await plan(head)
             tx.require(*self._unchanged(head.versions), *await self._check_fence())
-            tx.add(*changes)
-            if not changes:
+            if changes:
+                changes = self._marked(changes)
+                tx.add(*changes)
+            else:
                 tx.discard()
             return changes, result
 
@@ -328,6 +332,15 @@ class StatehouseSession(AsyncAdapter, SessionABC):
 
     def _appends(self, items: list[TResponseInputItem]) -> list[_Change]:
         return [Append(self._agent, "items", pack(item)) for item in items]
+
+    def _marked(self, changes: list[_Change]) -> list[_Change]:
+        """Adds the thread marker. A run that stops for an approval stores its call without an output."""
+        items = [change.value for change in changes if isinstance(change, Append)]
+        outputs = [_field(item, "call_id") for item in items if _field(item, "type") == "function_call_output"]
+        is_pending = any(
+            _field(one, "type") == "function_call" and _field(one, "call_id") not in outputs for one in items
+        )
+        return [*changes, thread_marker(self._agent, "openai-agents", "items", _KEYS, pending=is_pending)]
 
     def _removals(self, keys: list[str]) -> list[_Change]:
         return [Put(self._agent, "popped", _number(keys[0])), *(Delete(self._agent, key) for key in keys)]
