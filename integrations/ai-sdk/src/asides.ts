@@ -6,7 +6,7 @@
  */
 
 import { AsyncLocalStorage } from "node:async_hooks";
-import { type AsideCall, asideCall, replyOrPlaceholder } from "statehouse-client/runs";
+import { type AsideCall, asideCall, replyOrPlaceholder, reportFailedPatch } from "statehouse-client/runs";
 import { recordedCaller } from "./callers.js";
 import { generatedOf, replyOf, requestOf, requestOfEvent } from "./conversion.js";
 import type { CallOptions, Generated, ModelEvent, Streamed } from "./sdk.js";
@@ -75,20 +75,50 @@ export async function recordNested(id: string, event: ModelEvent, execute: () =>
   return response;
 }
 
-/** Extends a model's class, so that its other instances are recorded inside runs. Elsewhere they behave as before. */
-export function followClassOf(model: { readonly specificationVersion: string }): void {
-  const prototype: Model | null = Object.getPrototypeOf(model);
-  if (model.specificationVersion !== "v4" || !prototype?.doGenerate || !prototype.doStream || extended.has(prototype)) {
-    return;
+/**
+ * Extends a model's class, so that its other instances are recorded inside runs. Elsewhere they behave as before. A method
+ * that has been replaced since is extended again. Throws `GuardError` if that fails and a budget depends on it.
+ */
+export function followClassOf(model: Pick<Model, "specificationVersion" | "modelId">, hasBudget: boolean): void {
+  // The methods of a model without a class may be a test's spies, so only a budget justifies replacing them.
+  const owners: (Partial<Model> | null)[] = [Object.getPrototypeOf(model), hasBudget ? model : null];
+  for (const owner of model.specificationVersion === "v4" ? owners : []) {
+    if (owner && !(extend(owner, "doGenerate", generating) && extend(owner, "doStream", streaming))) {
+      reportFailedPatch(
+        hasBudget,
+        `the model ${model.modelId} or its class is frozen`,
+        "use wrapLanguageModel({ model, middleware: {} }) in its place",
+      );
+    }
   }
-  extended.add(prototype);
-  const { doGenerate, doStream } = prototype;
-  prototype.doGenerate = function (options) {
+}
+
+function extend<Name extends "doGenerate" | "doStream">(
+  owner: Partial<Model>,
+  name: Name,
+  wrap: (original: Model[Name]) => Model[Name],
+): boolean {
+  const original: Model[Name] | undefined = owner[name];
+  if (original === undefined || extended.has(original)) {
+    return true;
+  }
+  // The proxy keeps the original's own members.
+  const wrapped = wrap(original);
+  const replacement = new Proxy(original, { apply: (_original, model, args) => Reflect.apply(wrapped, model, args) });
+  extended.add(replacement);
+  return Reflect.set(owner, name, replacement);
+}
+
+function generating(doGenerate: Model["doGenerate"]): Model["doGenerate"] {
+  return function (this: Model, options) {
     const [call, invoke] = [begin(this, options), () => doGenerate.call(this, options)];
     const describe = (response: Generated) => replyOf(response, originOf(this, options));
     return call ? call.run(() => calling.run({}, invoke), describe, generatedOf) : invoke();
   };
-  prototype.doStream = function (options) {
+}
+
+function streaming(doStream: Model["doStream"]): Model["doStream"] {
+  return function (this: Model, options) {
     const call = begin(this, options);
     const hidesRaw = (call ?? calling.getStore()?.aside) !== undefined && needsRawChunks(this, options);
     const invoke = () => doStream.call(this, hidesRaw ? { ...options, includeRawChunks: true } : options);
@@ -99,7 +129,9 @@ export function followClassOf(model: { readonly specificationVersion: string }):
 
 function begin(model: Model, options: CallOptions): AsideCall | undefined {
   const outer = calling.getStore();
-  Object.assign(outer ?? {}, { model, options });
+  // A call may pass several extended methods. Only the first sees whether the caller has asked for raw chunks.
+  const { includeRawChunks } = outer?.options ?? options;
+  Object.assign(outer ?? {}, { model, options: { ...options, includeRawChunks } });
   const describe = () => requestOf(model.modelId, options);
   return outer ? undefined : (asideCall(describe) ?? recordedCaller()?.(describe()));
 }

@@ -99,6 +99,7 @@ export function replyOf(generated: Generated, origin: Origin): ModelReply {
     message: { role: "assistant", parts: native.content.flatMap(partsOf) },
     native: { ...native, response: { id: response?.id, modelId: response?.modelId } },
     model: response?.modelId,
+    isTruncated: native.finishReason?.unified === "length",
     usage: usageOf(generated, origin),
   };
 }

@@ -1,7 +1,7 @@
 /** Adds results for the tool calls that a paused or crashed run left in a conversation. */
 
 import type { ModelMessage, ToolResultPart } from "ai";
-import { callPart, isError, type Message, type Recorder, toolMessage } from "statehouse-client/runs";
+import { callPart, isError, type Message, type Recorder, toolMessage, UNKNOWN_OUTCOME } from "statehouse-client/runs";
 
 /**
  * Returns the messages with a result for each call that has none and that a later user message has left behind. The SDK
@@ -10,8 +10,9 @@ import { callPart, isError, type Message, type Recorder, toolMessage } from "sta
 export async function withResults(
   recorder: Recorder,
   session: string,
-  messages: readonly ModelMessage[],
+  given: readonly ModelMessage[],
 ): Promise<ModelMessage[]> {
+  const messages = given.flatMap(withoutUnknownOutcomes);
   const lastTurn = messages.findLastIndex(({ role }) => role === "user");
   const dangling = await recorder.danglingCalls(session, messages.slice(0, Math.max(lastTurn, 0)).map(callsAndResults));
   return messages.flatMap((message, position): ModelMessage[] => {
@@ -28,6 +29,17 @@ export async function withResults(
       });
     return content.length > 0 ? [message, { role: "tool", content }] : [message];
   });
+}
+
+/** The application may have stored what an earlier turn was told, and more may be known by now. */
+function withoutUnknownOutcomes(message: ModelMessage): ModelMessage[] {
+  if (message.role !== "tool") {
+    return [message];
+  }
+  const content = message.content.filter(
+    (part) => part.type !== "tool-result" || Object(part.output).value !== UNKNOWN_OUTCOME,
+  );
+  return content.length === message.content.length ? [message] : content.length > 0 ? [{ ...message, content }] : [];
 }
 
 function callsAndResults({ role, content }: ModelMessage): Message {

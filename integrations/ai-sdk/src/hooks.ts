@@ -3,27 +3,32 @@
 import type { LanguageModelMiddleware, ToolSet } from "ai";
 import {
   type CheckedArguments,
+  type Declaration,
   GuardError,
   isInsideRun,
+  isRerun,
   type ModelCall,
   RecordedError,
   type Recorder,
   RunLost,
-  type RunOptions,
   RunPaused,
   RunScope,
+  reportFailedPatch,
+  type ScopeOptions,
   type ToolCall,
 } from "statehouse-client/runs";
-import { asWrapped } from "./asides.js";
+import { asWrapped, followClassOf } from "./asides.js";
 import { markTool, type StartAside } from "./callers.js";
 import { generatedOf, replyOf, requestOf } from "./conversion.js";
 import { Invocation } from "./invocation.js";
-import { currentInvocation, invocationsOf, outsideCall } from "./lifecycle.js";
+import { currentInvocation, followCalls, invocationsOf, outsideCall } from "./lifecycle.js";
 import { executing, lastOf } from "./progress.js";
 import type { CallOptions } from "./sdk.js";
 import { streamThrough } from "./streams.js";
 import { type Execute, isStreaming, outputOf, replacing, resultOf, withExecute } from "./tools.js";
 import { needsRawChunks, originOf } from "./usage.js";
+
+type Model = Parameters<typeof followClassOf>[0];
 
 /** The hooks that `wrap` installs. They may serve many SDK calls, also concurrently. */
 export class Hooks {
@@ -35,14 +40,14 @@ export class Hooks {
   constructor(
     private readonly recorder: Recorder,
     private readonly session: string,
-    private readonly options: RunOptions,
+    private readonly options: ScopeOptions,
   ) {
     this.inferred = new Invocation({ ...options, session, isInferred: true });
   }
 
   readonly middleware: LanguageModelMiddleware = {
     wrapGenerate: ({ doGenerate, params, model }) =>
-      this.modelStep(model.modelId, params, async (call, invocation) =>
+      this.modelStep(model, params, async (call, invocation) =>
         invocation.notePlan(await call.run(doGenerate, (response) => replyOf(response, originOf(model, params)), generatedOf)),
       ),
     wrapStream: ({ doStream, params, model }) => {
@@ -52,11 +57,18 @@ export class Hooks {
         hidesRaw,
         origin: originOf(model, params),
         signal: params.abortSignal,
-        hasGuards: this.recorder.guards.size > 0 || isInsideRun(),
+        hasGuards: this.recorder.hasGuards || this.options.declared !== undefined || isInsideRun(),
       };
-      return this.modelStep(model.modelId, params, (call, invocation) => streamThrough(call, invoke, { ...how, invocation }));
+      return this.modelStep(model, params, (call, invocation) => streamThrough(call, invoke, { ...how, invocation }));
     },
   };
+
+  /** Applies the process-wide patches. Throws `GuardError` if guards, a budget or a rerun need one that fails. */
+  checkPatches(model: Model): void {
+    const { guards, hasBudget } = this.recorder;
+    followCalls(guards.size > 0 || hasBudget || isRerun());
+    followClassOf(model, hasBudget);
+  }
 
   /** Returns a tool whose `execute` is recorded and guarded. */
   wrapTool(name: string, tool: ToolSet[string]): ToolSet[string] {
@@ -94,23 +106,35 @@ export class Hooks {
     return planners.find(({ planned }) => Object.entries(planned.get(id) ?? {}).every(isSent)) ?? planners[0] ?? own.at(-1);
   }
 
-  private invocation(signal?: AbortSignal): Invocation {
+  private invocation(signal?: AbortSignal, declared = this.options.declared): Invocation {
     const startAside: StartAside = (request) =>
       found?.scope ? this.recorder.asideCall(found.scope, this.session, request) : this.startAside(request);
-    const found = currentInvocation({ ...this.options, session: this.session, signal }, startAside);
+    const found = currentInvocation({ ...this.options, session: this.session, signal, declared }, startAside);
     return found ?? this.inferred;
   }
 
   private async modelStep<T>(
-    model: string,
+    model: Model,
     params: CallOptions,
     step: (call: ModelCall, invocation: Invocation) => Promise<T>,
   ): Promise<T> {
-    const invocation = this.invocation(params.abortSignal);
+    this.checkPatches(model);
+    const request = requestOf(model.modelId, params);
+    // The history before the last user message may grow between deliveries.
+    const declared: Declaration = { input: request.messages.findLast(({ role }) => role === "user"), ...this.options.declared };
+    const invocation = this.invocation(params.abortSignal, declared);
+    if (invocation === this.inferred && this.recorder.hasBudget) {
+      // Only the model calls of callbacks are missed. `wrap` cannot see whether there are any, and must accept such a call.
+      reportFailedPatch(
+        this.options.declared !== undefined,
+        "this call does not reach the telemetry integration",
+        "pass telemetry: { integrations: [statehouseTelemetry] }",
+      );
+    }
     try {
       return await asWrapped(() => {
         invocation.throwIfStopped(params);
-        return invocation.enter(() => step(this.recorder.modelCall(this.session, requestOf(model, params)), invocation));
+        return invocation.enter(() => step(this.recorder.modelCall(this.session, request), invocation), declared);
       });
     } catch (error) {
       invocation.failure = { error };

@@ -32,8 +32,9 @@ export class Invocation {
     return this.failure ?? (this.fatal.size > 0 ? { error } : {});
   }
 
-  enter<T>(task: () => T): T {
-    return (this.scope ?? new RunScope(this.options)).enter(task);
+  /** `declared` is used if the step begins an inferred run. */
+  enter<T>(task: () => T, declared = this.options.declared): T {
+    return (this.scope ?? new RunScope({ ...this.options, declared })).enter(task);
   }
 
   notePlan(response: Generated): Generated {

@@ -2,7 +2,15 @@
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import { registerTelemetry, type Telemetry, type ToolSet } from "ai";
-import { type Ending, isInsideRun, isRerun, refuseIfGuarded, type ScopeOptions } from "statehouse-client/runs";
+import {
+  type Ending,
+  isInsideRun,
+  isRerun,
+  refuseIfGuarded,
+  refuseInRerun,
+  reportFailedPatch,
+  type ScopeOptions,
+} from "statehouse-client/runs";
 import { outsideModel, recordNested } from "./asides.js";
 import { followCallbacks, markCall, recordedCaller, type StartAside } from "./callers.js";
 import { Invocation } from "./invocation.js";
@@ -17,7 +25,8 @@ const callId = new AsyncLocalStorage<string | undefined>();
 const invocations = new Map<string, Invocation>();
 /** The tools of the calls that began inside a recorded run. */
 const nestedTools = new Map<string, ToolSet | undefined>();
-let isRegistered = false;
+/** The option `activeTools` of the calls that have it. */
+const activeTools = new Map<string, unknown>();
 
 /**
  * Ends a run when its `generateText` or `streamText` call ends. It sends nothing anywhere. The recorder registers it
@@ -27,6 +36,9 @@ export const statehouseTelemetry: Telemetry = {
   onStart(event) {
     if ("tools" in event && (isInsideRun() || isRerun())) {
       remember(nestedTools, event.callId, event.tools);
+    }
+    if ("activeTools" in event && event.activeTools !== undefined) {
+      remember(activeTools, event.callId, event.activeTools);
     }
   },
   executeLanguageModelCall({ callId: id, execute, ...event }) {
@@ -40,6 +52,7 @@ export const statehouseTelemetry: Telemetry = {
     const isKnown = tools !== undefined || (nestedTools.has(id) && invocation === undefined);
     if (isKnown && toolCall !== undefined && !isIntercepted(toolCall.toolName, tools?.[toolCall.toolName])) {
       refuseIfGuarded(toolCall.toolName, "pass this agent's model and tools through wrap");
+      refuseInRerun(toolCall.toolName);
     }
     const run = () => withProgress(toolCallId, execute);
     return callId.run(id, () => (invocation ? invocation.enter(run) : run()));
@@ -60,20 +73,39 @@ export const statehouseTelemetry: Telemetry = {
   },
 };
 
-/** Registers the integration once. */
-export function followCalls(): void {
-  if (!isRegistered) {
-    isRegistered = true;
-    followCallbacks();
-    registerTelemetry(statehouseTelemetry);
+/** Registers the integration, also if it has been removed. Throws `GuardError` if that fails although it `isNeeded`. */
+export function followCalls(isNeeded = true): void {
+  followCallbacks();
+  if (isRegistered()) {
+    return;
   }
+  try {
+    registerTelemetry(statehouseTelemetry);
+  } catch {
+    // The list is frozen, which the check below reports.
+  }
+  if (!isRegistered()) {
+    reportFailedPatch(
+      isNeeded,
+      "the AI SDK does not accept a global telemetry integration",
+      "call registerTelemetry(statehouseTelemetry) before you freeze its list",
+    );
+  }
+}
+
+function isRegistered(): boolean {
+  return globalThis.AI_SDK_TELEMETRY_INTEGRATIONS?.includes(statehouseTelemetry) ?? false;
 }
 
 /** Returns the invocation whose model or tool is running, or undefined if the integration does not apply to it. */
 export function currentInvocation(options: ScopeOptions, startAside: StartAside): Invocation | undefined {
   const id = callId.getStore();
   markCall(id, startAside);
-  return id === undefined ? undefined : (invocations.get(id) ?? remember(invocations, id, new Invocation(options)));
+  if (id === undefined) {
+    return undefined;
+  }
+  const declared = { ...options.declared, settings: { activeTools: activeTools.get(id), ...options.declared?.settings } };
+  return invocations.get(id) ?? remember(invocations, id, new Invocation({ ...options, declared }));
 }
 
 /** Returns the unfinished invocations of a session. */
@@ -90,6 +122,7 @@ async function end(id: string, ending: Ending): Promise<void> {
   const invocation = invocations.get(id);
   invocations.delete(id);
   nestedTools.delete(id);
+  activeTools.delete(id);
   markCall(id, undefined);
   await invocation?.scope?.end({ ...ending, ...invocation.ending });
 }

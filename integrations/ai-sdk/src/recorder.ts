@@ -5,20 +5,25 @@ import {
   type ModelMessage,
   type TextStreamPart,
   type ToolApprovalStatus,
+  type ToolLoopAgent,
+  type ToolLoopAgentSettings,
   type ToolSet,
   wrapLanguageModel,
 } from "ai";
 import {
+  type AnyEntry,
   beforeRerun,
   checkRunOptions,
   currentSession,
+  type Declaration,
   GuardError,
   isRerun,
   Recorder,
   type RunOptions,
+  type ServeAllOptions,
   type ServeOptions,
 } from "statehouse-client/runs";
-import { followClassOf } from "./asides.js";
+import { AttachedAgent } from "./attached.js";
 import { withResults } from "./dangling.js";
 import { Hooks } from "./hooks.js";
 import { followCalls } from "./lifecycle.js";
@@ -50,6 +55,9 @@ export class StatehouseRecorder extends Recorder {
     beforeRerun(followCalls);
   }
 
+  /** The application's own agent behind each attached one. */
+  readonly #originals = new WeakMap<object, object>();
+
   /**
    * Returns the model and tools of one conversation, wrapped so that they are recorded and guarded. Each SDK call
    * that uses them is one run.
@@ -57,6 +65,35 @@ export class StatehouseRecorder extends Recorder {
    * Throws `GuardError` if a guard cannot apply.
    */
   wrap<Tools extends ToolSet = Record<never, never>>(parts: AgentParts<Tools>): WrappedAgent<Tools> {
+    return this.#wrap(parts, undefined);
+  }
+
+  /**
+   * Declares an agent as an entry point, and returns one whose calls also take `session`, `labels`, `runId` and `context`.
+   *
+   * `serve()` continues its runs with this agent and the call's own options, and no other agent can. `name` defaults to the
+   * agent's `id`, and then to the recorder's agent.
+   */
+  attach<CallOptions = never, Tools extends ToolSet = Record<never, never>>(
+    agent: ToolLoopAgent<CallOptions, Tools> | ToolLoopAgentSettings<CallOptions, Tools>,
+    { name = agent?.id ?? this.agent }: { name?: string | undefined } = {},
+  ): AttachedAgent<CallOptions, Tools> {
+    const settings = "settings" in Object(agent) ? Object(agent).settings : agent;
+    if (typeof settings?.model !== "object") {
+      throw new TypeError("attach takes a ToolLoopAgent or its settings, with a model object such as gateway(id)");
+    }
+    const attached = new AttachedAgent<CallOptions, Tools>(name, settings, (parts, declared) => this.#wrap(parts, declared));
+    this.declare<object, TextStreamPart<Tools>>(name, agent, (served) => attached.resume(served));
+    this.#originals.set(attached, agent);
+    return attached;
+  }
+
+  protected override aroundEntry(task: () => unknown): unknown {
+    followCalls(this.guards.size > 0 || this.hasBudget);
+    return task();
+  }
+
+  #wrap<Tools extends ToolSet>(parts: AgentParts<Tools>, declared: Declaration | undefined): WrappedAgent<Tools> {
     const { session = currentSession(), model, tools = {} as Tools, labels, runId, context, ...others } = parts;
     if (typeof session !== "string" || session === "") {
       throw new TypeError("a recorded agent needs a session; pass the conversation's id as session");
@@ -69,14 +106,17 @@ export class StatehouseRecorder extends Recorder {
     }
     const executable = Object.keys(tools).filter((name) => tools[name]?.execute !== undefined);
     this.requireTools(executable, "A tool without execute runs elsewhere and cannot be guarded");
-    const hooks = new Hooks(this, session, checkRunOptions({ labels, runId, context }));
+    const hooks = new Hooks(this, session, {
+      ...checkRunOptions({ labels, runId, context }),
+      origin: { tools: Object.keys(tools) },
+      declared,
+    });
     const approved = [...this.guards].filter(([, guard]) => guard.approval).map(([name]) => name);
     const twice = approved.find((name) => tools[name]?.needsApproval);
     if (twice !== undefined) {
       throw new GuardError(`${twice} has both needsApproval and a guard with an approval; keep only the guard's`);
     }
-    followCalls();
-    followClassOf(model);
+    hooks.checkPatches(model);
     // A rerun's recording may guard any of the tools.
     for (const [name, tool] of Object.entries(tools).filter(
       ([one, { execute }]) => this.guards.has(one) || (execute && isRerun()),
@@ -98,14 +138,38 @@ export class StatehouseRecorder extends Recorder {
    *
    * `agent` has the options that you pass to `generateText`, including `stopWhen`, without `wrap` and the prompt.
    */
-  async serve<Tools extends ToolSet>(
+  override serve<Tools extends ToolSet>(
     agent: ServedAgent<Tools>,
-    options: ServeOptions<Prepared<Tools>, ServedResult<Tools>, TextStreamPart<Tools>> = {},
-  ): Promise<void> {
+    options?: ServeOptions<Prepared<Tools>, ServedResult<Tools>, TextStreamPart<Tools>>,
+  ): Promise<void>;
+  /** Resumes the runs of an attached agent. */
+  override serve<CallOptions, Tools extends ToolSet>(
+    agent: AttachedAgent<CallOptions, Tools>,
+    options?: ServeAllOptions,
+  ): Promise<void>;
+  /** Resumes the runs of all entry points that the process has declared in the namespace. */
+  override serve(options?: ServeAllOptions): Promise<void>;
+  /** Resumes the runs of one entry function. */
+  override serve(entry: AnyEntry, options?: ServeAllOptions): Promise<void>;
+  override async serve(first: object = {}, options?: ServeAllOptions): Promise<void> {
+    if (typeof first === "function") {
+      return super.serve(first as AnyEntry, options);
+    }
+    if (first instanceof AttachedAgent) {
+      return this.serveEntries(this.declaredFor(this.#originals.get(first) ?? first), options ?? {});
+    }
+    if (options === undefined && Object.getPrototypeOf(Object(first)) === Object.prototype && !("model" in first)) {
+      return super.serve(first);
+    }
+    const agent = first as ServedAgent<ToolSet>;
     if (typeof agent?.model !== "object") {
       throw new TypeError("serve takes the options of generateText with a model object, such as { model, tools, stopWhen }");
     }
-    return this.serveWith((served) => resumeServed<Tools>((parts) => this.wrap(parts), agent, served), options);
+    return this.serveWith(
+      (served) => resumeServed<ToolSet>((parts) => this.wrap(parts), agent, served),
+      options ?? {},
+      this.declaredFor(agent),
+    );
   }
 
   /**

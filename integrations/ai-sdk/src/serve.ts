@@ -6,6 +6,12 @@ import { cannotRestore, type Message, type Part, type Served } from "statehouse-
 type Model = Exclude<LanguageModel, string>;
 type Call<Tools extends ToolSet> = Parameters<typeof generateText<Tools>>[0];
 
+/** The result of `wrap`. */
+export interface Wrapped {
+  readonly tools: ToolSet;
+  readonly toolApproval: object;
+}
+
 /** The options of `generateText` that all runs share, with the model and tools as you pass them to `wrap`. */
 export type ServedAgent<Tools extends ToolSet> = Omit<Call<Tools>, "model" | "prompt" | "messages"> & { model: Model };
 
@@ -18,26 +24,49 @@ export type ServedResult<Tools extends ToolSet> =
 
 /** Calls the SDK, and consumes its stream if the attempt has one. */
 export async function resumeServed<Tools extends ToolSet>(
-  wrap: (parts: { session: string; model: Model; tools: Tools }) => { readonly toolApproval: object },
+  wrap: (parts: { session: string; model: Model; tools: Tools }) => Wrapped,
   agent: ServedAgent<Tools>,
-  { run, origin, prepared, emit }: Served<Prepared<Tools>, TextStreamPart<Tools>>,
+  served: Served<Prepared<Tools>, TextStreamPart<Tools>>,
 ): Promise<ServedResult<Tools>> {
-  const call = Object({ ...agent, ...prepared });
+  const { run, origin, prepared, settings, emit } = served;
+  const stored = settings(Object.keys(prepared ?? {}));
+  const call = Object({ ...agent, ...stored, ...prepared });
   if ((call.prompt ?? call.messages) === undefined) {
-    const fail = (): never => cannotRestore(run, "messages");
-    call.messages = restore(origin?.messages ?? fail(), fail);
+    call.messages = recordedMessages(served);
+  }
+  // Unless `prepareStep` selects the tools, every request has those of the first.
+  if (!(call.prepareStep || stored.activeTools || prepared?.activeTools || prepared?.tools) && origin !== undefined) {
+    call.activeTools = origin.offered;
   }
   if ((call.instructions ?? call.system) === undefined && (call.messages ?? call.prompt)[0]?.role !== "system") {
     call.instructions = origin?.masked?.includes("instructions") ? cannotRestore(run, "instructions") : origin?.instructions;
   }
   const wrapped = wrap({ session: run.sessionId, model: call.model, tools: call.tools });
-  const own = call.toolApproval;
-  Object.assign(call, wrapped, { toolApproval: typeof own === "function" ? own : { ...wrapped.toolApproval, ...own } });
+  const had = Object.entries(wrapped.tools).filter(([name]) => prepared?.tools || (origin?.tools?.includes(name) ?? true));
+  Object.assign(call, withWrapped(call, { ...wrapped, tools: Object.fromEntries(had) }));
   if (emit === undefined) {
     return generateText<Tools>(call);
   }
+  return consumed(streamText<Tools>({ onError: () => undefined, ...call }), emit);
+}
+
+/** Returns the wrapped parts of a call, with the call's own `toolApproval` merged in. */
+export function withWrapped({ toolApproval: own }: { toolApproval?: object }, wrapped: Wrapped): Wrapped {
+  return { ...wrapped, toolApproval: typeof own === "function" ? own : { ...wrapped.toolApproval, ...own } };
+}
+
+/** Returns the messages of a run's first request. */
+export function recordedMessages({ run, origin }: Pick<Served<unknown, unknown>, "run" | "origin">): ModelMessage[] {
+  const fail = (): never => cannotRestore(run, "messages");
+  return restore(origin?.messages ?? fail(), fail);
+}
+
+/** Passes on the parts of a stream, and returns its result or throws its first error. */
+export async function consumed<Tools extends ToolSet, Result extends { fullStream: AsyncIterable<TextStreamPart<Tools>> }>(
+  result: Result,
+  emit: (part: TextStreamPart<Tools>) => Promise<void>,
+): Promise<Result> {
   const errors: unknown[] = [];
-  const result = streamText<Tools>({ onError: () => undefined, ...call });
   for await (const part of result.fullStream) {
     await (part.type === "error" ? errors.push(part.error) : emit(part));
   }

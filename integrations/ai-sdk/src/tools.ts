@@ -1,7 +1,15 @@
 /** Converts between the SDK's tools and recorded tool calls. */
 
 import type { ToolSet } from "ai";
-import { isError, nestedToolCall, RunPaused, type ToolOutcome, type ToolResult } from "statehouse-client/runs";
+import {
+  isError,
+  isRerun,
+  nestedToolCall,
+  RunPaused,
+  reportFailedPatch,
+  type ToolOutcome,
+  type ToolResult,
+} from "statehouse-client/runs";
 import { type Emit, executing, lastOf } from "./progress.js";
 
 type Tool = ToolSet[string];
@@ -47,7 +55,9 @@ export function protect(name: string, tool: Tool): void {
     const task = (emit?: Emit): Promise<unknown> => call.run(() => lastOf(run(), emit), resultOf).then(outputOf);
     return executing(options?.toolCallId, isStreaming(tool), task);
   }
-  Reflect.set(tool, "execute", replacing(name, tool, execute));
+  if (!Reflect.set(tool, "execute", replacing(name, tool, execute))) {
+    reportFailedPatch(!isRerun(), `the tool ${name} is frozen`, "guard its function with house.guard({ key }, execute)");
+  }
 }
 
 /** Describes a tool's output. An MCP tool reports an error with `isError` instead of throwing. */

@@ -16,11 +16,11 @@ function neutral({ role, content }) {
 /** Returns a model whose responses come from `answer`. */
 export function modelOf(answer) {
   const doGenerate = async ({ prompt }) => {
-    const { calls, text } = await answer(prompt.flatMap(neutral));
+    const { calls, text, isTruncated } = await answer(prompt.flatMap(neutral));
     const parts = calls?.map(({ id, name, args }) => ({ toolCallId: id, toolName: name, input: JSON.stringify(args) }));
     return {
       content: parts?.map((part) => ({ type: "tool-call", ...part })) ?? [{ type: "text", text }],
-      finishReason: { unified: calls ? "tool-calls" : "stop" },
+      finishReason: { unified: isTruncated ? "length" : calls ? "tool-calls" : "stop" },
       usage: { inputTokens: { total: 100 }, outputTokens: { total: 10 } },
       warnings: [],
     };
