@@ -8,8 +8,17 @@ from typing import Any
 
 import pytest
 import released
-from adapters import ConstructorCases, ErrorCases, WorkerCases
-from pydantic_ai import Agent, BinaryContent, Conversation, ModelRequest, ToolReturnPart, UserPromptPart
+from adapters import ConstructorCases, ErrorCases, ExpiryCases, WorkerCases
+from pydantic_ai import (
+    Agent,
+    BinaryContent,
+    Conversation,
+    DeferredToolRequests,
+    ModelRequest,
+    Tool,
+    ToolReturnPart,
+    UserPromptPart,
+)
 from pydantic_ai.conversation_store import ConversationConflict, ConversationStore, InMemoryConversationStore
 from pydantic_ai.exceptions import UserError
 from pydantic_ai.models.test import TestModel
@@ -207,6 +216,29 @@ class TestConstructor(ConstructorCases):
 
     async def texts(self, adapter: StatehouseConversationStore) -> list[Any]:
         return await prompts(adapter, "c")
+
+
+class TestExpiry(ExpiryCases):
+    adapter = "pydantic-ai"
+
+    async def finish(self, client: AsyncClient, id: str) -> None:
+        await turn(StatehouseConversationStore(client, namespace=client.options.namespace), id, "one")
+
+    async def wait(self, client: AsyncClient, id: str) -> Callable[[], Awaitable[object]]:
+        store = StatehouseConversationStore(client, namespace=client.options.namespace)
+        pay = Tool(lambda: "paid", name="pay", requires_approval=True)
+        clerk = Agent(TestModel(), tools=[pay], output_type=[str, DeferredToolRequests])
+        asked = await clerk.run("pay", conversation=Conversation(conversation_id=id))
+        await store.save(asked)
+        [log] = [one async for one in client.agents(f"log/{id}/")]
+        assert (await client.get(log, "0/statehouse-thread/pydantic-ai")).value["waiting"]
+
+        async def approve() -> None:
+            assert isinstance(asked.output, DeferredToolRequests)
+            results = asked.output.build_results(approve_all=True)
+            await store.save(await clerk.run(conversation=await store.load(id), deferred_tool_results=results))
+
+        return approve
 
 
 class TestWorkers(WorkerCases):

@@ -99,7 +99,12 @@ def arguments_of(call: ai.ToolCallPart) -> Any:
 
 def reply_of(response: ai.ModelResponse) -> ModelReply:
     """Describes a response."""
-    return ModelReply(neutral([response])[0], or_placeholder(_dump, response), bill=bill_of(response))
+    return ModelReply(
+        neutral([response])[0],
+        or_placeholder(_dump, response),
+        bill=bill_of(response),
+        is_truncated=response.finish_reason == "length",
+    )
 
 
 def bill_of(response: ai.ModelResponse) -> Bill:

@@ -58,6 +58,8 @@ async def resume_served(
         is_saved = not is_paused and _has_last_response(conversation, served)
         if is_paused or is_saved or _has_input(conversation, served):
             options["user_prompt"] = None
+        elif not served.run.path.first_request and (stored := served.settings(options).get("user_prompt")):
+            options.setdefault("user_prompt", stored)
         elif "user_prompt" not in options:
             *earlier, last = served.restore_messages("user_prompt", _messages, neutral, with_history=False)
             conversation = (

@@ -7,7 +7,7 @@ from typing import Any
 from pydantic_ai import DeferredToolResults, ToolReturn, UserPromptNode
 from pydantic_ai.messages import ModelMessage, ModelRequest, ModelResponse, ToolCallPart, ToolReturnPart, UserPromptPart
 from statehouse.runs import Recorder
-from statehouse.runs.binding import Json, RunScope, current_rerun
+from statehouse.runs.binding import UNKNOWN_OUTCOME, Json, RunScope, current_rerun
 
 from ._conversion import neutral, response_of
 from ._tools import MARK
@@ -46,6 +46,7 @@ class Starter:
     recorder: Recorder
     scope: RunScope
     is_resume: bool
+    is_attached: bool
 
     async def prepare(self, node: UserPromptNode[Any, Any], history: list[ModelMessage]) -> ModelResponse | None:
         """Returns the run's last response if the run has ended and `history` has that response."""
@@ -53,7 +54,7 @@ class Starter:
         calls, prompt = open_calls(history), _neutral_prompt(node)
         is_repeated = bool(calls and prompt) and _through_last_prompt(history)[-1:] == prompt
         # Any other run starts, or is acquired, at its first model request.
-        if not (calls or "run_id" in self.scope.options or (self.is_resume and not has_prompt)):
+        if not (calls or self.is_attached or "run_id" in self.scope.options or (self.is_resume and not has_prompt)):
             return None
         if has_prompt and not (self.is_resume or node.deferred_tool_results):
             await self.scope.aacquire(_through_last_prompt(history) if is_repeated else neutral(history) + prompt)
@@ -105,6 +106,35 @@ class Starter:
             self.scope.interrupt()
         elif self.scope.previous == "completed":
             await self.scope.arelease()
+
+
+async def with_late_results(recorder: Recorder, session_id: str, history: list[ModelMessage]) -> list[ModelMessage]:
+    """Replaces the unknown outcomes that an earlier turn has left in the history by what is known now."""
+
+    def is_unknown(part: object) -> bool:
+        return isinstance(part, ToolReturnPart) and isinstance(part.content, str) and part.content == UNKNOWN_OUTCOME
+
+    if not any(is_unknown(part) for message in history for part in message.parts):
+        return history
+    others = [one for one in neutral(history) if all(part.get("response") != UNKNOWN_OUTCOME for part in one["parts"])]
+    results = {one.call_id: one.result.content for one in await recorder.amissing_results(session_id, others)}
+
+    def current(part: Any) -> Any:
+        return replace(part, content=results.get(part.tool_call_id, part.content)) if is_unknown(part) else part
+
+    return [
+        replace(one, parts=[*map(current, one.parts)])
+        if isinstance(one, ModelRequest) and any(map(is_unknown, one.parts))
+        else one
+        for one in history
+    ]
+
+
+def input_of(prompt: Any, history: list[ModelMessage]) -> Json | None:
+    """Returns the user's message with which an invocation begins, if any."""
+    if prompt is not None:
+        return neutral([ModelRequest([UserPromptPart(prompt)])])[-1]
+    return _through_last_prompt(history[-1:])[-1] if ends_with_prompt(history) else None
 
 
 def not_paused(conversation_id: str) -> ValueError:

@@ -1,14 +1,16 @@
 """Passes tool calls to their recorder, also those of nested agents that have none."""
 
 import json
+import logging
 import sys
 from collections.abc import Awaitable, Callable
 from contextlib import nullcontext
 from contextvars import ContextVar
 from dataclasses import asdict, dataclass, replace
-from functools import wraps
+from functools import cache, wraps
 from typing import Any
 
+from anyio import CancelScope
 from pydantic_ai import (
     Agent,
     AgentRunResult,
@@ -26,13 +28,16 @@ from statehouse.runs import GuardError, Pause, Recorder, RunPaused
 from statehouse.runs.binding import (
     Metering,
     NotStarted,
+    ToolCheck,
     ToolResult,
     current_rerun,
     current_scope,
     enclosing_session,
+    guarded_session,
     guarding_recorder,
+    lost_context_check,
     note_tool_error,
-    refuse_in_rerun,
+    require_live,
 )
 
 from ._conversion import arguments_of, output_of, result_of
@@ -44,6 +49,10 @@ _EXTENDED = "_statehouse_extended"
 
 RECORDED_RUN: ContextVar[str | None] = ContextVar("statehouse_pydantic_run", default=None)
 """Pydantic AI's id of the innermost run that has a `StatehouseCapability`."""
+_IS_EXTENDED: ContextVar[bool] = ContextVar("statehouse_pydantic_extended", default=False)
+"""Whether the calling code's run was started through the extension of `Agent.iter`."""
+
+_log = logging.getLogger("statehouse.runs")
 
 
 async def call_tool(
@@ -109,16 +118,35 @@ def guard_nested_agents() -> None:
 
     @wraps(iterate)
     def extended(agent: Agent[Any, Any], *args: Any, **options: Any) -> Any:
-        if enclosing_session() or current_scope() or current_rerun():
-            options["capabilities"] = [*(options.get("capabilities") or ()), _Nested()]
+        _IS_EXTENDED.set(True)
+        if (check := lost_context_check()) or guarded_session() or current_rerun():
+            options["capabilities"] = [*(options.get("capabilities") or ()), _Nested(check)]
         return iterate(agent, *args, **options)
 
     setattr(extended, _EXTENDED, True)
     Agent.iter = extended  # type: ignore[method-assign,assignment]
 
 
+def require_nested_guards(recorder: Recorder) -> None:
+    """Checks that a run has passed the extension of `Agent.iter`. If it has not, neither will those of its subagents."""
+    if _IS_EXTENDED.get():
+        return
+    problem = f"this run of {recorder.agent} bypasses the extension of Agent.iter, so its subagents are not seen"
+    if recorder.guards:
+        raise GuardError(f"{problem}; replace guards= with @house.guard on each tool's function")
+    _warn_once(problem)
+
+
+@cache
+def _warn_once(problem: str) -> None:
+    _log.warning(problem)
+
+
 class _Nested(AbstractCapability[Any]):
     """Applies the callers' guards to a nested run, and raises its pause in the tool that started it."""
+
+    def __init__(self, check: ToolCheck | None) -> None:
+        self._check = check
 
     @classmethod
     def get_serialization_name(cls) -> None:
@@ -128,7 +156,7 @@ class _Nested(AbstractCapability[Any]):
         return CapabilityOrdering(position="innermost")
 
     def get_wrapper_toolset(self, toolset: AbstractToolset[Any]) -> AbstractToolset[Any]:
-        return _NestedToolset(toolset)
+        return _NestedToolset(toolset, self._check)
 
     async def wrap_run(self, ctx: RunContext[Any], *, handler: WrapRunHandler) -> AgentRunResult[Any]:
         """Separates the run's model calls from that of a caller whose hook has started it."""
@@ -136,7 +164,7 @@ class _Nested(AbstractCapability[Any]):
             return await handler()
 
     async def after_run(self, ctx: RunContext[Any], *, result: AgentRunResult[Any]) -> AgentRunResult[Any]:
-        if enclosing_session() and isinstance(result.output, DeferredToolRequests):
+        if _is_inside_run() and isinstance(result.output, DeferredToolRequests):
             for metadata in result.output.metadata.values():
                 if MARK in metadata:
                     raise RunPaused(Pause(**metadata[MARK]))
@@ -144,7 +172,7 @@ class _Nested(AbstractCapability[Any]):
 
     async def on_run_error(self, ctx: RunContext[Any], *, error: BaseException) -> AgentRunResult[Any]:
         """Lets a subagent pause although its `output_type` lacks `DeferredToolRequests`."""
-        scope = current_scope() if enclosing_session() else None
+        scope = current_scope() if _is_inside_run() else None
         if scope and scope.pauses and isinstance(error, UserError) and "DeferredToolRequests" in str(error):
             raise RunPaused(scope.pauses[-1]) from error
         raise error
@@ -152,16 +180,24 @@ class _Nested(AbstractCapability[Any]):
 
 @dataclass
 class _NestedToolset(WrapperToolset[Any]):
+    check: ToolCheck | None
+
     async def call_tool(
         self, name: str, tool_args: dict[str, Any], ctx: RunContext[Any], tool: ToolsetTool[Any]
     ) -> Any:
-        recorder, scope = guarding_recorder(name), current_scope()
-        session_id = enclosing_session() or (scope.session_id if scope else None)
-        if session_id is None:
-            refuse_in_rerun(name)
-        if recorder is None or session_id is None or RECORDED_RUN.get() == ctx.run_id:
-            return await self.wrapped.call_tool(name, tool_args, ctx, tool)
-        return await call_tool(recorder, session_id, self.wrapped, name, tool_args, ctx, tool)
+        recorder, session_id = guarding_recorder(name), guarded_session()
+        if RECORDED_RUN.get() != ctx.run_id:
+            if recorder and session_id:
+                return await call_tool(recorder, session_id, self.wrapped, name, tool_args, ctx, tool)
+            require_live(name)
+            if self.check:
+                self.check(name, tool.tool_def.description or "")
+        return await self.wrapped.call_tool(name, tool_args, ctx, tool)
+
+
+def _is_inside_run() -> bool:
+    scope = current_scope()
+    return bool(enclosing_session() or (scope and scope.is_function))
 
 
 def _once(tool: Any) -> Any:
@@ -177,7 +213,9 @@ def _once(tool: Any) -> Any:
             raise GuardError(
                 f"{tool.tool_def.name} was called again inside its guarded call; remove the toolset's retry"
             )
-        return await unused.pop()(*args)
+        # A timeout would abandon the tool's thread, which could then take effect after its claim has ended.
+        with CancelScope(shield=not getattr(tool, "is_async", True)):
+            return await unused.pop()(*args)
 
     return replace(tool, call_func=call_func)
 

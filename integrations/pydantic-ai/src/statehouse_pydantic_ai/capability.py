@@ -1,10 +1,10 @@
 """Records, guards, explains and reruns agents built with Pydantic AI."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from contextvars import ContextVar
 from dataclasses import dataclass
 from functools import partial
-from typing import Any, Unpack
+from typing import Any, TypeVar, Unpack
 
 from pydantic_ai import (
     AgentRunResult,
@@ -25,12 +25,15 @@ from pydantic_ai.capabilities import (
     WrapNodeRunHandler,
     WrapRunHandler,
 )
+from pydantic_ai.exceptions import UserError
 from pydantic_ai.messages import ModelMessage, ModelResponse, _clean_message_history
 from pydantic_ai.models import ModelRequestContext
 from pydantic_ai.toolsets import AbstractToolset, ToolsetTool, WrapperToolset
 from statehouse import AsyncClient, Client
-from statehouse.runs import Recorder
+from statehouse.runs import Recorder, RunPaused
 from statehouse.runs.binding import (
+    Declaration,
+    EntryPoint,
     Metering,
     ModelCall,
     RecorderOptions,
@@ -38,17 +41,23 @@ from statehouse.runs.binding import (
     RunScope,
     ServedRun,
     current_metering,
+    current_scope,
     enclosing_session,
     locate_session_with,
     offload,
     resuming,
+    signaled_pause,
 )
 
+from ._attached import AttachedAgent, capabilities_of, given_name, innermost, note_name
 from ._conversion import reply_of, request_of, response_of
 from ._models import intercept_models
 from ._serve import origin_of, resume_served
-from ._start import Starter, not_paused, open_calls, paused_run, stamp
-from ._tools import MARK, RECORDED_RUN, call_tool, guard_nested_agents
+from ._start import Starter, input_of, not_paused, open_calls, paused_run, stamp, with_late_results
+from ._tools import MARK, RECORDED_RUN, call_tool, guard_nested_agents, require_nested_guards
+
+_Deps = TypeVar("_Deps")
+_Output = TypeVar("_Output")
 
 
 @dataclass
@@ -57,6 +66,7 @@ class _Invocation:
 
     scope: RunScope
     is_resume: bool
+    is_attached: bool
     unchanged: list[ModelMessage] | None = None
     """The conversation, if the run only repeats an answer that is already in it."""
     call: ModelCall | None = None
@@ -94,6 +104,20 @@ class StatehouseCapability(Recorder, AbstractCapability[Any]):
         if tools is not None:
             self._check_guards(tools)
 
+    def attach(self, agent: AbstractAgent[_Deps, _Output], *, name: str | None = None) -> AbstractAgent[_Deps, _Output]:
+        """Declares an agent as an entry point, and returns an agent whose runs have this capability.
+
+        They begin before their first step, and `serve()` continues them with this agent. If its `output_type` lacks
+        `DeferredToolRequests`, a pause raises `RunPaused`. `name` defaults to the agent's, or else to the recorder's.
+        """
+        attached, target = AttachedAgent(agent, self), innermost(agent)
+        known = self._entry_name(target)
+        name = name or known or agent.name or self.agent
+        if known not in (None, name):
+            raise ValueError(f"the agent is already attached as {known!r}; use that name")
+        self._register(EntryPoint(self, name, self._resumer(attached)), target)
+        return attached
+
     async def resume(
         self, agent: AbstractAgent[Any, Any], conversation: Conversation, **options: Any
     ) -> AgentRunResult[Any]:
@@ -128,19 +152,32 @@ class StatehouseCapability(Recorder, AbstractCapability[Any]):
         """Places this capability next to the model and the tools."""
         return CapabilityOrdering(position="innermost")
 
+    def for_agent(self, agent: AbstractAgent[Any, Any]) -> "StatehouseCapability":
+        """Notes the agent's name, by which `serve` tells its runs from those of other agents with this capability."""
+        note_name(agent)
+        return self
+
     def get_wrapper_toolset(self, toolset: AbstractToolset[Any]) -> AbstractToolset[Any]:
         """Intercepts tools below the execution hooks, which may change arguments or swallow a timeout."""
         return _RecordedToolset(toolset, self)
 
     async def wrap_run(self, ctx: RunContext[Any], *, handler: WrapRunHandler) -> AgentRunResult[Any]:
         """Makes the invocation one run, and attributes the reads of instructions and hooks to the conversation."""
+        require_nested_guards(self)
         options = (ctx.metadata or {}).get("statehouse")
         if ctx.prompt is None and (run_id := paused_run(ctx.messages)):
             options = {**(options or {}), "run_id": run_id}
-        scope = RunScope(_session(ctx), self, options=options)
+        entry = self._entry_name(ctx.agent)
+        declared = Declaration(
+            entry or given_name(ctx.agent, self),
+            is_inferred=entry is None,
+            input=None if _resumed.get() == _session(ctx) else input_of(ctx.prompt, ctx.messages),
+            settings={"user_prompt": ctx.prompt} if entry and ctx.prompt is not None else {},
+        )
+        scope = RunScope(_session(ctx), self, options=options, declared=declared)
         scope.origin.update(origin_of(self, scope.session_id, ctx.messages))
         scope.note_context(ctx.deps)
-        invocation = _Invocation(scope, is_resume=_resumed.get() == scope.session_id)
+        invocation = _Invocation(scope, is_resume=_resumed.get() == scope.session_id, is_attached=entry is not None)
         tokens = _invocation.set(invocation), RECORDED_RUN.set(ctx.run_id)
         try:
             async with scope:
@@ -156,13 +193,22 @@ class StatehouseCapability(Recorder, AbstractCapability[Any]):
             _invocation.reset(tokens[0])
             RECORDED_RUN.reset(tokens[1])
 
+    async def on_run_error(self, ctx: RunContext[Any], *, error: BaseException) -> AgentRunResult[Any]:
+        """Raises `RunPaused` for a pause in a hook, and for one of an attached agent that cannot return deferred calls."""
+        invocation = _invocation.get()
+        if invocation and invocation.scope.is_outermost and (pauses := invocation.scope.pauses):
+            lacks_type = isinstance(error, UserError) and "DeferredToolRequests" in str(error)
+            if signaled_pause(error) or (invocation.is_attached and lacks_type):
+                raise RunPaused(pauses[0]) from None
+        raise error
+
     async def wrap_node_run(
         self, ctx: RunContext[Any], *, node: "AgentNode[Any]", handler: "WrapNodeRunHandler[Any]"
     ) -> "NodeResult[Any]":
         """Acquires the run before it continues a paused conversation, and answers the calls of a run that it supersedes."""
         invocation = _invocation.get()
         if isinstance(node, UserPromptNode) and invocation and invocation.scope.is_outermost:
-            starter = Starter(self, invocation.scope, invocation.is_resume)
+            starter = Starter(self, invocation.scope, invocation.is_resume, invocation.is_attached)
             if answer := await starter.prepare(node, ctx.messages):
                 invocation.unchanged = _clean_message_history(ctx.messages)
                 # The graph cannot skip its first node, but that node calls neither a model nor a tool.
@@ -175,6 +221,7 @@ class StatehouseCapability(Recorder, AbstractCapability[Any]):
         self, ctx: RunContext[Any], *, request_context: ModelRequestContext, handler: WrapModelRequestHandler
     ) -> ModelResponse:
         """Records a model call, as it is before history processors and `before_model_request` hooks."""
+        request_context.messages = await with_late_results(self, _session(ctx), request_context.messages)
         call = self.model_call(_session(ctx), request_of(request_context))
         invocation, metering = _invocation.get(), current_metering()
         if invocation:
@@ -197,9 +244,12 @@ class StatehouseCapability(Recorder, AbstractCapability[Any]):
             current_metering().meter = invocation.call.meter
         return request_context
 
+    def _entry_points(self, agent: AbstractAgent[Any, Any]) -> list[EntryPoint]:
+        target, resume = innermost(agent), self._resumer(agent)
+        return [EntryPoint(self, name, resume) for name in {None, given_name(target, self), self._entry_name(target)}]
+
     def _resumer(self, agent: AbstractAgent[Any, Any]) -> Resume:
-        installed: list[object] = []
-        agent.root_capability.apply(installed.append)
+        installed = capabilities_of(agent)
 
         async def resume(served: ServedRun) -> AgentRunResult[Any]:
             # An application may pass this capability to each run. Without it, the pending calls would run unguarded.
@@ -230,7 +280,9 @@ class _RecordedToolset(WrapperToolset[Any]):
 
     async def get_tools(self, ctx: RunContext[Any]) -> dict[str, ToolsetTool[Any]]:
         tools = await super().get_tools(ctx)
-        self.house._check_guards(name for name, tool in tools.items() if tool.tool_def.kind != "external")
+        own = (tool.tool_def for tool in tools.values() if tool.tool_def.kind != "external")
+        self.house._check_guards(described := {tool.name: tool.description or "" for tool in own})
+        self.house.note_tools(described)
         return tools
 
     async def call_tool(
@@ -240,7 +292,11 @@ class _RecordedToolset(WrapperToolset[Any]):
 
 
 def _session(ctx: RunContext[Any]) -> str:
-    session_id = enclosing_session() or ctx.conversation_id
+    """Without a run id of its own, an agent that an entry function calls is part of that function's run."""
+    scope, options = current_scope(), (ctx.metadata or {}).get("statehouse")
+    is_named = isinstance(options, Mapping) and options.get("run_id")
+    caller = scope.session_id if scope and scope.is_function and not is_named else None
+    session_id = enclosing_session() or caller or ctx.conversation_id
     if not session_id:
         raise ValueError("a recorded run needs a conversation_id")
     return session_id

@@ -1,8 +1,8 @@
 """Conversations stored as records that point into logs of messages.
 
 The agent `conversations` has one record per conversation, and the agent `entries` maps each entry to its log. A log is an agent
-with one key per entry. It belongs to the conversation that created it, and outlives that conversation if a fork points into it.
-`_index` orders the records for listing.
+with one key per entry, and the thread marker. It belongs to the conversation that created it, and outlives that conversation if
+a fork points into it. `_index` orders the records for listing.
 """
 
 import json
@@ -20,13 +20,14 @@ from pydantic_ai.conversation_store import (
     ConversationStore,
 )
 from statehouse import AsyncClient, AsyncClientTransaction, Client, Entry, Refused, UnserializableValue, new_id
-from statehouse.adapter import AsyncAdapter, pack, unpack
+from statehouse.adapter import THREAD_MARKERS, AsyncAdapter, pack, thread_marker, unpack
 from statehouse.erasure import Erasure, LabelErasure, Progress, Shared, Target
 
 from . import _index, _locations
 
 T = TypeVar("T")
 
+_ADAPTER = "pydantic-ai"
 _RECORDS = "conversations"
 _LARGE_RECORDS = "large-conversations"
 _INLINE_BYTES_MAX = 4096
@@ -150,6 +151,7 @@ class StatehouseConversationStore(AsyncAdapter, ConversationStore):
             if _is_stub(await tx.get(_RECORDS, conversation_id)):
                 tx.delete(_LARGE_RECORDS, conversation_id)
             tx.delete(_RECORDS, conversation_id)
+            tx.delete(log, THREAD_MARKERS + _ADAPTER)
             if (await tx.get(log, _STATE)).exists:
                 return None
             tx.put(log, _STATE, "released")
@@ -240,8 +242,8 @@ class StatehouseConversationStore(AsyncAdapter, ConversationStore):
         if place is None:
             return {}
         if wanted is not None:
-            # One more, because the log's state key may be among the newest.
-            newest = self._db.scan(place, order="newest", limit=wanted + 1)
+            # Two more, because the log's marker and its state key may be among the newest.
+            newest = self._db.scan(place, order="newest", limit=wanted + 2)
             if entry_id in (log := {one.key: one.value async for one in newest}):
                 return log
         return {one.key: one.value async for one in self._db.scan(place)}
@@ -258,6 +260,9 @@ async def _current(tx: AsyncClientTransaction, name: str, revision: str | None) 
 
 async def _put_record(tx: AsyncClientTransaction, name: str, fields: _Fields) -> None:
     was_stub = _is_stub(await tx.get(_RECORDS, name))
+    requests = fields.get("deferred_tool_requests") or {}
+    is_waiting = bool(requests.get("approvals") or requests.get("calls"))
+    tx.add(thread_marker(_agent(fields["log"]), _ADAPTER, (_RECORDS, name), ["**"], waiting=is_waiting))
     packed = pack(fields)
     if packed is fields and len(json.dumps(fields)) <= _INLINE_BYTES_MAX:
         tx.put(_RECORDS, name, fields)
