@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 import released
-from adapters import PATIENCE, STEPS, ConstructorCases, ErrorCases, leader_killed
+from adapters import PATIENCE, STEPS, ConstructorCases, ErrorCases, ExpiryCases, leader_killed
 from claude_agent_sdk import SessionKey, SessionStoreEntry, get_session_messages_from_store, project_key_for_directory
 from claude_agent_sdk.testing import run_session_store_conformance
 from nodes import Cluster
@@ -208,6 +208,14 @@ class TestConstructor(ConstructorCases):
 
     async def texts(self, adapter: StatehouseSessionStore) -> list[str]:
         return [entry["uuid"] for entry in await adapter.load(KEY) or []]
+
+
+class TestExpiry(ExpiryCases):
+    adapter = "claude-agent"
+
+    async def finish(self, client: AsyncClient, id: str) -> None:
+        store = StatehouseSessionStore(client, namespace=client.options.namespace)
+        await store.append({"project_key": "project", "session_id": id}, [{"type": "user", "uuid": "a/b"}])
 
 
 class TestErrors(ErrorCases):

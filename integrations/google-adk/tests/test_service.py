@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 import released
-from adapters import ConstructorCases, ErrorCases, Rendezvous, WorkerCases
+from adapters import ConstructorCases, ErrorCases, ExpiryCases, Rendezvous, WorkerCases
 from google.adk.errors._stale_session_error import StaleSessionError
 from google.adk.errors.already_exists_error import AlreadyExistsError
 from google.adk.errors.session_not_found_error import SessionNotFoundError
@@ -16,7 +16,7 @@ from google.adk.platform import time as platform_time
 from google.adk.platform import uuid as platform_uuid
 from google.adk.sessions import BaseSessionService, InMemorySessionService, Session
 from google.adk.sessions.base_session_service import GetSessionConfig
-from google.genai.types import Blob, Content, FunctionResponse, Part
+from google.genai.types import Blob, Content, FunctionCall, FunctionResponse, Part
 from statehouse import AsyncClient
 
 from statehouse_google_adk import StatehouseSessionService
@@ -316,6 +316,33 @@ class TestConstructor(ConstructorCases):
 
     async def texts(self, adapter: StatehouseSessionService) -> list[str | None]:
         return texts(await adapter.get_session(**S))
+
+
+class TestExpiry(ExpiryCases):
+    adapter = "google-adk"
+
+    async def begin(self, client: AsyncClient, id: str) -> Callable[[Event], Awaitable[Event]]:
+        service = StatehouseSessionService(client, namespace=client.options.namespace)
+        session = await service.create_session(app_name="app", user_id="ada", session_id=id)
+        return lambda event: service.append_event(session, event)
+
+    async def finish(self, client: AsyncClient, id: str) -> None:
+        append = await self.begin(client, id)
+        await append(Event(author="a", long_running_tool_ids={"abandoned"}))
+        await append(Event(author="user", content=Content(role="user", parts=[Part(text="never mind")])))
+
+    async def wait(self, client: AsyncClient, id: str) -> Callable[[], Awaitable[object]]:
+        append = await self.begin(client, id)
+
+        def answer(call: str) -> Awaitable[Event]:
+            part = Part(function_response=FunctionResponse(id=call, name="confirm", response={}))
+            return append(Event(author="user", content=Content(role="user", parts=[part])))
+
+        calls = [Part(function_call=FunctionCall(id=call, name="confirm")) for call in "12"]
+        await append(Event(author="a", content=Content(role="model", parts=calls), long_running_tool_ids={"1", "2"}))
+        await answer("1")
+        await append(event("one is still open"))
+        return lambda: answer("2")
 
 
 class TestWorkers(WorkerCases):

@@ -3,6 +3,7 @@
 A project is an agent with one head key per transcript: `SESSION`, or `SESSION/SUBPATH` for a subagent. The head holds the
 summary and the log number. The entries are the list `LOG/entries` of the agent `PROJECT/SESSION`, with a key `LOG/ids/UUID` for
 each entry that has a UUID. A transcript that is deleted and written again gets a new log number, so leftovers are never read.
+The thread marker is in the agent of the entries, where it sorts and is cleaned up as a key of log 0.
 """
 
 import json
@@ -21,7 +22,7 @@ from claude_agent_sdk import (
     fold_session_summary,
 )
 from statehouse import Append, AsyncClient, AsyncClientTransaction, Client, Delete, Entry, Exists, LimitExceeded
-from statehouse.adapter import AsyncAdapter, KeyedLocks, pack, unpack
+from statehouse.adapter import AsyncAdapter, KeyedLocks, pack, thread_marker, unpack
 from statehouse.erasure import Erasure, LabelErasure, Progress, Shared, Target
 
 
@@ -191,6 +192,8 @@ class StatehouseSessionStore(AsyncAdapter, SessionStore):
                 new.append(entry)
             if new:
                 tx.put(project, name, {"log": log, "summary": pack(_summary(key, head, new))})
+                keys = [f"{log}/entries", f"{log}/entries/#", f"{log}/ids/**"]
+                tx.add(thread_marker(agent, "claude-agent", (project, name), keys))
             else:
                 tx.discard()
 

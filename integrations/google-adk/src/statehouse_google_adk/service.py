@@ -2,13 +2,14 @@
 
 An app is an agent with the keys `state`, `users/USER` (a user's state) and `sessions/USER/SESSION` (a session's head: its state
 and its log number). The events are the list `LOG/events` of the agent `APP/USER/SESSION`. A session that is deleted and created
-again gets a new log number.
+again gets a new log number. The thread marker is in the agent of the events, where it sorts as a key of log 0.
 """
 
 import asyncio
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
+from itertools import chain
 from typing import Any
 from urllib.parse import parse_qsl, unquote, urlsplit
 
@@ -35,7 +36,7 @@ from statehouse import (
     VersionIs,
     item_key,
 )
-from statehouse.adapter import AsyncAdapter, KeyedLocks, pack, unpack
+from statehouse.adapter import AsyncAdapter, KeyedLocks, pack, thread_marker, unpack
 from statehouse.erasure import Erasure, LabelErasure, Progress, Shared, Target
 
 from ._state import Delta, additions, merged, unpacked
@@ -95,8 +96,9 @@ class StatehouseSessionService(AsyncAdapter, BaseSessionService):
         if head.exists:
             raise taken
         value = {"log": head.version + 1, "state": delta.session, "updated": platform_time.get_time()}
+        marker = _thread_marker(app_name, user_id, session_id, head.version + 1, is_waiting=False)
         try:
-            await self._write(app_name, user_id, key, head.version, value, delta, [])
+            await self._write(app_name, user_id, key, head.version, value, delta, [marker])
         except Conflict:
             raise taken from None
         session = await self.get_session(app_name=app_name, user_id=user_id, session_id=session_id)
@@ -143,10 +145,10 @@ class StatehouseSessionService(AsyncAdapter, BaseSessionService):
         if (await self._db.get(app, key)).exists:
             await self._db.delete(app, key)
         head = await self._db.get(app, key)
-        # A log that is created after this read has a higher number.
-        live = head.value["log"] if head.exists else head.version + 1
+        # A log that is created after this read has a higher number. The marker of one that exists stays.
+        gone = range(1, head.value["log"]) if head.exists else range(head.version + 1)
         agent = _log_agent(app_name, user_id, session_id)
-        await self._delete_keys(agent, [one async for one in self._db.keys(agent) if int(one.partition("/")[0]) < live])
+        await self._delete_keys(agent, [one async for one in self._db.keys(agent) if int(one.split("/")[0]) in gone])
 
     async def forget_session(
         self, *, app_name: str, user_id: str, session_id: str, reason: str, runs_namespace: str | None = None
@@ -253,10 +255,12 @@ class StatehouseSessionService(AsyncAdapter, BaseSessionService):
         log, version = await self._revision(session, app, key)
         delta = Delta.of(event.actions.state_delta for event in events if event.actions)
         agent = _log_agent(session.app_name, session.user_id, session.id)
-        appends = [Append(agent, f"{log}/events", _stored(event)) for event in events]
+        is_waiting = _is_waiting(chain(reversed(events), reversed(session.events)))
+        writes: list[Append | Put] = [Append(agent, f"{log}/events", _stored(event)) for event in events]
+        writes.append(_thread_marker(session.app_name, session.user_id, session.id, log, is_waiting=is_waiting))
         updated = events[-1].timestamp
         try:
-            await self._write(session.app_name, session.user_id, key, version, {"updated": updated}, delta, appends)
+            await self._write(session.app_name, session.user_id, key, version, {"updated": updated}, delta, writes)
         except Conflict as error:
             if not (await self._db.get(app, key)).exists:
                 raise SessionNotFoundError(f"Session {session.id} not found.") from error
@@ -284,9 +288,9 @@ class StatehouseSessionService(AsyncAdapter, BaseSessionService):
         version: int,
         fields: dict[str, Any],
         delta: Delta,
-        appends: list[Append],
+        writes: Sequence[Append | Put],
     ) -> None:
-        """Commits fields of a head, state changes and events. Raises `Conflict` unless the head is at `version`."""
+        """Commits fields of a head, state changes and writes to the log. Raises `Conflict` unless the head is at `version`."""
         app = _app(app_name)
         shared = {
             name: members for name, members in (("state", delta.app), (_user_key(user_id), delta.user)) if members
@@ -295,7 +299,7 @@ class StatehouseSessionService(AsyncAdapter, BaseSessionService):
         # Patches need no read, and sessions that change shared state at the same time do not conflict.
         patches = [JsonPatch(app, key, steps), *(JsonPatch(app, name, additions(one)) for name, one in shared.items())]
         try:
-            await self._commit(*patches, *appends, require=[VersionIs(app, key, version)])
+            await self._commit(*patches, *writes, require=[VersionIs(app, key, version)])
             return
         except (LimitExceeded, NotApplicable):
             # The server patches values of up to 1 MiB. Larger state is rewritten whole.
@@ -307,7 +311,7 @@ class StatehouseSessionService(AsyncAdapter, BaseSessionService):
                 tx.discard()
                 return False
             value = (head.value or {}) | fields
-            tx.add(Put(app, key, value | {"state": value["state"] | delta.session}), *appends)
+            tx.add(Put(app, key, value | {"state": value["state"] | delta.session}), *writes)
             for name, members in shared.items():
                 tx.put(app, name, ((await tx.get(app, name)).value or {}) | members)
             return True
@@ -336,6 +340,25 @@ def _head_key(user_id: str, session_id: str) -> str:
 
 def _log_agent(app_name: str, user_id: str, session_id: str) -> str:
     return f"{_app(app_name)}/{_escaped(user_id)}/{_escaped(session_id)}"
+
+
+def _thread_marker(app_name: str, user_id: str, session_id: str, log: int, *, is_waiting: bool) -> Put:
+    head, keys = (_app(app_name), _head_key(user_id, session_id)), [f"{log}/events", f"{log}/events/#"]
+    return thread_marker(_log_agent(app_name, user_id, session_id), "google-adk", head, keys, waiting=is_waiting)
+
+
+def _is_waiting(newest_first: Iterable[Event]) -> bool:
+    """Whether the latest turn has a long-running call, such as a request for confirmation, that the user has not answered."""
+    answered: set[str | None] = set()
+    for event in newest_first:
+        if event.author != "user":
+            if not answered.issuperset(event.long_running_tool_ids or ()):
+                return True
+        elif responses := event.get_function_responses():
+            answered.update(response.id for response in responses)
+        elif event.content:
+            break
+    return False
 
 
 def _session(

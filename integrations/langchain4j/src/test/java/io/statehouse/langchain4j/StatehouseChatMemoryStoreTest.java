@@ -183,10 +183,10 @@ class StatehouseChatMemoryStoreTest {
             List<Event> events = new ArrayList<>();
             replay.forEachRemaining(events::add);
             assertThat(events).hasSize(11);
-            // A message and the order, and at last the one that the window lets go.
+            // A message, the order and the marker, and at last the one that the window lets go.
             assertThat(events.subList(0, 10))
-                    .allSatisfy(event -> assertThat(event.operations()).hasSize(2));
-            assertThat(events.get(10).operations()).hasSize(3);
+                    .allSatisfy(event -> assertThat(event.operations()).hasSize(3));
+            assertThat(events.get(10).operations()).hasSize(4);
         }
     }
 

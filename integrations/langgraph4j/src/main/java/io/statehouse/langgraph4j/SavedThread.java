@@ -9,6 +9,7 @@ import io.statehouse.client.ReadBatch;
 import io.statehouse.client.StateKey;
 import io.statehouse.client.StatehouseClient;
 import io.statehouse.memory.Items;
+import io.statehouse.memory.ThreadMarker;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -31,6 +32,9 @@ record SavedThread(StatehouseClient client, StateCodec codec, String agent) {
     private static final String CHECKPOINTS = ALL + "checkpoint";
     private static final String ITEMS = ALL + "item";
     private static final int KEYS_MAX = 1_000;
+
+    static final ThreadMarker MARKER =
+            new ThreadMarker("langgraph4j", HEAD, List.of(CHECKPOINTS + "/#", HEAD, ITEMS + "/#"));
 
     /**
      * A run's view of its graph thread.

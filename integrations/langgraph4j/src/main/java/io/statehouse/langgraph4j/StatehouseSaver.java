@@ -219,13 +219,14 @@ public final class StatehouseSaver implements BaseCheckpointSaver {
         items.added().forEach((item, value) -> values.put(thread.item(item), value));
         Json reserved = SavedThread.headOf(before.checkpoints(), items.last());
         long newest = Math.max(number, before.checkpoints());
-        long stored = new GuardedCommits(client, thread.head())
-                .put(
-                        values,
-                        reserved,
-                        before.moment(),
-                        changes -> changes.put(thread.checkpoint(number), record)
-                                .put(thread.head(), SavedThread.headOf(newest, items.last())));
+        long stored = new GuardedCommits(client, thread.head()).put(values, reserved, before.moment(), changes -> {
+            changes.put(thread.checkpoint(number), record).put(thread.head(), SavedThread.headOf(newest, items.last()));
+            // Only the newest checkpoint tells whether a step is pending.
+            if (number == newest) {
+                boolean isPending = !GraphDefinition.END.equals(checkpoint.getNextNodeId());
+                changes.put(SavedThread.MARKER.key(thread.agent()), SavedThread.MARKER.value(isPending));
+            }
+        });
         return new Known(stored, newest, items.last(), items.named(), checkpoint.getNextNodeId(), false);
     }
 
@@ -240,7 +241,7 @@ public final class StatehouseSaver implements BaseCheckpointSaver {
         List<Checkpoint> checkpoints = thread(config).all();
         String threadId = threadId(config);
         runs.forget(threadId, run -> isOwn(run, threadId));
-        GuardedCommits.delete(client, AgentNames.of(threadId), SavedThread.ALL);
+        GuardedCommits.delete(client, AgentNames.of(threadId), SavedThread.ALL, SavedThread.MARKER);
         return new Tag(threadId, checkpoints);
     }
 

@@ -3,16 +3,21 @@ package io.statehouse.langgraph4j;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.statehouse.client.Event;
 import io.statehouse.client.Json;
 import io.statehouse.client.LabelErasure;
 import io.statehouse.client.Replay;
 import io.statehouse.client.ReplayQuery;
+import io.statehouse.client.RetentionPolicy;
 import io.statehouse.client.StatehouseClient;
 import io.statehouse.client.TextMatch;
 import io.statehouse.junit.StatehouseTest;
 import java.io.Serializable;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -40,6 +45,7 @@ import org.bsc.langgraph4j.prebuilt.MessagesState;
 import org.bsc.langgraph4j.state.StateSnapshot;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -272,6 +278,37 @@ class StatehouseSaverTest {
                     .hasSizeGreaterThan(30)
                     .allSatisfy(step -> assertThat(bytes(step)).isLessThan(2_500));
         }
+    }
+
+    @Test
+    @Timeout(60)
+    void markedThreadExpiresUnlessItHasANextStep(StatehouseClient shared) throws Exception {
+        StatehouseClient client = shared.inNamespace("expiring");
+        String name = "0/statehouse-thread/langgraph4j";
+        var graph = compiled(statehouse(client), StatehouseSaverTest::step);
+        // A pass visits the threads in the order of their names.
+        graph.invoke(
+                Map.of("messages", "hi"),
+                RunnableConfig.builder().threadId("asks").build());
+        graph.invoke(Map.of("messages", "hi"), THREAD);
+        graph.invoke(GraphInput.resume(), THREAD);
+        var marker = client.get("t1", name);
+        assertThat(marker.require().toMap())
+                .isEqualTo(Json.parse(Files.readString(Path.of("../../clients/marker-cases.json")))
+                        .toMap()
+                        .get("langgraph4j"));
+        assertThat(marker.commitTs()).isEqualTo(client.get("t1", "graph/head").commitTs());
+        assertThat(client.get("asks", name).require().toMap()).containsEntry("pending", true);
+        client.put("t1", "graph/title", Json.of("mine"));
+        List<String> waiting = client.keys("asks").toList();
+
+        client.history().setRetention("expiring", RetentionPolicy.NONE.idle(Duration.ofMillis(1)));
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> client.keys("t1").toList().size() <= 1);
+        client.history().setRetention("expiring", RetentionPolicy.NONE);
+
+        assertThat(client.keys("t1")).containsExactly("graph/title");
+        assertThat(client.keys("asks")).containsExactlyElementsOf(waiting);
     }
 
     private static int bytes(Event event) {

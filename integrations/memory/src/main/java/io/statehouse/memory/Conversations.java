@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Conversations {
     private static final int KEYS_MAX = 1_000;
+    private static final ThreadMarker MARKER =
+            new ThreadMarker("chat-memory", Conversation.ORDER, List.of(Conversation.ITEMS + "/#", Conversation.ORDER));
 
     /** The phase of a request when it saves a conversation, derived from the last message. */
     public enum Step {
@@ -251,6 +253,7 @@ public final class Conversations {
                     .limit(Math.max(GuardedCommits.OPERATIONS_MAX - values.size(), 0))
                     .forEach(number -> changes.delete(item(agent, number)));
             changes.put(order(agent), Conversation.record(order, items.last()));
+            changes.put(MARKER.key(agent), MARKER.value(false));
         });
     }
 
@@ -289,7 +292,7 @@ public final class Conversations {
     public void delete(String id, Object request) {
         lastRead.remove();
         questions.forget(id, run -> !run.isShared() && run.isNamed(request));
-        GuardedCommits.delete(client, AgentNames.of(id), Conversation.ITEMS);
+        GuardedCommits.delete(client, AgentNames.of(id), Conversation.ITEMS, MARKER);
     }
 
     /**

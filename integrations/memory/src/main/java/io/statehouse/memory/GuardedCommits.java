@@ -11,6 +11,7 @@ import io.statehouse.client.StatehouseClient;
 import io.statehouse.client.StatehouseException;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -105,16 +106,34 @@ public record GuardedCommits(StatehouseClient client, StateKey guard) {
      * @param prefix the key prefix
      */
     public static void delete(StatehouseClient client, String agent, String prefix) {
-        while (!isDeletedAtOnce(client, agent, prefix)) {
+        delete(client, agent, prefix, List.of(prefix));
+    }
+
+    /**
+     * Deletes a thread as {@link #delete(StatehouseClient, String, String)} does, and its marker in the last commit.
+     *
+     * @param client a client in the agent's namespace
+     * @param agent the agent ID
+     * @param prefix the prefix of the thread's keys
+     * @param marker the adapter's marker
+     */
+    public static void delete(StatehouseClient client, String agent, String prefix, ThreadMarker marker) {
+        delete(client, agent, prefix, List.of(prefix, marker.key(agent).key()));
+    }
+
+    private static void delete(StatehouseClient client, String agent, String prefix, List<String> lastPrefixes) {
+        while (!isDeletedAtOnce(client, agent, lastPrefixes)) {
             Commit.Builder first = Commit.builder();
             client.keys(Range.of(agent).prefix(prefix).limit(OPERATIONS_MAX)).forEach(key -> first.delete(agent, key));
             once(client, first);
         }
     }
 
-    private static boolean isDeletedAtOnce(StatehouseClient client, String agent, String prefix) {
+    private static boolean isDeletedAtOnce(StatehouseClient client, String agent, List<String> prefixes) {
+        Commit.Builder all = Commit.builder();
+        prefixes.forEach(prefix -> all.deletePrefix(agent, prefix));
         try {
-            once(client, Commit.builder().deletePrefix(agent, prefix));
+            once(client, all);
             return true;
         } catch (StatehouseException.Refused e) {
             if (e.code() == RefusalCode.LIMIT_EXCEEDED) {

@@ -2,11 +2,16 @@ package io.statehouse.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 
 import io.statehouse.client.Json;
+import io.statehouse.client.RetentionPolicy;
 import io.statehouse.client.StatehouseClient;
 import io.statehouse.junit.StatehouseTest;
 import io.statehouse.memory.Conversations.Step;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -49,6 +54,26 @@ class ConversationsTest {
         private static String copyOfId() {
             return String.valueOf(ID.toCharArray());
         }
+    }
+
+    @Test
+    void markedConversationExpiresAndLeavesTheOtherKeysOfItsAgent(StatehouseClient shared) throws Exception {
+        StatehouseClient client = shared.inNamespace("expiring");
+        new Conversations(client).save("t", "t", List.of(Json.of("hi")), Step.ASKS);
+        var marker = client.get("t", "0/statehouse-thread/chat-memory");
+        assertThat(marker.require().toMap())
+                .isEqualTo(Json.parse(Files.readString(Path.of("../../clients/marker-cases.json")))
+                        .toMap()
+                        .get("chat-memory"));
+        assertThat(marker.commitTs()).isEqualTo(client.get("t", "chat/messages").commitTs());
+        client.put("t", "chat/topic", Json.of("mine"));
+
+        client.history().setRetention("expiring", RetentionPolicy.NONE.idle(Duration.ofMillis(1)));
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> client.keys("t").toList().size() <= 1);
+        client.history().setRetention("expiring", RetentionPolicy.NONE);
+
+        assertThat(client.keys("t")).containsExactly("chat/topic");
     }
 
     /**

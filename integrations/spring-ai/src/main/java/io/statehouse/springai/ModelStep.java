@@ -76,7 +76,7 @@ final class ModelStep {
             call.fail(failure);
             throw failure;
         }
-        meter.add(response.chatResponse());
+        observe(response.chatResponse());
         Json concurrent = finish(response.chatResponse());
         return concurrent == null ? response : restored(concurrent);
     }
@@ -91,7 +91,7 @@ final class ModelStep {
         }
         Flux<ChatClientResponse> chunks = Flux.defer(() -> model.apply(request))
                 .contextWrite(context -> context.put(ModelStep.class, true))
-                .doOnNext(chunk -> meter.add(chunk.chatResponse()));
+                .doOnNext(chunk -> observe(chunk.chatResponse()));
         return new ChatClientMessageAggregator()
                 .aggregateChatClientResponse(chunks, response -> whole = response.chatResponse())
                 .onErrorResume(failure -> ending(() -> fail(failure)).then(Mono.error(failure)))
@@ -102,6 +102,14 @@ final class ModelStep {
                                         + " retry to continue with that response");
                     }
                 }));
+    }
+
+    /** Takes a whole response or a chunk. A stream's aggregate may lack the finish reason, if a chunk follows it. */
+    private void observe(@Nullable ChatResponse response) {
+        meter.add(response);
+        if (RunMessages.isTruncated(response)) {
+            call.markTruncated();
+        }
     }
 
     private Mono<ChatClientResponse> ending(Runnable action) {

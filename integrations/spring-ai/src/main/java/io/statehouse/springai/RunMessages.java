@@ -9,8 +9,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.ai.chat.client.ChatClientAttributes;
 import org.springframework.ai.chat.client.ChatClientRequest;
@@ -30,6 +32,10 @@ import org.springframework.ai.tool.definition.ToolDefinition;
 final class RunMessages {
     /** The levels that a message and its event add around a tool call's arguments. */
     private static final int ENCLOSING_LEVELS = 16;
+
+    /** The finish reasons with which providers report the token limit. */
+    private static final Set<String> TRUNCATED =
+            Set.of("length", "model_length", "max_tokens", "max_output_tokens", "model_context_window_exceeded");
 
     private RunMessages() {}
 
@@ -88,6 +94,14 @@ final class RunMessages {
 
         return new ModelReply(
                 message("assistant", parts), object("model", model, "generations", generations), model, usage);
+    }
+
+    static boolean isTruncated(@Nullable ChatResponse response) {
+        return response != null
+                && response.getResults().stream()
+                        .map(generation ->
+                                Objects.toString(generation.getMetadata().getFinishReason(), ""))
+                        .anyMatch(reason -> TRUNCATED.contains(reason.toLowerCase(Locale.ROOT)));
     }
 
     /** Rebuilds a response from the native form of {@link #reply}. It has no usage, because no tokens were spent. */

@@ -112,7 +112,7 @@ public final class StatehouseRuns {
 
     /**
      * {@return the advisor parameters that name a request's run} A request with the ID of an earlier run of the session
-     * continues that run, or repeats its answer.
+     * continues that run, or repeats its answer. With another user message, it is refused with the reason {@code other_input}.
      *
      * @param id an idempotency key, such as the ID of an HTTP request or a task
      */

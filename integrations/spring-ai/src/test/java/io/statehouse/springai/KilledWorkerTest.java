@@ -8,17 +8,16 @@ import io.statehouse.client.StatehouseClient;
 import io.statehouse.client.StatehouseException;
 import io.statehouse.client.TokenGrant;
 import io.statehouse.node.NodeMain;
+import io.statehouse.node.local.LocalPorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -128,16 +127,9 @@ class KilledWorkerTest {
     }
 
     private String startCluster() throws IOException {
-        List<String> addresses = new ArrayList<>();
-        List<ServerSocket> probes = new ArrayList<>();
-        while (probes.size() < 3 * NODES) {
-            var probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-            probes.add(probe);
-            addresses.add("127.0.0.1:" + probe.getLocalPort());
-        }
-        for (ServerSocket probe : probes) {
-            probe.close();
-        }
+        List<String> addresses = LocalPorts.free(3 * NODES, new Random()).stream()
+                .map(port -> "127.0.0.1:" + port)
+                .toList();
         String members = IntStream.range(0, NODES)
                 .mapToObj(node -> "n" + node + "=" + addresses.get(NODES + node) + "/" + addresses.get(node))
                 .collect(Collectors.joining(","));

@@ -329,7 +329,7 @@ class StatehouseChatMemoryRepositoryTest {
                     StatehouseClient client = context.getBean(StatehouseClient.class);
                     assertThat(client.options().actor()).isEqualTo("till");
                     assertThat(client.options().callTimeout()).hasSeconds(5);
-                    assertThat(client.inNamespace("shop").keys("trip")).hasSize(2);
+                    assertThat(client.inNamespace("shop").keys("trip")).hasSize(3);
                     Health health = healthOf(context);
                     assertThat(health.getStatus()).isEqualTo(Status.UP);
                     assertThat(health.getDetails()).containsEntry("namespace", "shop");

@@ -55,6 +55,9 @@ class ConversationsTest {
     private static boolean applies(JsonObject given, Conversation.Style style) {
         // A memory inside the tool loop would interleave the calls of two requests, with or without Statehouse.
         boolean isConcurrent = given.toString().contains("\"resume\":2");
-        return !given.has("needs_defaults") && !(isConcurrent && style == Conversation.Style.MEMORY_IN_LOOP);
+        // Only that memory keeps the calls of earlier turns.
+        boolean needsCalls = given.toString().contains("\"recap\"");
+        return !given.has("needs_defaults")
+                && !(style == Conversation.Style.MEMORY_IN_LOOP ? isConcurrent : needsCalls);
     }
 }

@@ -61,7 +61,9 @@ final class PlanningModel implements ChatModel {
             if (message instanceof UserMessage) {
                 question = String.valueOf(message.getText());
                 round = 0;
-                results.clear();
+                if (!"recap".equals(question)) {
+                    results.clear();
+                }
             } else if (message instanceof ToolResponseMessage tool) {
                 tool.getResponses().forEach(result -> results.add(result.responseData()));
             } else if (message instanceof AssistantMessage) {

@@ -1,0 +1,195 @@
+package io.statehouse.springai.runs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.statehouse.client.Json;
+import io.statehouse.client.StatehouseClient;
+import io.statehouse.client.StatehouseException;
+import io.statehouse.client.runs.Guard;
+import io.statehouse.client.runs.GuardedFunction;
+import io.statehouse.client.runs.Recorder;
+import io.statehouse.client.runs.Recording;
+import io.statehouse.client.runs.RunPausedException;
+import io.statehouse.junit.StatehouseTest;
+import io.statehouse.springai.StatehouseRuns;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.ai.chat.client.ChatClient;
+import org.springframework.ai.chat.messages.AssistantMessage;
+import org.springframework.ai.chat.metadata.ChatGenerationMetadata;
+import org.springframework.ai.chat.model.ChatModel;
+import org.springframework.ai.chat.model.ChatResponse;
+import org.springframework.ai.chat.model.Generation;
+import org.springframework.ai.chat.prompt.ChatOptions;
+import org.springframework.ai.chat.prompt.Prompt;
+import org.springframework.ai.tool.ToolCallback;
+import org.springframework.ai.tool.function.FunctionToolCallback;
+import reactor.core.publisher.Flux;
+
+/** Guarded functions as tools, truncated responses, and the input that a run ID is bound to. */
+@StatehouseTest
+class GuardedFunctionsTest {
+    private static final Guard KEYED = Guard.perKey(args -> args.text("order"));
+    private static final Consumer<ChatClient.AdvisorSpec> SESSION = StatehouseRuns.session("s");
+
+    private final PlanningModel model = new PlanningModel();
+    private final List<String> payments = new CopyOnWriteArrayList<>();
+    private StatehouseClient client;
+    private Recorder recorder;
+
+    record Refund(String order, int amount) {}
+
+    /** Ends each response that has tool calls with a finish reason. */
+    record Finishing(ChatModel model, String reason) implements ChatModel {
+        @Override
+        public ChatOptions getOptions() {
+            return model.getOptions();
+        }
+
+        @Override
+        public ChatResponse call(Prompt prompt) {
+            AssistantMessage message = model.call(prompt).getResults().get(0).getOutput();
+            var metadata = ChatGenerationMetadata.builder().finishReason(message.hasToolCalls() ? reason : "stop");
+            return new ChatResponse(List.of(new Generation(message, metadata.build())));
+        }
+
+        @Override
+        public Flux<ChatResponse> stream(Prompt prompt) {
+            return Flux.defer(() -> Flux.just(call(prompt)));
+        }
+    }
+
+    @BeforeEach
+    void connect(StatehouseClient client) {
+        this.client = client;
+        this.recorder = Recorder.builder(client, "support").build();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"plain, false", "plain, true", "catching, false", "catching, true", "thread, false"})
+    void pauseStopsTheAgentUntilTheApproval(String shape, boolean isStreamed) {
+        var refund = refund(KEYED.approval(args -> true));
+        ChatClient chat = chat(
+                model,
+                recorder,
+                shape.equals("plain")
+                        ? refund
+                        : arguments -> {
+                            try {
+                                return shape.equals("thread")
+                                        ? CompletableFuture.completedFuture(arguments)
+                                                .thenApplyAsync(refund.inCurrentRun())
+                                                .join()
+                                        : refund.apply(arguments);
+                            } catch (RuntimeException failure) {
+                                return "failed";
+                            }
+                        });
+
+        assertThatThrownBy(() -> say(chat, "refund A", SESSION, isStreamed)).isInstanceOf(RunPausedException.class);
+        assertThat(model.prompts).hasSize(1);
+        assertThat(payments).isEmpty();
+        decide(true);
+
+        assertThat(recorder.ready()).containsExactly("s");
+        assertThat(say(chat, "refund A", StatehouseRuns.resume("s"), isStreamed))
+                .isEqualTo("answer: refunded A");
+        assertThat(say(chat, "refund A", StatehouseRuns.session("t"), isStreamed))
+                .isEqualTo("answer: refunded A");
+        assertThat(payments).containsExactly("A");
+    }
+
+    @Test
+    void pauseIsRerunAndRejectionIsTheToolsResult() {
+        ChatClient chat = chat(model, recorder, refund(KEYED.approval(args -> true)));
+        Consumer<String> pausing =
+                session -> assertThatThrownBy(() -> say(chat, "refund A", StatehouseRuns.session(session), false))
+                        .isInstanceOf(RunPausedException.class);
+        pausing.accept("s");
+        Recording.fetch(client, "s").rerun().run(script -> pausing.accept(script.sessionId()));
+        decide(false);
+
+        assertThat(say(chat, "refund A", StatehouseRuns.resume("s"), false))
+                .isEqualTo("answer: Not executed: the approval was refused.");
+        assertThat(payments).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"LENGTH, false, false", "max_tokens, true, false", "MAX_TOKENS, false, true"})
+    void callFromATruncatedResponseIsRefused(String reason, boolean isStreamed, boolean isGuardedByName) {
+        Recorder agent = isGuardedByName
+                ? Recorder.builder(client, "support").guard("refund", KEYED).build()
+                : recorder;
+        Function<Refund, String> tool = isGuardedByName ? this::send : refund(KEYED);
+
+        assertThat(say(chat(new Finishing(model, reason), agent, tool), "refund A", SESSION, isStreamed))
+                .contains("reached the token limit");
+        assertThat(payments).isEmpty();
+        assertThat(say(chat(new Finishing(model, "tool_calls"), agent, tool), "refund A", SESSION, isStreamed))
+                .isEqualTo("answer: refunded A");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void runIdIsBoundToItsMessage(boolean isMasked) {
+        Recorder agent = Recorder.builder(client, "support")
+                .mask(value -> isMasked ? Json.parse(value.text().replace("refund A", "[hidden]")) : value)
+                .build();
+        ChatClient chat = chat(model, agent, this::send);
+        var named = SESSION.andThen(StatehouseRuns.runId("r"));
+        assertThat(say(chat, "refund A", named, false)).isEqualTo("answer: refunded A");
+
+        assertThatThrownBy(() -> say(chat, "refund B", named, false))
+                .isInstanceOfSatisfying(
+                        StatehouseException.Refused.class,
+                        refusal -> assertThat(refusal.details()).containsEntry("reason", "other_input"));
+        assertThat(say(chat, "refund A", named, false)).isEqualTo("answer: refunded A");
+        assertThat(say(chat, agent.lastInput("s"), named, false)).isEqualTo("answer: refunded A");
+        assertThat(payments).containsExactly("A");
+    }
+
+    private GuardedFunction<Refund, String> refund(Guard guard) {
+        return recorder.guard("refund", guard, String.class, this::send);
+    }
+
+    private String send(Refund refund) {
+        payments.add(refund.order());
+        return "refunded " + refund.order();
+    }
+
+    private static ChatClient chat(ChatModel model, Recorder agent, Function<Refund, String> function) {
+        ToolCallback tool = FunctionToolCallback.builder("refund", function)
+                .description("Refunds an order")
+                .inputType(Refund.class)
+                .build();
+        return StatehouseRuns.install(ChatClient.builder(model), agent, tool).build();
+    }
+
+    private void decide(boolean isApproved) {
+        var approvals = client.agentLayer().approvals("ada");
+        var pending = approvals.pending().get(0);
+        var unused = isApproved ? approvals.approve(pending, "ada", "") : approvals.refuse(pending, "ada", "");
+    }
+
+    private static String say(
+            ChatClient chat, String text, Consumer<ChatClient.AdvisorSpec> parameters, boolean isStreamed) {
+        var request = chat.prompt(text).advisors(parameters);
+        return String.valueOf(
+                isStreamed
+                        ? request.stream()
+                                .content()
+                                .collect(Collectors.joining())
+                                .block()
+                        : request.call().content());
+    }
+}
