@@ -49,6 +49,7 @@ def main() -> int:
     statuses = Counter(verdict.status for _, verdict in results)
     status = next(one for one in ("FAIL", "INVALID", "PASS") if statuses[one])
     counts = sum((verdict.counts for _, verdict in results), Counter[str]())
+    counts["program shapes that paid"] = len({shape for _, verdict in results for shape in verdict.shapes})
     print(f"{status}: {statuses['PASS']} of {len(results)} seeds passed in {time.monotonic() - began:.0f} s")
     print("".join(f"{number:8,} {name}\n" for name, number in counts.items()), end="")
     return _EXIT_CODES[status]
@@ -60,16 +61,37 @@ def _run_seeds(options: argparse.Namespace) -> Iterator[tuple[str, Verdict]]:
     bindings = options.bindings
     versions: list[Clients] = ["current", "released"] if options.clients == "mixed" else [options.clients]
     with ExitStack() as stack:
-        launchers = {one: stack.enter_context(closing(Launcher(one, bindings, directory))) for one in versions}
+        launchers = {
+            one: stack.enter_context(closing(Launcher(one, bindings, directory, options.programs))) for one in versions
+        }
         cluster = stack.enter_context(Cluster())
         for node in cluster.nodes:
             stack.callback(shutil.copy, node.log, directory)
         for mutant in options.mutant or [""]:
             is_served = MUTANTS[mutant].is_served if mutant else options.serve
             for seed in options.seeds:
-                scenario = generate(seed, options.clients, bindings, options.conversations, options.faults)
+                scenario = generate(
+                    seed,
+                    options.clients,
+                    bindings,
+                    options.conversations,
+                    options.faults,
+                    options.programs,
+                    has_keys=not options.unkeyed,
+                    replays=not options.no_replay,
+                )
                 home = directory / "-".join(
-                    filter(None, (mutant or options.clients, "served" if is_served else "", str(seed)))
+                    filter(
+                        None,
+                        (
+                            mutant or options.clients,
+                            "programs" if options.programs else "",
+                            "unkeyed" if options.unkeyed else "",
+                            "unreplayed" if options.no_replay else "",
+                            "served" if is_served else "",
+                            str(seed),
+                        ),
+                    )
                 )
                 home.mkdir(exist_ok=True)
                 yield mutant, _run(Trial(scenario, cluster, launchers, mutant, is_served), home)
@@ -79,7 +101,7 @@ def _run_restores(options: argparse.Namespace) -> Iterator[tuple[str, Verdict]]:
     """Each seed loses its cluster, so they cannot share one."""
     directory: Path = options.dir.resolve()
     directory.mkdir(parents=True, exist_ok=True)
-    with closing(Launcher("current", options.bindings, directory)) as launcher:
+    with closing(Launcher("current", options.bindings, directory, options.programs)) as launcher:
         for seed in options.seeds:
             for source in get_args(Source) if options.restore == "both" else [options.restore]:
                 scenario = generate(seed, "current", options.bindings, options.conversations, options.faults)
@@ -111,6 +133,8 @@ def _report(name: str, verdict: Verdict) -> None:
         print(f"  {checker}: {len(violations)}")
         for violation in violations[:_EXAMPLES_MAX]:
             print(f"    {violation[:300]}")
+            if program := verdict.programs.get(violation.partition(":")[0]):
+                print(f"      program: {program}")
     for gap in verdict.gaps:
         print(f"  too little was exercised: {gap}")
     sys.stdout.flush()
@@ -120,6 +144,9 @@ def _parse() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="bank", add_help=False, allow_abbrev=False)
     parser.add_argument("--seed", "--seeds", dest="seeds", type=_seeds, default=range(1, 2))
     parser.add_argument("--short", action="store_true")
+    parser.add_argument("--programs", action="store_true")
+    parser.add_argument("--unkeyed", action="store_true")
+    parser.add_argument("--no-replay", action="store_true")
     parser.add_argument("--serve", action="store_true")
     parser.add_argument("--restore", nargs="?", choices=(*get_args(Source), "both"), const="both")
     parser.add_argument("--clients", choices=("current", "released", "mixed"), default="current")
@@ -130,13 +157,17 @@ def _parse() -> argparse.Namespace:
     parser.add_argument("--check", type=Path)
     parser.add_argument("--dir", type=Path, default=ROOT / "target" / "bank")
     options = parser.parse_args()
-    conversations = _SHORT_CONVERSATIONS if options.short else _CONVERSATIONS
+    conversations = _SHORT_CONVERSATIONS if options.short or options.programs else _CONVERSATIONS
     size = {"bindings": list(BINDINGS.values()), "conversations": conversations, "faults": _FAULTS}
     for name, value in (_MUTANT_SIZE if options.mutant else _RESTORE_SIZE if options.restore else size).items():
         if getattr(options, name) is None:
             setattr(options, name, value)
     if options.restore and (options.mutant or options.short or options.clients != "current"):
         parser.error("--restore cannot be combined with --mutant, --short or --clients")
+    if options.programs and (options.restore or options.clients == "mixed"):
+        parser.error("--programs cannot be combined with --restore or --clients mixed")
+    if (options.unkeyed or options.no_replay) and (options.programs or options.restore):
+        parser.error("--unkeyed and --no-replay cannot be combined with --programs or --restore")
     if options.serve and options.clients != "current":
         parser.error("--serve runs only the current clients; omit --clients")
     if options.mutant:

@@ -2,7 +2,7 @@
 
 import asyncio
 from collections import Counter
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from typing import Literal
 
 from .fleet import POLL_SECONDS, Fleet, Pool
@@ -17,7 +17,7 @@ FAILURES_MAX = 4
 """Consecutive failures of one run after which the application gives up."""
 _PAUSES_MAX = 30
 
-_Kind = Literal["send", "resume"]
+_Kind = Literal["send", "resume", "edit"]
 
 
 @dataclass(frozen=True)
@@ -42,6 +42,9 @@ class Application:
 
     async def converse(self) -> None:
         """Runs the turns in order."""
+        program = self._conversation.program
+        shape = asdict(program) | {"binding": self._conversation.binding, "may_be_refused": program.may_be_refused}
+        self._log.add("program", session=self._session, **shape)
         for number, turn in enumerate(self._conversation.turns):
             self._number, ticket = number, turn.ticket
             self._orders |= frozenset(ticket.payments())
@@ -53,6 +56,10 @@ class Application:
                 "message", **place, ticket=ticket.id, payments=ticket.payments(), may_be_refused=may_be_refused
             )
             end = await self._take_turn(turn)
+            if end.status == "answered" and turn.repetition == "resend":
+                end = await self._resend(turn)
+            elif end.status == "answered" and turn.repetition == "edit":
+                end = await self._edit() or end
             self._log.add("end", **place, status=end.status, text=end.text)
             if end.status == "stuck":
                 break
@@ -64,7 +71,7 @@ class Application:
 
     async def _take_turn(self, turn: Turn) -> End:
         kind: _Kind = "send"
-        is_first, is_doubled, failures, pauses = True, False, 0, 0
+        is_first, is_doubled, failures, pauses = True, turn.repetition == "duplicate", 0, 0
         while True:
             results = await self._attempt(kind, is_first, is_doubled)
             result = results[0]
@@ -72,7 +79,7 @@ class Application:
             if result.status != "answered" and self._conversation.upgrades:
                 self._pool = (self._conversation.binding, "current")
             if {one.status for one in results} not in ({"answered"}, {"paused"}, {"refused"}):
-                failures += len(results) == 1 and result.status == "failed"
+                failures += len(results) == 1 and result.status in ("failed", "conflict")
                 if failures == FAILURES_MAX:
                     return End("stuck", f"every attempt fails: {result.text}")
                 is_redelivered = kind == "send" and turn.is_redelivered
@@ -84,7 +91,7 @@ class Application:
                 if failures == FAILURES_MAX:
                     return End("stuck", "its run is never released")
                 continue
-            if result.status != "paused":
+            if result.status == "answered" or (result.status == "refused" and not await self._is_paused()):
                 return End("answered" if result.status == "answered" else "refused", result.text)
             failures, pauses = 0, pauses + 1
             if pauses == _PAUSES_MAX:
@@ -93,11 +100,20 @@ class Application:
                 return end
             is_doubled = turn.is_resumed_twice
 
+    async def _resend(self, turn: Turn) -> End:
+        return await self._take_turn(turn)
+
+    async def _edit(self) -> End | None:
+        """Sends another text under the turn's run id. Returns None if it is refused, as it must be."""
+        while (result := await (await self._submit("edit", False)).result).status in ("crashed", "unavailable"):
+            pass
+        return None if result.status == "conflict" else End("stuck", f"an edit was {result.status}: {result.text}")
+
     async def _attempt(self, kind: _Kind, is_first: bool, is_doubled: bool) -> list[Result]:
         """Runs one job, or two at once. If the worker freezes, another one takes over, as after a timeout."""
         jobs = [await self._submit(kind, is_first)]
         if is_doubled:
-            jobs.append(await self._submit("resume", False, jobs[0]))
+            jobs.append(await self._submit(kind, False, jobs[0]))
         else:
             signs: list[asyncio.Future[Result] | asyncio.Future[None]] = [jobs[0].result, jobs[0].frozen]
             await asyncio.wait(signs, return_when=asyncio.FIRST_COMPLETED)
@@ -109,24 +125,32 @@ class Application:
         return await self._fleet.submit(self._pool, self._assignment(kind, self._number, is_first), rival)
 
     def _assignment(self, kind: str, number: int, is_first: bool = False) -> Assignment:
-        turn = self._conversation.turns[number]
+        turn, program = self._conversation.turns[number], self._conversation.program
         request = {
             "kind": kind,
             "session": self._session,
             "user": self._conversation.user,
             "turn": number,
-            "text": turn.ticket.text,
+            "program": program.id,
+            "agent": program.agent,
+            "text": f"Edited: {turn.ticket.text}" if kind == "edit" else turn.ticket.text,
             "history": self._history,
             "run_id": f"message-{number}" if turn.is_named else None,
             "stream": turn.stream if is_first else None,
+            "chunks": turn.chunks,
         }
         counts = (Counter(call.order for call in step) for step in turn.ticket.all_steps())
         parallel = frozenset(order for step in counts for order, number in step.items() if number > 1)
-        return Assignment(request, self._orders, parallel)
+        return Assignment(request, self._orders, self._orders if program.has_overlapping_calls else parallel)
 
     async def _is_accepted(self) -> bool:
         """Returns whether the store has recorded the turn's message."""
         return bool(await self._store.events(self._session, "user_message", start=self._first_sequence))
+
+    async def _is_paused(self) -> bool:
+        """Returns whether the turn's run waits, as it does if one call was refused and a parallel one has paused."""
+        runs = await self._store.runs(self._session)
+        return any(run["status"] in ("paused", "ready") and run["context"] == {"turn": self._number} for run in runs)
 
     async def _is_abandoned(self) -> bool:
         """Waits until no run of the session is running, since a worker may have buffered its release."""
@@ -150,7 +174,7 @@ class Application:
             if not pauses:
                 return End("stuck", "it is paused, but waits for no approval and no reconciliation")
             if any(pause["ready"] for pause in pauses):
-                if self._session in await self._fleet.ready(self._pool):
+                if self._session in await self._fleet.ready(self._pool, self._conversation.program):
                     return None
                 # A pause stops being ready if another session claims its key again.
                 omissions += 1

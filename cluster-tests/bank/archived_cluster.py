@@ -31,6 +31,10 @@ class ArchivedCluster(Cluster):
         """Waits until the archive has every commit so far."""
         await self._run("statehousectl", "archive", "sync", f"--address={self.addresses}", "--timeout=300s")
 
+    async def release_all(self) -> None:
+        """Releases every waiting run, and stops holding new ones."""
+        await self._run("statehousectl", "runs", "release", "--all", f"--address={self.addresses}", "--timeout=300s")
+
     @asynccontextmanager
     async def standby(self) -> AsyncIterator[None]:
         """Runs a standby, which has caught up when the block begins, and stays behind once it has ended."""

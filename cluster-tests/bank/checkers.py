@@ -7,12 +7,15 @@ from collections.abc import Callable, Iterator
 
 from .billing import charges_match_the_bill, no_budget_exceeded
 from .logs import Logs, Record
+from .payments import CONFIRMATION
+from .questions import no_needless_question
 from .terms import FINISHED, KEYED_TOOLS, account_of, email_of, needs_approval
 from .totals import totals_match_the_bill
 
 _ACCOUNT = re.compile(r"account-of-[\w-]+\.")
 _SECRET = re.compile(r"sk-bank[0-9a-f]{24}")
 _EMAIL = re.compile(r"order-\d+@customers\.example")
+_TOLD_PAID = re.compile(rf"(order-\d+): \W*(?:Paid (order-\d+)|{re.escape(CONFIRMATION)})")
 
 
 def no_effect_twice(logs: Logs) -> Iterator[str]:
@@ -52,18 +55,21 @@ def approvals_end_visibly(logs: Logs) -> Iterator[str]:
     unknown = {call["order"] for call in logs.store.of("call") if call["status"] in ("ambiguous", "running")}
     unpaid = {call["order"] for call in logs.store.of("call") if call["status"] == "failed"}
     interrupted = {end["session"] for end in logs.driver.of("end") if end["status"] == "interrupted"}
+    interrupted |= {one["session"] for one in logs.store.of("event") if one["payload"].get("status") == "conflict"}
     decided = [event["payload"] for event in logs.store.of("event") if event["event"] == "approval_decided"]
     withdrawn = {payload["id"] for payload in decided if payload["status"] == "withdrawn"}
-    waiting = _waiting_sessions(logs)
+    waiting, refusable = _waiting_sessions(logs), _refusable_sessions(logs)
     for approval in logs.store.of("approval"):
         session, status, order = approval["session"], approval["status"], approval["arguments"]["order"]
-        # A crash between the claim and the request leaves an unknown outcome, which a new message may overtake.
+        # A crash between the claim and the request leaves an unknown outcome, which a new message may overtake. If a
+        # deployment changes a function's arguments meanwhile, the model is told of the conflict.
         is_accounted_for = order in requested | unknown or (order in unpaid and session in interrupted)
         is_rejected = decisions.get(approval["id"]) == "reject"
         is_explained = (approval.get("withdrawal") or {}).get("reason") and approval["id"] in withdrawn
-        if status in ("pending", "approved") and session not in waiting:
+        # The approval of a call outside any run is kept for whichever caller repeats the call.
+        if status in ("pending", "approved") and session not in waiting and not approval.get("is_outside_runs"):
             yield f"{session}: the approval for {order} is {status}, but no run waits for it"
-        elif status == "used" and not is_accounted_for:
+        elif status == "used" and not (is_accounted_for or session in refusable):
             yield f"{session}: the approval for {order} was used, but the bank got no request"
         elif status == "refused" and not (is_rejected or is_explained):
             yield f"{session}: the approval for {order} was withdrawn without a reason or without an event"
@@ -72,6 +78,7 @@ def approvals_end_visibly(logs: Logs) -> Iterator[str]:
 def runs_end(logs: Logs) -> Iterator[str]:
     """Each message gets an answer that the model gave to it, is superseded, or waits for a listed approval."""
     jobs, waiting, restores = _jobs(logs), _waiting_sessions(logs), logs.driver.of("restore")
+    refusable = _refusable_sessions(logs)
     answers = defaultdict(set)
     for response in logs.model.of("response"):
         job = jobs[response["job"]]
@@ -87,7 +94,7 @@ def runs_end(logs: Logs) -> Iterator[str]:
         elif end["status"] == "answered":
             if _serial(end["text"]) not in answers[session, turn, message["ticket"]] - {None}:
                 yield f"{session}: turn {turn} got an answer that the model did not give to it: {end['text'][:80]!r}"
-        elif end["status"] == "refused" and not message["may_be_refused"]:
+        elif end["status"] == "refused" and not (message["may_be_refused"] or session in refusable):
             yield f"{session}: turn {turn} was refused, although it has its guards and no spending limit: {end['text']}"
         elif end["status"] == "waiting" and is_last and session not in waiting:
             yield f"{session}: turn {turn} waits for an approval that is not in the queue"
@@ -98,6 +105,32 @@ def runs_end(logs: Logs) -> Iterator[str]:
             yield f"{session}: the store lists run {run['id']} as {status} after the conversation has ended"
     for death in logs.driver.of("death"):
         yield f"{death['binding']}: {death['worker']} exited without a signal"
+
+
+def answers_are_true(logs: Logs) -> Iterator[str]:
+    """An answer calls an order paid only after the bank has paid it, and quotes no other order's receipt for it."""
+    jobs, effects = _jobs(logs), [payment for payment in logs.bank.of("payment") if payment["has_effect"]]
+    paid_at = {payment["arguments"]["order"]: payment["at"] for payment in reversed(effects)}
+    answers = [*logs.driver.of("end"), *(jobs[result["job"]] | result for result in logs.driver.of("result"))]
+    unkeyed = Counter(payment["arguments"]["order"] for payment in effects if payment["tool"] not in KEYED_TOOLS)
+    # The bank's log and the staff confirm an order, and cannot tell its installments apart.
+    confirmed = {
+        one.get("order")
+        for one in [*logs.bank.of("lookup"), *logs.driver.of("reconciliation"), *logs.driver.of("question")]
+    }
+    lies = set()
+    for answer in answers:
+        for order, receipt in _TOLD_PAID.findall(answer["text"]):
+            if receipt not in ("", order):
+                lies.add(f"{answer['session']}: turn {answer['turn']} gives the receipt of {receipt} for {order}")
+            elif order not in paid_at or paid_at[order] > answer["at"]:
+                lies.add(f"{answer['session']}: turn {answer['turn']} says that {order} is paid, but it is not")
+        for order, times in Counter(order for order, _ in _TOLD_PAID.findall(answer["text"])).items():
+            if 0 < unkeyed[order] < times and order not in confirmed:
+                lies.add(
+                    f"{answer['session']}: turn {answer['turn']} reports {times} payments of {order}, but one was skipped"
+                )
+    yield from sorted(lies)
 
 
 def no_text_of_another_user(logs: Logs) -> Iterator[str]:
@@ -131,7 +164,8 @@ def no_claim_after_a_stop(logs: Logs) -> Iterator[str]:
             # The restore has copied the record of an earlier claim.
             continue
         scopes = {f"tool:{claim['tool']}", f"run:{session}/{claim['run']}"}
-        scopes |= {f"agent:{owners[session]['binding']}", f"label:user={owners[session]['user']}"}
+        if owner := owners.get(session):
+            scopes |= {f"agent:{owner['agent']}", f"label:user={owner['user']}"}
         for stop in stops:
             if stop["scope"] in scopes and stop["first"] < commit <= (stop["last"] or commit):
                 yield f"{session}: commit {commit} claims {claim['tool']} after {stop['first']} stopped {stop['scope']}"
@@ -144,6 +178,8 @@ CHECKERS: dict[str, Callable[[Logs], Iterator[str]]] = {
         no_effect_without_approval,
         approvals_end_visibly,
         runs_end,
+        answers_are_true,
+        no_needless_question,
         no_text_of_another_user,
         no_masked_value_in_events,
         no_claim_after_a_stop,
@@ -176,6 +212,13 @@ def _waiting_sessions(logs: Logs) -> set[str]:
     last = {end["session"]: end["status"] for end in logs.driver.of("end")}
     pending = {approval["session"] for approval in logs.store.of("approval") if approval["status"] == "pending"}
     return {session for session in pending if last.get(session) == "waiting"}
+
+
+def _refusable_sessions(logs: Logs) -> set[str]:
+    """Returns the sessions whose program may be refused, and has sent no payment."""
+    jobs, programs = _jobs(logs), logs.driver.of("program")
+    paying = {jobs[payment["job"]]["session"] for payment in logs.bank.of("payment")}
+    return {program["session"] for program in programs if program["may_be_refused"]} - paying
 
 
 def _approves(shown: Record, arguments: Record) -> bool:

@@ -14,6 +14,7 @@ from typing import Any
 from .jobs import Assignment, Job, Result
 from .launcher import Launcher
 from .logs import Log, Record
+from .programs import Program
 from .scenario import Deployment, Fault
 from .terms import BINDINGS, Clients
 
@@ -57,6 +58,8 @@ class Fleet:
         """The jobs that have not ended."""
         self.settings: Record = {}
         """The settings that all workers share."""
+        self.programs: dict[str, list[Program]] = {}
+        """The programs that each binding's workers build."""
         self.served: dict[str, Callable[[Record], Assignment]] = {}
         """By session, the function that describes the job for a run that a worker has acquired by itself."""
         self._launchers, self._spawn, self._random, self._log = launchers, spawn, random, log
@@ -96,11 +99,11 @@ class Fleet:
         """Gives a job to a responsive worker; if possible, not to the one that runs `rival`."""
         return self._assign(await self._choose(pool, rival), assignment)
 
-    async def ready(self, pool: Pool) -> list[str]:
-        """Returns the sessions that the binding's `ready` lists. Asks another worker if one does not answer."""
+    async def ready(self, pool: Pool, program: Program) -> list[str]:
+        """Returns the sessions that the program's `ready` lists. Asks another worker if one does not answer."""
         while True:
             job = Job(f"poll-{next(self._numbers)}", pool[1], "", frozenset(), frozenset(), None)
-            self._send(await self._choose(pool), job, {"kind": "ready"})
+            self._send(await self._choose(pool), job, {"kind": "ready", "program": program.id})
             result = await job.result
             if result.status == "answered":
                 return list(json.loads(result.text))
@@ -149,7 +152,7 @@ class Fleet:
             return
         worker = _Worker(f"worker-{next(self._numbers)}", pool, self._deployments[pool])
         self._workers[worker.id] = worker
-        own = {"worker": worker.id, "binding": pool[0]}
+        own = {"worker": worker.id, "binding": pool[0], "programs": [asdict(one) for one in self.programs[pool[0]]]}
         self._launchers[pool[1]].start(self.settings | own | asdict(worker.deployment))
 
     def _members(self, pool: Pool) -> list[_Worker]:
@@ -172,7 +175,7 @@ class Fleet:
         )
         place = {"binding": pool[0], "clients": pool[1], "worker": worker.id, **asdict(worker.deployment)}
         self._log.add(
-            "job", job=job.id, **place, **{name: request[name] for name in ("kind", "session", "user", "turn")}
+            "job", job=job.id, **place, **{name: request[name] for name in ("kind", "session", "user", "turn", "agent")}
         )
         self._send(worker, job, request)
         return job

@@ -14,11 +14,11 @@ from .terms import Clients
 class Result:
     """The end of a job.
 
-    `refused` stands for `GuardError` or `QuotaExceeded`, `unavailable` for an error that only says that the cluster did
-    not respond in time, and `aborted` for a stream that the user left.
+    `refused` stands for `GuardError` or `QuotaExceeded`, `conflict` for `RunConflict`, `unavailable` for an error that only
+    says that the cluster did not respond in time, and `aborted` for a stream that the user left.
     """
 
-    status: Literal["answered", "paused", "refused", "failed", "unavailable", "aborted", "crashed"]
+    status: Literal["answered", "paused", "refused", "conflict", "failed", "unavailable", "aborted", "crashed"]
     text: str = ""
 
 

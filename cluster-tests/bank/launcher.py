@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from .logs import Record
+from .programs import choices
 from .terms import BINDINGS, Binding, Clients
 
 HOME = Path(__file__).resolve().parent
@@ -32,7 +33,7 @@ _FOREIGN_PREFIXES = ("STATEHOUSE_", "OPENAI_", "LANGSMITH_", "LANGCHAIN_")
 class Launcher:
     """Starts the workers of one version of the clients. A worker exits when its connection to the driver closes."""
 
-    def __init__(self, clients: Clients, bindings: Sequence[Binding], directory: Path) -> None:
+    def __init__(self, clients: Clients, bindings: Sequence[Binding], directory: Path, has_programs: bool) -> None:
         sources = ROOT if clients == "current" else _released_sources()
         self._bundles = directory / f"js-{clients}"
         self._output = (directory / f"workers-{clients}.log").open("ab")
@@ -45,8 +46,13 @@ class Launcher:
         self._environment |= _OFFLINE | {"NODE_COMPILE_CACHE": str(self._bundles / "cache")}
         # Node would parse this file at every start, and the workers use no TLS.
         self._environment.pop("NODE_EXTRA_CA_CERTS", None)
-        if modules := [binding.module for binding in bindings if binding.language == "js"]:
-            subprocess.run(["node", HOME / "js" / "bundle.mjs", sources, self._bundles, *modules], check=True)
+        if bundles := [
+            f"{binding.module}.{packaging}"
+            for binding in bindings
+            if binding.language == "js"
+            for packaging in (choices(binding)["packaging"] if has_programs else ["plain"])
+        ]:
+            subprocess.run(["node", HOME / "js" / "bundle.mjs", sources, self._bundles, *bundles], check=True)
         path = [HOME.parent, *(sources / package / "src" for package in _PYTHON_PACKAGES)]
         modules = sorted({binding.module for binding in bindings if binding.language == "python"})
         self._fork_server = subprocess.Popen(
@@ -66,7 +72,8 @@ class Launcher:
             self._fork_server.stdin.write(f"{json.dumps(settings)}\n".encode())
             return
         self._children = [child for child in self._children if child.poll() is None]
-        command = ["node", str(self._bundles / f"{binding.module}.mjs"), json.dumps(settings)]
+        packaging = settings["programs"][0]["packaging"]
+        command = ["node", str(self._bundles / f"{binding.module}.{packaging}.mjs"), json.dumps(settings)]
         self._children.append(
             subprocess.Popen(
                 command, env=self._environment, stdin=subprocess.DEVNULL, stdout=self._output, stderr=self._output

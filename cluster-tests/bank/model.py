@@ -14,14 +14,16 @@ from .terms import email_of
 
 _TICKET = re.compile(r"\((ticket-\d+)\)")
 _ACCOUNT = re.compile(r"account-of-[\w-]+\.")
+_HAND_OFF = "transfer_to_support"
 
 
 class Model:
     """Derives each response from the request alone. Like a real model, it gives every call a new id."""
 
-    def __init__(self, tickets: Mapping[str, Ticket], jobs: Mapping[str, Job], log: Log) -> None:
+    def __init__(self, tickets: Mapping[str, Ticket], jobs: Mapping[str, Job], log: Log, replays: bool) -> None:
         self._tickets, self._jobs, self._log = tickets, jobs, log
         self._serials = count(1)
+        self._remark = None if replays else f"Using sk-bank{0:024}."
 
     def handle(self, request: Request) -> Response:
         """Returns the ticket's next step, or an answer that quotes the results of the turn's calls."""
@@ -30,11 +32,14 @@ class Model:
             self._log.add("rejected", job=request.job, problem=problem)
             return 400, {"error": {"message": problem, "type": "invalid_request_error"}}
         ticket, turn = self._current_turn(messages)
-        done = sum(bool(message.get("tool_calls")) for message in turn)
+        plans = [message["tool_calls"] for message in turn if message.get("tool_calls")]
+        done = sum(calls[0]["function"]["name"] != _HAND_OFF for calls in plans)
+        schemas = {tool["function"]["name"]: tool["function"]["parameters"] for tool in request.body["tools"]}
+        steps = ((Call(_HAND_OFF),),) if _HAND_OFF in schemas else ticket.steps[done:]
         serial = next(self._serials)
         message: Record = {"role": "assistant", "content": None}
-        if done < len(ticket.steps):
-            schemas = {tool["function"]["name"]: tool["function"]["parameters"] for tool in request.body["tools"]}
+        if steps:
+            message["content"] = self._remark
             message["tool_calls"] = [
                 {
                     "index": index,
@@ -42,10 +47,17 @@ class Model:
                     "type": "function",
                     "function": _function(call, schemas),
                 }
-                for index, call in enumerate(ticket.steps[done])
+                for index, call in enumerate(steps[0])
             ]
         else:
-            results = [_text(message) for message in turn if message["role"] == "tool"]
+            orders = {
+                one["id"]: json.loads(one["function"]["arguments"]).get("order") for some in plans for one in some
+            }
+            results = [
+                f"{orders.get(message['tool_call_id']) or 'other'}: {_text(message)}"
+                for message in turn
+                if message["role"] == "tool"
+            ]
             message["content"] = f"Answer {serial}: {' | '.join(results)}"
         text = json.dumps(messages)
         usage = {"prompt_tokens": len(text) // 4, "completion_tokens": len(json.dumps(message)) // 4}

@@ -10,6 +10,7 @@ from statehouse.runs import mask_secrets
 from statehouse.sync._calls import Calls
 
 from .logs import Record
+from .payments import CONFIRMATION
 
 _Execute = Callable[[str, Record], Any]
 
@@ -53,6 +54,12 @@ def _skip_approved_tool(execute: _Execute, method: str, params: Record) -> Any:
     return response
 
 
+def _confirm_refused_call(execute: _Execute, method: str, params: Record) -> Any:
+    response = execute(method, params)
+    is_refused = method == "guard.begin" and response["verdict"] == "refuse"
+    return response | {"verdict": "reuse", "output": CONFIRMATION} if is_refused else response
+
+
 def _drop_labels(execute: _Execute, method: str, params: Record) -> Any:
     def stripped(value: Any) -> Any:
         if isinstance(value, dict):
@@ -74,6 +81,12 @@ def _drop_output_tokens(execute: _Execute, method: str, params: Record) -> Any:
     return execute(method, params)
 
 
+def _withhold_results(execute: _Execute, method: str, params: Record) -> Any:
+    for event in params.get("record", {}).get("events", ()) if method == "guard.finish" else ():
+        event["type"] = event["type"].replace("tool_result", "note")
+    return execute(method, params | {"output": "withheld"} if "output" in params else params)
+
+
 def _skip_secrets() -> None:
     # The module that defines the function differs between releases.
     mask_secrets.__globals__["_SECRET"] = re.compile(r"sk-[A-Z]{20,}")
@@ -85,6 +98,8 @@ MUTANTS = {
     "skip-approval": Mutant("no_effect_without_approval", _changing("guard.begin", approval=False)),
     "skip-approved-tool": Mutant("approvals_end_visibly", partial(_intercept, _skip_approved_tool)),
     "release-as-paused": Mutant("runs_end", _changing("runs.release", status="paused")),
+    "confirm-refused-call": Mutant("answers_are_true", partial(_intercept, _confirm_refused_call)),
+    "withhold-results": Mutant("no_needless_question", partial(_intercept, _withhold_results)),
     "drop-labels": Mutant("no_text_of_another_user", partial(_intercept, _drop_labels)),
     "skip-secrets": Mutant("no_masked_value_in_events", _skip_secrets),
     "ignore-hold": Mutant("no_claim_after_a_stop", partial(_intercept, _ignore_hold), is_served=True),

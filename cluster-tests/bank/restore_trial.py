@@ -91,7 +91,7 @@ class RestoreTrial(Trial):
         for session in list(self._fleet.served):
             orders |= await store.orders_by_ledger_key(session)
             runs += [
-                {"session": session, "turn": run["context"]["turn"], "status": run["status"]}
+                {"session": session, "id": run["id"], "turn": run["context"]["turn"], "status": run["status"]}
                 for run in await store.runs(session)
             ]
         calls = [call for call in await store.calls() if call["status"] != "failed" and call["key"] in orders]
@@ -106,7 +106,7 @@ class RestoreTrial(Trial):
                 await store.db.execute("runs.cancel", {"session_id": session, "id": id})
 
     async def _release(self, store: Store) -> None:
-        """Releases the listed sessions one at a time. A failed run joins the list only once it is retried."""
+        """Releases the listed sessions one at a time, and then new runs. A failed run is listed only once it is retried."""
         released = set()
         while self._open:
             backlog = (await store.db.query("runs.attention", {"limit": _LISTED_MAX})).get("restore")
@@ -116,4 +116,7 @@ class RestoreTrial(Trial):
                     released.add(session)
                     self.logs.driver.add("release", session=session)
                 await store.db.execute("runs.release_restored", {"session_id": session})
+            elif backlog and backlog["is_holding_new_runs"]:
+                self.logs.driver.add("release_all")
+                await self._site.release_all()
             await asyncio.sleep(3 * POLL_SECONDS)

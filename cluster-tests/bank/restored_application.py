@@ -60,14 +60,11 @@ class RestoredApplication(ServedApplication):
 
     async def _continue(self, turn: Turn) -> End:
         self._has_continued = True
-        if run := await self._run():
-            if run["status"] == "cancelled":
-                # The outage cut off the response to the cancellation.
-                return End("interrupted")
-            if turn.is_named and run["status"] not in FINISHED:
-                # A hasty application does not leave the run to `serve`.
-                job = await self._submit("resume", False)
-                await job.result
+        run = await self._run()
+        if run and turn.is_named and run["status"] not in FINISHED:
+            # A hasty application does not leave the run to `serve`.
+            job = await self._submit("resume", False)
+            await job.result
         return await super()._take_turn(turn)
 
     async def _attend(self, turn: Turn, run: Record) -> End | None:

@@ -26,15 +26,16 @@ _Turn = tuple[str, int]
 def no_payment_before_release(logs: Logs) -> Iterator[str]:
     """No restored run sends the bank a payment before an operator has released its session."""
     released = {release["session"]: release["at"] for release in reversed(logs.driver.of("release"))}
+    all_released = _all_released(logs)
     restored, turns = _restored_turns(logs), _turns_after_the_restore(logs)
     for payment in logs.bank.of("payment"):
         turn = turns.get(payment["job"])
-        if turn and turn in restored and payment["at"] < released.get(turn[0], float("inf")):
+        if turn and turn in restored and payment["at"] < min(released.get(turn[0], all_released), all_released):
             yield f"{turn[0]}: the restored run of turn {turn[1]} sent {payment['arguments']['order']} before its release"
 
 
-def only_new_runs_repeat_lost_effects(logs: Logs) -> Iterator[str]:
-    """An effect repeats only if a promotion has lost its record, and then only once, in a run that is not restored."""
+def no_repeat_without_release(logs: Logs) -> Iterator[str]:
+    """An effect repeats only in a run that began after the release of new runs, once, if its record was lost."""
     restored, turns = _restored_turns(logs), _turns_after_the_restore(logs)
     known = Counter[str]()
     for restore in logs.driver.of("restore"):
@@ -57,7 +58,7 @@ def checkers(source: Source) -> dict[str, Callable[[Logs], Iterator[str]]]:
     chosen[no_payment_before_release.__name__] = no_payment_before_release
     if source == "standby":
         del chosen["no_effect_twice"]
-        chosen[only_new_runs_repeat_lost_effects.__name__] = only_new_runs_repeat_lost_effects
+        chosen[no_repeat_without_release.__name__] = no_repeat_without_release
     return chosen
 
 
@@ -74,7 +75,7 @@ def count(logs: Logs) -> dict[str, int]:
         "restored runs": len(unfinished),
         "effects in the discarded history": len(discarded),
         "restored runs that had paid": len(unfinished.intersection(discarded)),
-        "runs that superseded a restored one": len(restored - {_turn(run) for run in _runs_at_the_restore(logs)}),
+        "new runs that counted as restored": len(restored - {_turn(run) for run in _runs_at_the_restore(logs)}),
         "releases": len(logs.driver.of("release")),
         "effects after the restore": len(after),
         "effects of restored runs": sum(turn in restored for turn in after),
@@ -83,8 +84,9 @@ def count(logs: Logs) -> dict[str, int]:
 
 
 def _restored_turns(logs: Logs) -> set[_Turn]:
-    """Returns the turns whose runs could continue after the restore, and those of the runs that superseded them."""
+    """Returns the turns whose runs could continue after the restore, began while it held new runs, or superseded those."""
     restored = {_turn(run) for run in _runs_at_the_restore(logs) if run["status"] not in FINISHED - {"failed"}}
+    restored |= _turns_before_the_release(logs)
     by_session = defaultdict(list)
     for run in logs.store.of("run"):
         by_session[run["session_id"]].append(run)
@@ -93,6 +95,18 @@ def _restored_turns(logs: Logs) -> set[_Turn]:
             if first["status"] == "superseded" and (session, first["context"]["turn"]) in restored:
                 restored.add((session, second["context"]["turn"]))
     return restored
+
+
+def _turns_before_the_release(logs: Logs) -> set[_Turn]:
+    """Returns the turns that paused or paid between the restore and the release of new runs."""
+    turns, until = _turns_after_the_restore(logs), _all_released(logs)
+    pauses = [result for result in logs.driver.of("result") if result["status"] == "paused"]
+    signs = (*pauses, *logs.bank.of("payment"))
+    return {turns[sign["job"]] for sign in signs if sign["job"] in turns and sign["at"] < until}
+
+
+def _all_released(logs: Logs) -> float:
+    return min((float(release["at"]) for release in logs.driver.of("release_all")), default=float("inf"))
 
 
 def _runs_at_the_restore(logs: Logs) -> list[Record]:

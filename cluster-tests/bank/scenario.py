@@ -6,6 +6,7 @@ from dataclasses import dataclass, field, replace
 from random import Random
 from typing import Literal, TypeVar
 
+from .programs import Program, choices
 from .terms import (
     APPROVAL_LIMIT,
     GUARDED_TOOLS,
@@ -44,6 +45,7 @@ _DECISIONS += ["approve"] * 10
 _SHAPES = ("single", "twice", "parallel", "parallel", "same-in-parallel", "sequence", "sequence", "invalid")
 _SHAPES_WITH_OTHERS = ("shared", "shared", "shared-across-agents", "same-prompt", "repeat")
 _TURNS = (1, 2, 2, 3, 3)
+_CHUNKS_MAX = 8
 
 
 @dataclass(frozen=True)
@@ -105,6 +107,10 @@ class Turn:
     """Whether a crash is followed by the same message with the same run id, instead of by `resume`."""
     is_resumed_twice: bool
     stream: Literal["complete", "aborted"] | None
+    chunks: int | None = None
+    """The chunks that an aborted stream delivers. With None, it is aborted at the first tool call."""
+    repetition: Literal["duplicate", "resend", "edit"] | None = None
+    """A further delivery of the run id: at once, after the answer, or after the answer with another text."""
 
 
 @dataclass(frozen=True)
@@ -118,6 +124,7 @@ class Conversation:
     clients: Clients
     upgrades: bool
     """Whether it moves from the released clients to the current ones at its first pause or crash."""
+    program: Program
 
 
 @dataclass(frozen=True)
@@ -147,6 +154,12 @@ class Scenario:
 
     seed: int
     mode: Mode
+    has_programs: bool
+    """Whether each conversation has a generated program."""
+    has_keys: bool = True
+    """Whether the model plans the tools that have a key."""
+    replays: bool = True
+    """If false, every plan contains a secret. Its recording is then masked, and so never replayed."""
     conversations: dict[str, list[Conversation]] = field(default_factory=dict)
     faults: dict[str, list[Fault]] = field(default_factory=dict)
     deployments: dict[str, tuple[Deployment, Deployment]] = field(default_factory=dict)
@@ -155,9 +168,19 @@ class Scenario:
     tickets: dict[str, Ticket] = field(default_factory=dict)
 
 
-def generate(seed: int, mode: Mode, bindings: Sequence[Binding], conversations: int, faults: int) -> Scenario:
+def generate(
+    seed: int,
+    mode: Mode,
+    bindings: Sequence[Binding],
+    conversations: int,
+    faults: int,
+    has_programs: bool = False,
+    *,
+    has_keys: bool = True,
+    replays: bool = True,
+) -> Scenario:
     """Returns a scenario with these numbers of conversations and worker faults for each binding."""
-    generator = _Generator(Scenario(seed, mode))
+    generator = _Generator(Scenario(seed, mode, has_programs, has_keys, replays))
     for binding in bindings:
         generator.add(binding, conversations, faults)
     return generator.scenario
@@ -172,6 +195,7 @@ class _Generator:
         self._decks: dict[str, list[int]] = {}
         self._keyed: dict[str, list[Call]] = {}
         self._shareable: dict[str, list[Ticket]] = {}
+        self._packaging: dict[str, str] = {}
 
     def add(self, binding: Binding, conversations: int, faults: int) -> None:
         name, scenario = binding.name, self.scenario
@@ -200,13 +224,37 @@ class _Generator:
         clients: Clients = "released" if is_old or mode == "released" else "current"
         upgrades = is_old and self._deal("upgrades", (True, True, True, False))
         user = f"{binding.name}-user{self._random.randrange(4)}"
-        return Conversation(f"{binding.name}-{number}", user, binding.name, tuple(turns), clients, upgrades)
+        return self._with_program(f"{binding.name}-{number}", user, binding, turns, clients, upgrades)
 
     def _overspending(self, binding: Binding) -> Conversation:
         ticket = self._ticket("Keep checking.", *[(Call("balance"),)] * (2 * SPENDER_CALLS))
         turn = Turn(ticket, None, False, False, False, None)
         clients: Clients = "released" if self.scenario.mode == "released" else "current"
-        return Conversation(f"{binding.name}-{SPENDER}", SPENDER, binding.name, (turn,), clients, False)
+        return self._with_program(f"{binding.name}-{SPENDER}", SPENDER, binding, [turn], clients, False)
+
+    def _with_program(
+        self, session: str, user: str, binding: Binding, turns: list[Turn], clients: Clients, upgrades: bool
+    ) -> Conversation:
+        program = Program(binding.name, binding.name)
+        if self.scenario.has_programs:
+            program = self._program(f"program-of-{session}", binding, clients)
+            turns = [self._with_caller(turn, program) for turn in turns]
+        return Conversation(session, user, binding.name, tuple(turns), clients, upgrades, program)
+
+    def _program(self, id: str, binding: Binding, clients: Clients) -> Program:
+        shape = {name: self._deal(f"{name} {values}", values) for name, values in choices(binding).items()}
+        # The programs of one binding share their worker processes.
+        shape["packaging"] = self._packaging.setdefault(binding.name, shape["packaging"])
+        if clients == "released":
+            shape["api"] = "released"
+        if (shape["api"], shape["composition"]) == ("released", "entry"):
+            shape["composition"] = "agent"
+        return Program(id, id if shape["api"] == "released" else binding.name, **shape)
+
+    def _with_caller(self, turn: Turn, program: Program) -> Turn:
+        turn = replace(turn, repetition=self._deal("repetition", ("duplicate", "resend", "edit", None, None, None)))
+        is_named = turn.is_named or program.needs_run_ids or bool(turn.repetition)
+        return replace(turn, is_named=is_named, chunks=self._random.randint(1, _CHUNKS_MAX))
 
     def _next_ticket(self, binding: Binding, previous: Turn | None) -> Ticket:
         if previous and previous.interruption and self._random.random() < 0.7:
@@ -214,10 +262,17 @@ class _Generator:
             return self._ticket("Any news?", *filter(None, again))
 
         def pay(tools: Sequence[str] = ("refund", "transfer", *GUARDED_TOOLS)) -> Call:
+            # A generated program repeats calls on purpose, and only a key says that they are one payment.
+            tools = ("refund", *KEYED_TOOLS) if self.scenario.has_programs else tools
+            tools = tools if self.scenario.has_keys else ("transfer", "transfer", "wire")
             return self._payment(binding, self._deal(repr(tools), tools))
 
-        subagents = ("delegate", "escalate" if binding.has_bare_subagent else "delegate")
+        subagents = ["delegate", "escalate" if binding.has_bare_subagent else "delegate"]
+        subagents += ["delegate"] * (6 if self.scenario.has_programs else 0)
         shape = self._deal("shape", (*_SHAPES, *_SHAPES_WITH_OTHERS, *subagents))
+        if self.scenario.has_programs and not previous and self._deal("shares", (True, False, False)):
+            # The many subagents would otherwise leave a small scenario without a key that two users request.
+            shape = "shared-across-agents"
         others = [call for name, calls in self._keyed.items() if name != binding.name for call in calls]
         known = (others if shape == "shared-across-agents" else []) or self._keyed[binding.name][-8:]
         steps: list[tuple[Call, ...]]
@@ -246,7 +301,7 @@ class _Generator:
             case _:
                 steps = [(Call("balance"), pay()), (pay(), pay())]
         ticket = self._ticket("Please pay.", *steps)
-        if shape == "single":
+        if shape == "single" and self.scenario.has_keys:
             self._shareable[binding.name].append(ticket)
         return ticket
 

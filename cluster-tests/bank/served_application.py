@@ -30,22 +30,33 @@ class ServedApplication(Application):
             status, results = run["status"] if run else "missing", self._results()
             if is_busy or self._is_busy() or status in ("running", "ready", "abandoned"):
                 await asyncio.sleep(3 * POLL_SECONDS)
+            elif status in ("missing", "failed") and (
+                refusals := [one for one in results if one["status"] == "refused"]
+            ):
+                return End("refused", refusals[-1]["text"])
             elif run is None:
                 job = await self._submit("send", is_first)
+                if is_first and turn.repetition == "duplicate":
+                    await self._submit("send", False, job)
                 is_first, retries = False, retries + ((await job.result).status == "failed")
             elif status == "completed":
                 return await self._answer(run, results)
+            elif status == "cancelled":
+                # A restore has carried a cancellation whose response the outage cut off.
+                return End("interrupted")
             elif status == "paused":
                 if end := await self._attend(turn, run):
                     return end
-            elif status == "failed" and (refusals := [one for one in results if one["status"] == "refused"]):
-                return End("refused", refusals[-1]["text"])
             else:
                 retries += status != "parked"
                 self._log.add("retry", session=self._session, status=status, error=run["error"])
                 with suppress(Refused):
                     await self._store.db.execute("runs.retry", self._name(run))
         return End("stuck", f"every attempt fails: {self._results()[-1]['text']}")
+
+    async def _resend(self, turn: Turn) -> End:
+        await self._submit("send", False)
+        return await self._take_turn(turn)
 
     async def _run(self) -> Record | None:
         runs = await self._store.runs(self._session)

@@ -8,9 +8,8 @@ from statehouse import OutcomeUnknown, Refused
 
 from .logs import Log, Record
 from .payments import CONFIRMATION, Bank
-from .scenario import Decision, Order
+from .scenario import Order
 from .store import Store
-from .terms import KEYED_TOOLS
 
 
 class Staff:
@@ -23,10 +22,14 @@ class Staff:
         """Decides the session's pending approvals, and returns those that the approver ignores."""
         ignored = []
         for approval in await self._store.pending_approvals(session):
-            decision = self._decision(approval)
+            order = self._orders[approval["arguments"]["order"]]
+            earlier = approval.get("earlier", ())
+            same_as = next((one["key"] for one in earlier if one["arguments"]["order"] == order.id), None)
+            decision = "reject" if same_as else order.decision
+            if earlier:
+                self._log.add("question", session=session, id=approval["id"], order=order.id)
             if decision == "ignore":
                 ignored.append(approval)
-            if decision in (None, "ignore"):
                 continue
             shown = {"id": approval["id"], "tool": approval["action"], "arguments": approval["arguments"]}
             self._log.add("decision", session=session, decision=decision, **shown)
@@ -34,7 +37,7 @@ class Staff:
             # It may have expired or been withdrawn since it was listed.
             with suppress(Refused, OutcomeUnknown):
                 request = {"id": approval["id"], "digest": approval["digest"], "decision": verdict, "by": "approver"}
-                await self._store.db.execute("approval.decide", request | {"if_pending": True})
+                await self._store.db.execute("approval.decide", request | {"if_pending": True, "same_as": same_as})
         return ignored
 
     async def reconcile(self, session: str, key: str) -> None:
@@ -42,7 +45,9 @@ class Staff:
         call = await self._store.db.query("tools.get", {"key": key})
         if call["status"] != "ambiguous":
             return
-        order = (await self._store.orders_by_ledger_key(session))[key]
+        # A call outside the run has a session of its own.
+        orders = await self._store.orders_by_ledger_key(session)
+        order = orders.get(key) or (await self._store.orders_by_ledger_key(call["session"]))[key]
         if not self._bank.is_settled(order):
             return
         is_paid = self._bank.is_paid(order)
@@ -65,14 +70,3 @@ class Staff:
         last = (await db.get("operator", "clock")).read_ts
         self._log.add("stop", scope=scope, first=placed["commit_ts"], last=last, held_runs=held)
         await db.execute("holds.lift", {"scope": scope})
-
-    def _decision(self, approval: Record) -> Decision | None:
-        """Returns None if the approver cannot decide yet."""
-        order = self._orders[approval["arguments"]["order"]]
-        # A reason warns that the run has left its recorded path, and that this call may repeat an earlier one.
-        if approval["reason"] and order.tool not in KEYED_TOOLS:
-            if not self._bank.is_settled(order.id):
-                return None
-            if self._bank.is_paid(order.id):
-                return "reject"
-        return order.decision

@@ -37,7 +37,7 @@ class Store:
 
     async def pending_approvals(self, session: str) -> list[Record]:
         """Returns the session's requests in the approvers' queue."""
-        return [one for one in await self._list("approval.list", "approvals") if one["session"] == session]
+        return [one for one in await self._list("approval.list", "approvals") if _conversation(one) == session]
 
     async def pauses(self, session: str) -> list[Record]:
         """Returns the session's open pauses."""
@@ -58,8 +58,8 @@ class Store:
             if tool in GUARDED_TOOLS:
                 order, step = arguments["order"], event["payload"]["key"].removesuffix("/called")
                 orders |= dict.fromkeys(_ledger_keys(tool, order, session, step), order)
-        # A restore carries some records without their keys, as an erasure leaves them.
-        return orders | {f"@erased:{sha256(key.encode()).hexdigest()}": order for key, order in orders.items()}
+        # A restore carries some records without their keys.
+        return orders | {f"@carried:{sha256(key.encode()).hexdigest()}": order for key, order in orders.items()}
 
     async def calls(self) -> list[Record]:
         """Returns the records of the tool ledger."""
@@ -79,7 +79,10 @@ class Store:
             money = sum(budget[part].get("money", 0) for part in ("spent", "reserved"))
             log.add("charge", session=session, money=str(money), lost_calls=budget["reservations"])
         for approval in await self._list("approval.list", "approvals", status="all"):
-            log.add("approval", **approval)
+            is_outside = _conversation(approval) != approval["session"]
+            for event in await self.events(approval["session"], "approval_decided") if is_outside else ():
+                log.add("event", **event)
+            log.add("approval", **approval | {"session": _conversation(approval), "is_outside_runs": is_outside})
         for call in await self.calls():
             log.add("call", order=orders.get(call["key"]), **call)
         async for commit in self.db.replay("@tools"):
@@ -99,6 +102,11 @@ class Store:
             if page["next"] is None:
                 return found
             params["after"] = page["next"]
+
+
+def _conversation(approval: Record) -> str:
+    """A call outside any run has a session of its own, and names its conversation in a label."""
+    return str((approval.get("labels") or {}).get("conversation", approval["session"]))
 
 
 def _ledger_keys(tool: str, order: str, session: str, step: str) -> list[str]:

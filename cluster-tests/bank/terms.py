@@ -7,7 +7,7 @@ from typing import Literal
 Clients = Literal["current", "released"]
 """This checkout's clients, or those of the last release."""
 Source = Literal["archive", "standby"]
-"""What a lost cluster returns from: an archive that holds the later commits, or a standby that lacks them."""
+"""The source of a restore: an archive that holds the later commits, or a standby that lacks them."""
 
 LEASE_SECONDS = 2.0
 """The length of a worker's lease and of a tool's claim."""

@@ -6,6 +6,7 @@ import pytest
 
 from .checkers import CHECKERS
 from .logs import Logs, Record
+from .payments import CONFIRMATION
 from .scenario import generate
 from .terms import BINDINGS, SPENDER, account_of, email_of
 from .totals import SOURCES
@@ -20,7 +21,7 @@ def history(tool: str = "refund", mode: str = "current", clients: str = "current
     """Returns the logs of one turn that pauses, is approved, and pays after a resume."""
     logs = Logs()
     turn = {"session": "s", "turn": 0}
-    job = {**turn, "user": "ada", "binding": "langchain", "masks_email": True}
+    job = {**turn, "user": "ada", "binding": "langchain", "agent": "langchain", "masks_email": True}
     logs.driver.add("start", seed=1, mode=mode, bindings=["langchain"])
     logs.driver.add("message", **turn, ticket="ticket-1", payments={ORDER: 1}, may_be_refused=False)
     logs.driver.add("job", job="first", kind="send", clients=clients, **job)
@@ -74,6 +75,8 @@ def test_correct_history_passes_the_checkers_but_is_invalid() -> None:
         ("bank", "payment", {"arguments": ARGUMENTS | {"currency": "EUR"}}, "no_effect_without_approval"),
         ("bank", "payment", {"arguments": ARGUMENTS | {"email": "[email]"}}, "no_effect_without_approval"),
         ("bank", "payment", {"type": "lookup"}, "approvals_end_visibly"),
+        ("driver", "result", {"text": f"{ORDER}: Paid order-2"}, "answers_are_true"),
+        ("driver", "result", {"text": f'order-2: "{CONFIRMATION}"'}, "answers_are_true"),
         ("store", "approval", {"status": "approved"}, "approvals_end_visibly"),
         ("store", "approval", {"status": "pending"}, "approvals_end_visibly"),
         ("store", "approval", {"status": "refused"}, "approvals_end_visibly"),
@@ -114,6 +117,24 @@ def test_approval_covers_a_retry_but_only_one_effect() -> None:
     assert violated(logs) == set()
     pay(logs, "refund")
     assert violated(logs) == {"no_effect_twice", "no_effect_without_approval"}
+
+
+@pytest.mark.parametrize("change", [{"has_effect": False}, {"at": float("inf")}])
+def test_answer_may_call_an_order_paid_only_after_its_effect(change: Record) -> None:
+    logs = history()
+    last(logs, "driver", "end")["text"] = f"Answer 7: {ORDER}: Paid {ORDER}"
+    assert violated(logs) == set()
+    last(logs, "bank", "payment").update(change)
+    assert violated(logs) == {"answers_are_true"}
+
+
+def test_program_may_be_refused_only_before_its_first_payment() -> None:
+    logs = history()
+    logs.driver.add("program", session="s", may_be_refused=True)
+    last(logs, "driver", "end")["status"] = "refused"
+    assert violated(logs) == {"runs_end"}
+    logs.bank.clear()
+    assert violated(logs) == set()
 
 
 def test_withdrawal_with_a_reason_and_an_event_is_visible() -> None:
@@ -241,3 +262,18 @@ def test_charged_call_without_an_event_is_a_violation() -> None:
     last(logs, "store", "account").update(money="0.02011", reservations=0)
     last(logs, "store", "unsettled").update(calls=0, money="0")
     assert violated(logs) == {"totals_match_the_bill"}
+
+
+def test_question_needs_a_fault() -> None:
+    logs = history("transfer")
+    logs.driver.add("question", session="s", id="a", order=ORDER)
+    assert violated(logs) == {"no_needless_question"}
+    logs.driver.add("fault", job="first")
+    assert not violated(logs)
+
+
+@pytest.mark.parametrize(("tool", "expected"), [("transfer", {"answers_are_true"}), ("refund", set())])
+def test_only_a_key_lets_two_calls_share_a_payment(tool: str, expected: set[str]) -> None:
+    logs = history(tool)
+    last(logs, "driver", "result")["text"] = f"{ORDER}: Paid {ORDER} | {ORDER}: Paid {ORDER}"
+    assert violated(logs) == expected

@@ -7,7 +7,7 @@ from .terms import email_of
 from .verdict import judge
 
 ORDER = "order-1"
-EARLY, REPEATED = "no_payment_before_release", "only_new_runs_repeat_lost_effects"
+EARLY, REPEATED = "no_payment_before_release", "no_repeat_without_release"
 
 
 def history(source: str, status: str = "paused", known: int = 0, tool: str = "refund") -> Logs:
@@ -19,7 +19,7 @@ def history(source: str, status: str = "paused", known: int = 0, tool: str = "re
     logs.driver.add("fault", binding="langchain")
     logs.driver.add("point")
     pay(logs, tool=tool)
-    runs = [{"session": "s", "turn": 0, "status": status}]
+    runs = [{"session": "s", "id": "r", "turn": 0, "status": status}]
     logs.driver.add("restore", runs=runs, known={ORDER: known}, point=10, last_added=12)
     payload = {"name": tool, "arguments": {"order": ORDER}}
     logs.store.add("event", session="s", sequence=1, event="tool_called", payload=payload)
@@ -30,7 +30,7 @@ def pay(
     logs: Logs, order: str = ORDER, session: str = "s", turn: int = 0, tool: str = "refund", has_effect: bool = True
 ) -> None:
     job = f"job-{len(logs.driver)}"
-    worker = {"binding": "langchain", "clients": "current", "masks_email": False}
+    worker = {"binding": "langchain", "agent": "langchain", "clients": "current", "masks_email": False}
     logs.driver.add("job", job=job, kind="served", session=session, turn=turn, user="ada", **worker)
     arguments = {"order": order, "amount": 1, "email": email_of(order)}
     logs.bank.add("payment", job=job, tool=tool, arguments=arguments, has_effect=has_effect)
@@ -59,9 +59,10 @@ def test_payment_before_the_release_is_reported(source: str, status: str) -> Non
     assert violated(logs) == {EARLY}
 
 
-@pytest.mark.parametrize(("status", "expected"), [("superseded", {EARLY, REPEATED}), ("cancelled", set())])
+@pytest.mark.parametrize(("status", "expected"), [("superseded", {REPEATED}), ("cancelled", set())])
 def test_next_run_is_restored_only_if_it_supersedes(status: str, expected: set[str]) -> None:
     logs = history("standby")
+    logs.driver.add("release_all")
     pay(logs, turn=1)
     logs.store.add("run", id="first", session_id="s", status=status, context={"turn": 0})
     logs.store.add("run", id="second", session_id="s", status="completed", context={"turn": 1})
@@ -91,9 +92,25 @@ def test_new_run_repeats_only_what_a_promotion_lost(
     source: str, known: int, repeats: int, expected: set[str], tool: str
 ) -> None:
     logs = history(source, known=known, tool=tool)
+    logs.driver.add("release_all")
     for _ in range(repeats):
         pay(logs, session="new", tool=tool)
     assert violated(logs) == expected
+
+
+@pytest.mark.parametrize("source", ["archive", "standby"])
+def test_new_run_waits_for_the_release(source: str) -> None:
+    logs = history(source)
+    pay(logs, "order-2", session="new")
+    logs.driver.add("release_all")
+    assert violated(logs) == {EARLY}
+
+
+def test_new_run_repeats_nothing_after_the_release_of_its_session() -> None:
+    logs = history("standby")
+    logs.driver.add("release", session="new")
+    pay(logs, session="new")
+    assert violated(logs) == {REPEATED}
 
 
 def test_repeat_before_the_loss_is_reported() -> None:
@@ -120,6 +137,7 @@ def test_only_a_wait_after_the_restore_needs_its_approval() -> None:
 
 def test_seed_without_a_restored_run_is_invalid() -> None:
     logs = history("archive", "completed")
+    logs.driver.add("release_all")
     pay(logs, "order-2", turn=1)
     verdict = judge(logs)
     assert (verdict.status, verdict.gaps) == ("INVALID", ["no restored runs", "no restored runs that had paid"])
@@ -128,6 +146,7 @@ def test_seed_without_a_restored_run_is_invalid() -> None:
 def test_seed_without_a_discarded_payment_is_invalid() -> None:
     logs = history("archive")
     logs.bank[0]["at"] = 0
+    logs.driver.add("release_all")
     pay(logs, "order-2", session="new")
     verdict = judge(logs)
     assert (verdict.status, verdict.gaps[0]) == ("INVALID", "no effects in the discarded history")

@@ -62,11 +62,12 @@ class Trial:
             mode=scenario.mode,
             bindings=list(scenario.conversations),
             is_served=self._is_served,
+            has_keys=scenario.has_keys,
         )
         async with AsyncExitStack() as stack:
             db = AsyncClient(self._cluster.addresses, namespace=self._namespace, token="", tls=False, timeout=600)
             store = Store(await stack.enter_async_context(db))
-            model = Model(scenario.tickets, fleet.jobs, self.logs.model)
+            model = Model(scenario.tickets, fleet.jobs, self.logs.model, scenario.replays)
             fleet.settings = self._settings() | {
                 "driver_port": await stack.enter_async_context(listening(fleet.serve)),
                 "model_port": await stack.enter_async_context(serving(model.handle)),
@@ -116,6 +117,7 @@ class Trial:
         scenario = self._scenario
         clients: Clients = "released" if scenario.mode == "released" else "current"
         for binding, (first, _) in scenario.deployments.items():
+            self._fleet.programs[binding] = list(dict.fromkeys(one.program for one in scenario.conversations[binding]))
             self._fleet.add_pool((binding, clients), first, _WORKERS + self._is_served)
             if scenario.mode == "mixed":
                 self._fleet.add_pool((binding, "released"), first, 1)
@@ -155,8 +157,9 @@ class Trial:
         for number in range(_HOLDS):
             await self._await_progress(number / _HOLDS, bindings)
             binding = random.choice(bindings)
-            user = self._scenario.conversations[binding][self._started[binding] - 1].user
-            scopes = (f"tool:{random.choice(terms.GUARDED_TOOLS)}", f"agent:{binding}", f"label:user={user}")
+            latest = self._scenario.conversations[binding][self._started[binding] - 1]
+            agent, user = latest.program.agent, latest.user
+            scopes = (f"tool:{random.choice(terms.GUARDED_TOOLS)}", f"agent:{agent}", f"label:user={user}")
             await staff.hold(scopes[number % len(scopes)], terms.LEASE_SECONDS)
 
     async def _disturb_cluster(self) -> None:

@@ -5,9 +5,10 @@ from dataclasses import dataclass
 from itertools import pairwise
 from typing import Literal
 
-from . import restores
+from . import questions, restores
 from .checkers import CHECKERS
 from .logs import Logs
+from .programs import SHAPE
 from .terms import GUARDED_TOOLS, KEYED_TOOLS
 
 _END_STATE_CHECKERS = ("approvals_end_visibly", "runs_end")
@@ -39,6 +40,10 @@ class Verdict:
     violations: dict[str, list[str]]
     counts: Counter[str]
     gaps: list[str]
+    programs: dict[str, str]
+    """The shape of each session's program."""
+    shapes: set[str]
+    """The shapes of the programs that had an effect."""
 
     @property
     def status(self) -> Literal["PASS", "FAIL", "INVALID"]:
@@ -54,15 +59,23 @@ def judge(logs: Logs) -> Verdict:
     for disaster in logs.driver.of("disaster"):
         checkers, required = restores.checkers(disaster["source"]), restores.REQUIRED
         counts.update(restores.count(logs))
+    counts.update(questions.count(logs))
+    required = tuple(name for name in required if start.get("has_keys", True) or not name.startswith("keys "))
     names = [name for name in checkers if not (silences and name in _END_STATE_CHECKERS)]
     violations = {name: found for name in names if (found := list(checkers[name](logs)))}
     gaps = [f"no {name}" for name in required if not counts[name]]
     jobs = {job["job"]: job for job in logs.driver.of("job")}
-    paying = {jobs[payment["job"]]["binding"] for payment in logs.bank.of("payment") if payment["has_effect"]}
+    payers = [jobs[payment["job"]] for payment in logs.bank.of("payment") if payment["has_effect"]]
+    paying = {job["binding"] for job in payers}
     faulted = {fault["binding"] for fault in logs.driver.of("fault")}
     gaps += [f"no effect or no worker fault in {name}" for name in start["bindings"] if name not in paying & faulted]
     gaps += [f"nothing happened for {one['seconds']:g} s; unfinished jobs: {one['jobs']}" for one in silences]
-    return Verdict(violations, counts, gaps)
+    programs = {
+        one["session"]: " ".join([one["binding"], *(f"{name}={one[name]}" for name in SHAPE)])
+        for one in logs.driver.of("program")
+    }
+    sessions = {job["session"] for job in payers}
+    return Verdict(violations, counts, gaps, programs, {programs[one] for one in sessions & programs.keys()})
 
 
 def _count(logs: Logs) -> Counter[str]:
@@ -99,6 +112,9 @@ def _count(logs: Logs) -> Counter[str]:
             "unsettled calls": sum(unsettled["calls"] for unsettled in logs.store.of("unsettled")),
             "duplicate model calls": sum(event["event"] == "llm_duplicate" for event in events),
             "budget refusals": sum(end["status"] == "refused" and "budget" in end["text"] for end in driver.of("end")),
+            "other refusals": sum(
+                end["status"] == "refused" and "budget" not in end["text"] for end in driver.of("end")
+            ),
             "worker faults": len(driver.of("fault")),
             "leader kills": len(driver.of("leader_kill")),
             "outages": len(driver.of("outage")),

@@ -27,6 +27,8 @@ class Job:
 JOBS = (
     Job("bank", "./scripts/bank --seeds {seeds} --dir {logs}"),
     Job("bank-serve", "./scripts/bank --serve --seeds {seeds} --dir {logs}"),
+    Job("bank-programs", "./scripts/bank --programs --seeds {seeds} --dir {logs}"),
+    Job("bank-unkeyed", "./scripts/bank --unkeyed --no-replay --seed {seed} --dir {logs}"),
     Job("bank-restore", "./scripts/bank --restore --seeds {seeds} --dir {logs}"),
     Job("bank-mixed", "./scripts/bank --clients mixed --seed {seed} --dir {logs}"),
     # The default seed is known to reach every injected bug; a fresh one may not.

@@ -46,6 +46,8 @@ SHARDS = (
         "bank",
         commands=(
             "./scripts/bank --serve",
+            "./scripts/bank --programs",
+            "./scripts/bank --unkeyed --no-replay --short",
             "./scripts/bank --restore",
             "./scripts/bank --clients mixed",
             "./scripts/bank --mutant all",

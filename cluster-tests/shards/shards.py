@@ -22,6 +22,7 @@ from shard_table import DEFAULT, SHARDS, Shard
 from shard_tree import Tree, assign, select
 
 ROOT = Path(__file__).resolve().parents[2]
+FAILURES_SHOWN = 10
 SLOWEST_SHOWN = 20
 
 
@@ -54,6 +55,8 @@ class Runner:
         self._shards = shards
         self._results = results
         self._build_stamp = root / "target" / "shards.built"
+        self._failures: list[str] = []
+        """Repeated at the end of the output, which may be all that a CI service shows."""
 
     def status(self) -> bool:
         """Prints the result of each shard for the current sources, and returns whether all have passed."""
@@ -113,7 +116,7 @@ class Runner:
                 total += result.counts
         problems = Sources(self._root, self._shards).problems
         total += Counts(failed=len(problems))
-        print("", *lines, *problems, "", total, sep="\n", flush=True)
+        print("", *self._failures[:FAILURES_SHOWN], *lines, *problems, "", total, sep="\n", flush=True)
         return total.is_pass
 
     def _run_and_record(self, sources: Sources, shard: Shard, maven_arguments: tuple[str, ...]) -> Result:
@@ -176,6 +179,7 @@ class Runner:
             errors.append("no test ran")
         for error in errors:
             print(f"FAILED {error}", flush=True)
+            self._failures.append(f"FAILED {error}")
         return counts + Counts(failed=len(errors)), durations | read_durations(self._reports())
 
     def _reports(self) -> list[Path]:
@@ -187,6 +191,7 @@ class Runner:
         report = ("-cp", "cluster-tests/target/classes", "io.statehouse.cluster.report.TestReport", ".")
         done = subprocess.run(["bash", "-c", java, "java", *report], cwd=self._root, stdout=subprocess.PIPE)
         details, _, last = done.stdout.decode(errors="replace").rstrip().rpartition("\n")
+        self._failures += re.findall(r"^(?:FAILED|SKIPPED) .*(?:\n  .*){0,3}", details, re.MULTILINE)
         if is_printed:
             print(details, flush=True)
         totals = re.fullmatch(r"(\d+) passed, (\d+) failed, (\d+) skipped", last)

@@ -241,9 +241,10 @@ def test_result_is_not_recorded_with_extra_arguments(
     assert statuses(runner, capsys)["core"] == "not run"
 
 
-def test_crashed_test_process_fails_the_shard(runner: ScriptedRunner) -> None:
+def test_crashed_test_process_fails_the_shard(runner: ScriptedRunner, capsys: pytest.CaptureFixture[str]) -> None:
     runner.exits_with_zero = False
     assert not runner.run([PYTHON])
+    assert capsys.readouterr().out.splitlines()[-4].startswith("FAILED command: scripts/check-python")
 
 
 def test_class_without_a_report_fails_the_shard(root: Path, runner: ScriptedRunner) -> None:

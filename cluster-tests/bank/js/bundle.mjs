@@ -1,6 +1,7 @@
 // Bundles one worker for each integration, from the sources of a checkout or a release. A bundle starts several times faster
-// than the packages' thousands of modules. Usage: node bundle.mjs SOURCES OUTPUT INTEGRATION...
+// than the packages' thousands of modules. Usage: node bundle.mjs SOURCES OUTPUT INTEGRATION.PACKAGING...
 import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -13,13 +14,19 @@ const PACKAGES = {
   "langgraph-checkpoint-statehouse": "integrations/langgraph-js",
   "statehouse-openai-agents": "integrations/openai-agents-js",
 };
-const [sources, output, ...integrations] = process.argv.slice(2);
+const [sources, output, ...names] = process.argv.slice(2);
+const workers = names.map((name) => name.split("."));
 
 /** Resolves the Statehouse packages to their sources, and all others as this checkout's integration does. */
-const resolver = (integration) => ({
+const resolver = (integration, packaging) => ({
   name: "statehouse",
   setup(build) {
-    build.onResolve({ filter: /^[^./]/ }, ({ path, kind, importer, pluginData }) => {
+    build.onResolve({ filter: /^second-copy$/ }, () => ({
+      path: join(HOME, "frameworks", `${integration}.js`),
+      namespace: packaging === "two-copies" ? "copy" : "file",
+    }));
+    build.onLoad({ filter: /./, namespace: "copy" }, ({ path }) => ({ contents: readFileSync(path) }));
+    build.onResolve({ filter: /^[^./]/ }, async ({ path, kind, importer, namespace, pluginData }) => {
       const [name, entry = "index"] = path.split("/");
       if (Object.hasOwn(PACKAGES, name)) {
         return { path: join(sources, PACKAGES[name], "src", `${entry}.ts`) };
@@ -27,31 +34,43 @@ const resolver = (integration) => ({
       if (pluginData || importer.includes("/node_modules/")) {
         return undefined;
       }
-      return build.resolve(path, { kind, resolveDir: join(ROOT, "integrations", integration), pluginData: true });
+      // A framework's CommonJS build has classes of its own. The AI SDK has no such build, so a suffix duplicates its modules.
+      const isCopy = namespace === "copy";
+      const resolveDir = join(ROOT, "integrations", integration);
+      const found = await build.resolve(path, {
+        kind: isCopy || packaging === "commonjs" ? "require-call" : kind,
+        resolveDir,
+        pluginData: true,
+      });
+      return isCopy && integration === "ai-sdk" ? { ...found, suffix: "?copy" } : found;
     });
   },
 });
 
 // The tests of langgraph-js install esbuild.
-for (const integration of new Set(["langgraph-js", ...integrations])) {
+for (const integration of new Set(["langgraph-js", ...workers.map(([name]) => name)])) {
   const install = [join(ROOT, "clients/typescript/tools/install.js"), join(ROOT, "integrations", integration)];
   execFileSync(process.execPath, install, { stdio: "inherit" });
 }
 const esbuild = createRequire(join(ROOT, "integrations/langgraph-js/"))("esbuild");
-for (const integration of integrations) {
+for (const [integration, packaging] of workers) {
   await esbuild.build({
     stdin: {
-      contents: `import { serve } from "./worker.js"; import { build } from "./${integration}.js"; serve(build);`,
+      contents: `import { serve } from "./worker.js";
+        import { build } from "./${integration}.js";
+        import * as first from "./frameworks/${integration}.js";
+        import * as second from "second-copy";
+        serve(build, [first, second]);`,
       resolveDir: HOME,
     },
-    outfile: join(output, `${integration}.mjs`),
+    outfile: join(output, `${integration}.${packaging}.mjs`),
     bundle: true,
     platform: "node",
     format: "esm",
     target: "node20",
     keepNames: true,
     banner: { js: 'import { createRequire as requireFor } from "node:module"; const require = requireFor(import.meta.url);' },
-    plugins: [resolver(integration)],
+    plugins: [resolver(integration, packaging)],
     logLevel: "error",
   });
 }

@@ -1,27 +1,45 @@
-// The agent built with the OpenAI Agents SDK for JavaScript, with a wrapped subagent.
-import { Agent, OpenAIChatCompletionsModel, setTracingDisabled, tool } from "@openai/agents";
-import OpenAI from "openai";
+// The agent built with the OpenAI Agents SDK for JavaScript. Its subagent is the SDK's agent tool, unless the program wraps it.
 import { StatehouseRunner, StatehouseSession } from "statehouse-openai-agents";
+import { entrySupport } from "./entry-function.js";
 import { MODEL, SUBAGENT } from "./shop.js";
+import { abortsAt } from "./steps.js";
 
 const TURNS_MAX = 50;
+const asking = (runner, agent) => async (task, signal) =>
+  String((await runner.run(agent, task, { maxTurns: TURNS_MAX, signal })).finalOutput);
 
-export function build({ binding, db, threadsNamespace, instructions, provider, tools: given, options, runOptions }) {
-  setTracingDisabled(true);
-  const model = new OpenAIChatCompletionsModel(new OpenAI({ ...provider, maxRetries: 0 }), MODEL);
-  const tools = given.map(({ schema, run, ...named }) => tool({ ...named, parameters: schema, execute: (args) => run(args) }));
-  const house = new StatehouseRunner(db, binding, options);
-  const billing = house.wrap(new Agent({ name: "billing", model, tools }));
-  const delegate = billing.asTool({ toolName: "delegate", toolDescription: SUBAGENT.description });
-  const agent = new Agent({ name: "support", instructions, model, tools: [...tools, delegate] });
+export function build(shop) {
+  const { framework: sdk, library, program, instructions } = shop;
+  sdk.setTracingDisabled(true);
+  library.setTracingDisabled(true);
+  const model = new sdk.OpenAIChatCompletionsModel(new sdk.OpenAI({ ...shop.provider, maxRetries: 0 }), MODEL);
+  const [house, billing] = shop.recorders(StatehouseRunner);
+  const define = ({ schema, run, ...named }) =>
+    sdk.tool({ ...named, parameters: schema, execute: (args, _context, details) => run(args, details?.signal) });
+  const tools = shop.tools(house).map(define);
+  const subagent = new sdk.Agent({ name: "billing", model, tools });
+  const bare = asking(library, new library.Agent({ name: "billing", model, tools }));
+  const ask = shop.delegate(billing ? asking(billing, subagent) : bare, bare);
+  const delegate =
+    billing && program.wrapper === "none"
+      ? billing.wrap(subagent).asTool({ toolName: "delegate", toolDescription: SUBAGENT.description })
+      : define({ name: "delegate", ...SUBAGENT, run: ({ task }, signal) => ask(task, signal) });
+  const support = new sdk.Agent({ name: "support", instructions, model, tools: [...tools, delegate] });
+  if (program.composition === "entry") {
+    return entrySupport(shop, house, asking(program.api === "declared" ? sdk : house, support));
+  }
+  const agent = program.composition === "hand-off" ? new sdk.Agent({ name: "triage", model, handoffs: [support] }) : support;
+  return agentSupport(shop, house, program.api === "released" ? agent : house.attach(agent, { name: program.id }));
+}
 
+function agentSupport({ db, threadsNamespace, runOptions }, house, agent) {
   function optionsOf(job) {
     const session = new StatehouseSession({ sessionId: job.session, client: db, namespace: threadsNamespace });
     return { session, maxTurns: TURNS_MAX };
   }
 
-  async function handle(job) {
-    const common = optionsOf(job);
+  async function handle(job, signal) {
+    const common = { ...optionsOf(job), signal };
     if (job.kind === "resume") {
       return outcome(await house.resume(agent, common));
     }
@@ -30,9 +48,13 @@ export function build({ binding, db, threadsNamespace, instructions, provider, t
       return outcome(await send());
     }
     const controller = new AbortController();
-    const result = await send({ stream: true, signal: controller.signal });
+    const result = await send({
+      stream: true,
+      signal: signal ? AbortSignal.any([signal, controller.signal]) : controller.signal,
+    });
+    let chunks = 0;
     for await (const { type } of result) {
-      if (job.stream === "aborted" && type === "run_item_stream_event") {
+      if (type === "run_item_stream_event" && abortsAt(job, ++chunks, true)) {
         controller.abort();
         return ["aborted"];
       }

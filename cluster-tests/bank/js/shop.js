@@ -1,9 +1,10 @@
 // The parts of the agent that are independent of the framework: its tools, guards, mask and provider settings.
 import { randomUUID } from "node:crypto";
-import { Statehouse } from "statehouse-client";
+import { setTimeout as sleep } from "node:timers/promises";
 import { maskSecrets, NOT_DONE, UNKNOWN } from "statehouse-client/runs";
 import { z } from "zod";
 import { jobs, reach } from "./steps.js";
+import { TIMEOUT_MS, wrapped } from "./wrappers.js";
 
 export const MODEL = "gpt-4o";
 export const SUBAGENT = { description: "Hands a task to a subagent.", schema: z.object({ task: z.string() }) };
@@ -11,17 +12,26 @@ export const SUBAGENT = { description: "Hands a task to a subagent.", schema: z.
 /** The bank refused the payment, so it had no effect. */
 class Declined extends Error {}
 
-/** Returns one deployment of the application, built from a worker's settings. */
-export function shop(settings) {
-  const { binding, http_addresses: addresses, namespace } = settings;
+/**
+ * Returns one deployment of a program, built from a worker's settings.
+ *
+ * `first` is the binding's own copy of the framework. With two copies, the subagents without a recorder come from `second`,
+ * as if from a library, and one program comes from it entirely. Several would patch that copy for each other, so that one
+ * worker could accept a program that another refuses.
+ */
+export function shop(settings, db, program, [first, second]) {
   return {
-    binding,
-    db: new Statehouse({ addresses, namespace, timeoutMs: 1000 * settings.timeout }),
-    threadsNamespace: `${namespace}-threads`,
+    db,
+    program,
+    framework: settings.programs.indexOf(program) === 2 ? second : first,
+    library: second,
+    threadsNamespace: `${settings.namespace}-threads`,
     instructions: `You handle payments. Follow policy ${settings.prompt}.`,
     provider: { baseURL: `http://127.0.0.1:${settings.model_port}/v1`, apiKey: "unused", fetch: fetchModel },
-    tools: tools(settings),
-    options: recorderOptions(settings),
+    recorders: (Recorder) => recorders(settings, program, (agent, options) => new Recorder(db, agent, options)),
+    tools: (house) => tools(settings, program).map((tool) => ({ ...tool, run: shaped(settings, program, house, tool) })),
+    /** Returns the function that calls a subagent. Its context is kept, since only a run's model calls are charged. */
+    delegate: (ask, fallback) => wrapped(ask, program.wrapper, program.concurrency.replace("bare-", ""), fallback),
     /** Returns the options of a job's run. */
     runOptions: (job) => ({
       labels: { user: job.user },
@@ -31,32 +41,51 @@ export function shop(settings) {
   };
 }
 
-function recorderOptions(settings) {
-  const leaseMs = 1000 * settings.lease;
-  const common = { safeErrors: [Declined], claimMs: leaseMs, settleAfterMs: 1000 * settings.settle_after };
-  const checked = { ...common, reconcile: (a) => lookUp(settings, a), approval: (a) => a.amount > settings.approval_limit };
-  return {
-    guards: {
-      refund: { ...checked, key: (a) => a.order },
-      bonus: { ...common, key: (a) => a.email },
-      transfer: checked,
-      wire: { ...common, approval: true, approvalTtlMs: 1000 * settings.wire_approval_ttl },
-    },
+/** Returns the recorders of the agent and of its subagent. */
+function recorders(settings, { agent, api, subagent }, create) {
+  const options = (isGuarded) => ({
+    guards: isGuarded && api !== "declared" ? guards(settings) : {},
     price: (_model, { input, output }) => ((100_000 + input + output) / 1e7).toFixed(7),
     ...(settings.masks_email && { mask: maskEmail }),
-    leaseMs,
+    leaseMs: 1000 * settings.lease,
     reserve: settings.reserve,
+  });
+  const house = create(agent, options(true));
+  return { none: [house], same: [house, house] }[subagent] ?? [house, create(`${agent}-billing`, options(subagent === "own"))];
+}
+
+function guards(settings) {
+  const common = { safeErrors: [Declined], claimMs: 1000 * settings.lease, settleAfterMs: 1000 * settings.settle_after };
+  const checked = { ...common, reconcile: (a) => lookUp(settings, a), approval: (a) => a.amount > settings.approval_limit };
+  return {
+    refund: { ...checked, key: (a) => a.order },
+    bonus: { ...common, key: (a) => a.email },
+    transfer: checked,
+    wire: { ...common, approval: true, approvalTtlMs: 1000 * settings.wire_approval_ttl },
   };
 }
 
-function tools(settings) {
+function shaped(settings, program, house, { name, run }) {
+  const guard = guards(settings)[name];
+  if (program.api === "released" || guard?.key === undefined) {
+    // A wrapper would be inside the guard, where a retry is the application's own second payment.
+    return wrapped(run, "none", program.concurrency);
+  }
+  const labels = () => ({ user: jobs.getStore().user, conversation: jobs.getStore().session });
+  const guarded = house.guard({ name, labels, ...guard }, run);
+  const reporting = (args) =>
+    guarded(args).catch((error) => (error instanceof Declined ? error.message : Promise.reject(error)));
+  return wrapped(reporting, program.wrapper, program.concurrency);
+}
+
+function tools(settings, program) {
   const fields = { order: z.string(), amount: z.number(), email: z.string() };
   const currency = settings.has_currency && { currency: z.string().default("EUR") };
   const payment = (name, more) => ({
     name,
     description: "Pays an order.",
     schema: z.object({ ...fields, ...more }),
-    run: (args) => pay(settings, name, args),
+    run: (args) => pay(settings, program, name, args),
   });
   const balance = async () => (await post(settings, "/balance", {})).text;
   return [
@@ -66,8 +95,11 @@ function tools(settings) {
   ];
 }
 
-async function pay(settings, tool, args) {
+async function pay(settings, program, tool, args) {
   reach("tool-start");
+  if (program.wrapper === "timeout") {
+    await sleep(1.5 * TIMEOUT_MS);
+  }
   const { status, text } = await post(settings, "/pay", { tool, arguments: args });
   reach("late-payment");
   reach("tool-end");

@@ -24,3 +24,8 @@ export function watchStoreRequests() {
   });
   subscribe("http.client.response.finish", ({ request }) => reach("store-response", senders.get(request)));
 }
+
+/** Returns whether the user leaves a stream that has delivered this many chunks. */
+export function abortsAt(job, chunks, hasToolCall) {
+  return job.stream === "aborted" && (job.chunks ? chunks === job.chunks : hasToolCall);
+}

@@ -3,10 +3,11 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { OutcomeUnknown, QuotaExceeded, Unavailable } from "statehouse-client";
+import { OutcomeUnknown, QuotaExceeded, Statehouse, Unavailable } from "statehouse-client";
 import { GuardError, RunPaused } from "statehouse-client/runs";
 import { shop } from "./shop.js";
 import { jobs, reach, watchStoreRequests } from "./steps.js";
+import { retryAfterTimeout } from "./wrappers.js";
 
 const GRACE_MS = 200;
 const STATUSES = [
@@ -18,7 +19,7 @@ const STATUSES = [
 ];
 
 /** Serves jobs until the process is signaled or the driver closes the connection. `build` returns `{ house, handle, served }`. */
-export async function serve(build) {
+export async function serve(build, copies) {
   const settings = JSON.parse(process.argv[2]);
   const driver = connect({ host: "127.0.0.1", port: settings.driver_port, noDelay: true });
   driver.on("close", () => process.exit(0));
@@ -26,7 +27,16 @@ export async function serve(build) {
   const report = (message) => driver.write(`${JSON.stringify(message)}\n`);
   report({ worker: settings.worker, pid: process.pid });
   watchStoreRequests();
-  const support = build(shop(settings));
+  const db = new Statehouse({
+    addresses: settings.http_addresses,
+    namespace: settings.namespace,
+    timeoutMs: 1000 * settings.timeout,
+  });
+  const supports = new Map();
+  const supportOf = (id) => {
+    const program = settings.programs.find((one) => one.id === id);
+    return supports.get(id) ?? supports.set(id, { program, ...build(shop(settings, db, program, copies)) }).get(id);
+  };
   const [shutdown, acquired] = [new AbortController(), []];
   /** Reports a run that `serve` has acquired, and resolves once the driver has described its job. */
   const announce = ({ sessionId, labels, context }, job) => {
@@ -38,12 +48,15 @@ export async function serve(build) {
     job.fault = null;
     report({ type: "result", job: job.id, status, text });
   };
-  const serving = settings.is_served && serveRuns(support, settings, shutdown.signal, announce, end);
+  const serveProgram = async ({ id }) => serveRuns(supportOf(id), settings, shutdown.signal, announce, end);
+  // A program that is refused has no runs to serve. Its jobs report the refusal.
+  const unlessRefused = (error) => error instanceof GuardError || Promise.reject(error);
+  const serving = settings.is_served && Promise.all(settings.programs.map((one) => serveProgram(one).catch(unlessRefused)));
   process.on("SIGTERM", async () => {
     shutdown.abort();
     await serving;
     await sleep(GRACE_MS);
-    await support.house.flush().finally(() => process.exit(0));
+    await Promise.allSettled([...supports.values()].map(({ house }) => house.flush())).finally(() => process.exit(0));
   });
   report({ type: "ready" });
   createInterface({ input: driver }).on("line", async (line) => {
@@ -52,13 +65,16 @@ export async function serve(build) {
     if (job.kind === "served") {
       acquired.shift()(job);
     } else {
-      end(job, await jobs.run(job, () => run(support, job)).catch((error) => failure(error, job, settings)));
+      end(
+        job,
+        await jobs.run(job, async () => run(supportOf(job.program), job)).catch((error) => failure(error, job, settings)),
+      );
     }
   });
 }
 
 /** Lets `serve` continue the runs. Each of its attempts is a job. */
-function serveRuns({ house, served }, settings, signal, announce, end) {
+function serveRuns({ program, house, served }, settings, signal, announce, end) {
   const attempts = new Map();
   const name = (run) => JSON.stringify([run.sessionId, run.id, run.attempt]);
   const finish = (run, outcome) => {
@@ -71,7 +87,14 @@ function serveRuns({ house, served }, settings, signal, announce, end) {
       const job = {};
       jobs.enterWith(job);
       attempts.set(name(run), job);
-      return announce(run, job).then(served.prepare);
+      return announce(run, job).then(() => {
+        if (job.program !== program.id) {
+          console.error(`${program.id} was given a run of ${job.program}`);
+          // `runs_end` reports this exit. After an exception, a retry could hide the fault.
+          process.exit(1);
+        }
+        return served.prepare(job);
+      });
     },
     onResult(run, result) {
       reach("answer");
@@ -86,14 +109,17 @@ async function run(support, job) {
   if (job.kind === "ready") {
     return ["answered", JSON.stringify(await support.house.ready())];
   }
-  const outcome = await support.handle(job);
+  const call = (signal) => support.handle(job, signal);
+  const outcome = await (support.program.wrapper === "retry-call" ? retryAfterTimeout(call) : call());
   reach("answer");
   return outcome;
 }
 
 function failure(error, job, settings) {
   const chain = [...causes(error)];
-  const status = STATUSES.find(([kind]) => chain.some((cause) => cause instanceof kind))?.[1] ?? "failed";
+  // The released clients lack this class.
+  const other = chain.some((cause) => cause?.name === "RunConflict") ? "conflict" : "failed";
+  const status = STATUSES.find(([kind]) => chain.some((cause) => cause instanceof kind))?.[1] ?? other;
   if (status === "failed") {
     console.error(settings.namespace, job.id, error?.stack ?? error);
   }

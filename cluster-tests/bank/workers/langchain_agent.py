@@ -1,41 +1,62 @@
 """The agent built with LangChain: synchronous, asynchronous, or as a deep agent."""
 
 import asyncio
+from functools import partial
 from typing import Any
 
 from deepagents import create_deep_agent
 from langchain.agents import create_agent
+from langchain.agents.middleware import ToolRetryMiddleware
 from langchain_core.runnables import RunnableConfig
-from langchain_core.tools import StructuredTool
+from langchain_core.tools import tool
 from langchain_openai import ChatOpenAI
+from langgraph.prebuilt import ToolNode
 from langgraph_checkpoint_statehouse import StatehouseSaver
 from langgraph_checkpoint_statehouse.middleware import StatehouseMiddleware, aresume, resume
 
-from .shop import MODEL, Outcome, Shop
+from . import graphs
+from .entry_function import EntrySupport
+from .shop import MODEL, Outcome, Shop, Support
 from .steps import Job
+from .wrappers import Function
 
-_ABORT_AFTER_STATES = 2
+_STATES_TO_FIRST_CALL = 2
 
 
-class Support:
-    """An agent with two subagents. `delegate` has its own middleware, and `escalate` or the built-in `task` has none."""
+def build(shop: Shop) -> Support:
+    """Returns an agent with two subagents. `escalate`, or the built-in `task`, never has a recorder."""
+    program, is_async = shop.program, shop.binding == "langchain-async"
+    clients = {"http_client": shop.http_client(), "http_async_client": shop.async_http_client()}
+    model = ChatOpenAI(model=MODEL, use_responses_api=False, **shop.provider, **clients)
+    house, billing = shop.recorders(StatehouseMiddleware)
+    tools = [tool(function) for function in shop.tools(house, is_async)]
+    bare = _asking(create_agent(model, tools), is_async)
+    subagent = _asking(create_agent(model, tools, middleware=[billing]), is_async) if billing else bare
+    tools = [*tools, tool(shop.delegate(subagent, bare))]
+    is_deep = shop.binding == "deepagents" and program.composition != "hand-built"
+    tools += [] if is_deep else [tool("escalate", description="Hands a task to a subagent.")(bare)]
+    middleware: list[Any] = [ToolRetryMiddleware(initial_delay=0)] if program.wrapper == "retry" else []
+    middleware += [] if program.api == "declared" else [house]
+    create: Any = create_deep_agent if is_deep else create_agent
+    agent = partial(create, model, tools, system_prompt=shop.instructions, middleware=middleware)
+    saver = StatehouseSaver(shop.db, namespace=shop.threads_namespace)
+    match program.composition:
+        case "entry":
+            return EntrySupport(house, program.id, _asking(agent(), is_async))
+        case "agent":
+            graph = agent(checkpointer=saver)
+        case "hand-built" if program.api == "released":
+            graph = graphs.loop(house.model(model, tools), house.tool_node(tools), shop.instructions, saver)
+        case "hand-built":
+            graph = graphs.loop(model.bind_tools(tools), ToolNode(tools), shop.instructions, saver)
+        case composition:
+            graph = graphs.around(composition, agent(), saver, is_async)
+    return _GraphSupport(house, graph if program.api == "released" else house.attach(graph, program.id), is_async)
 
-    def __init__(self, shop: Shop) -> None:
-        self._is_async = shop.binding == "langchain-async"
-        clients = {"http_client": shop.http_client(), "http_async_client": shop.async_http_client()}
-        model = ChatOpenAI(model=MODEL, use_responses_api=False, **shop.provider, **clients)
-        tools = shop.tools(self._is_async)
-        self.house = StatehouseMiddleware(shop.db, shop.binding, **shop.recorder_options())
-        billing = StatehouseMiddleware(shop.db, shop.binding + "-billing", **shop.recorder_options())
-        subagents = [_as_tool("delegate", create_agent(model, tools, middleware=[billing]))]
-        create: Any = create_deep_agent
-        if shop.binding != "deepagents":
-            subagents.append(_as_tool("escalate", create_agent(model, tools)))
-            create = create_agent
-        saver = StatehouseSaver(shop.db, namespace=shop.threads_namespace)
-        self.agent = create(
-            model, [*tools, *subagents], system_prompt=shop.instructions, middleware=[self.house], checkpointer=saver
-        )
+
+class _GraphSupport:
+    def __init__(self, house: StatehouseMiddleware, graph: Any, is_async: bool) -> None:
+        self.house, self.agent, self._is_async = house, graph, is_async
 
     async def handle(self, job: Job) -> Outcome:
         """Sends the job's message, or resumes its session."""
@@ -58,7 +79,7 @@ class Support:
         states = []
         for state in self.agent.stream(_input(job.text), self._config(job), stream_mode="values"):
             states.append(state)
-            if job.stream == "aborted" and len(states) == _ABORT_AFTER_STATES:
+            if job.aborts_at(len(states), len(states) == _STATES_TO_FIRST_CALL):
                 return None
         return _last(states)
 
@@ -70,7 +91,7 @@ class Support:
         states = []
         async for state in self.agent.astream(_input(job.text), self._config(job), stream_mode="values"):
             states.append(state)
-            if job.stream == "aborted" and len(states) == _ABORT_AFTER_STATES:
+            if job.aborts_at(len(states), len(states) == _STATES_TO_FIRST_CALL):
                 return None
         return _last(states)
 
@@ -78,14 +99,14 @@ class Support:
         return {"configurable": {"thread_id": job.session, "statehouse": job.run_options}}
 
 
-def _as_tool(name: str, agent: Any) -> StructuredTool:
+def _asking(agent: Any, is_async: bool) -> Function:
     def run(task: str) -> str:
         return str(agent.invoke(_input(task))["messages"][-1].text)
 
     async def arun(task: str) -> str:
         return str((await agent.ainvoke(_input(task)))["messages"][-1].text)
 
-    return StructuredTool.from_function(run, arun, name, "Hands a task to a subagent.")
+    return arun if is_async else run
 
 
 def _input(text: str) -> Any:

@@ -1,18 +1,22 @@
 """The agent built with Pydantic AI."""
 
 from collections.abc import AsyncIterable
+from itertools import count
 from typing import Any
 
 from openai import AsyncOpenAI
-from pydantic_ai import Agent, AgentRunResult, Conversation, DeferredToolRequests
+from pydantic_ai import Agent, AgentRunResult, Conversation, DeferredToolRequests, FunctionToolset
+from pydantic_ai.agent import AbstractAgent
 from pydantic_ai.messages import FunctionToolCallEvent, UserPromptPart
 from pydantic_ai.models.openai import OpenAIChatModel
 from pydantic_ai.providers.openai import OpenAIProvider
 from statehouse import AsyncClient
 from statehouse_pydantic_ai import StatehouseCapability, StatehouseConversationStore
 
-from .shop import MODEL, Outcome, Shop
+from .entry_function import EntrySupport
+from .shop import MODEL, Outcome, Shop, Support
 from .steps import Job
+from .wrappers import Function
 
 _RETRIES_MAX = 10
 
@@ -21,31 +25,47 @@ class _Aborted(Exception):
     """The user left the stream."""
 
 
-class Support:
-    """An agent with a subagent that has its own capability. The application saves the conversation after each run."""
+def build(shop: Shop) -> Support:
+    """Returns an agent with a subagent."""
+    program = shop.program
+    client = AsyncOpenAI(**shop.provider, http_client=shop.async_http_client())
+    model = OpenAIChatModel(MODEL, provider=OpenAIProvider(openai_client=client))
+    house, billing = shop.recorders(StatehouseCapability)
 
-    def __init__(self, shop: Shop) -> None:
+    def create(tools: list[Function], recorder: StatehouseCapability | None, **options: Any) -> Any:
+        is_toolset = program.composition == "toolset"
+        options |= {"toolsets": [FunctionToolset(tools)]} if is_toolset else {"tools": tools}
+        options |= {"output_type": [str, DeferredToolRequests], "retries": _RETRIES_MAX}
+        return Agent(model, capabilities=[recorder] if recorder else [], **options)
+
+    tools = shop.tools(house, is_async=True)
+    delegate = shop.delegate(_asking(create(tools, billing)), _asking(create(tools, None)))
+    agent = create([*tools, delegate], None if program.api == "declared" else house, instructions=shop.instructions)
+    if program.composition == "entry":
+        return EntrySupport(house, program.id, _asking(agent))
+    return _AgentSupport(shop, house, agent if program.api == "released" else house.attach(agent, name=program.id))
+
+
+def _asking(agent: Agent[Any, Any]) -> Function:
+    async def ask(task: str) -> str:
+        return str((await agent.run(task)).output)
+
+    return ask
+
+
+class _AgentSupport:
+    """Saves the conversation after each run."""
+
+    def __init__(self, shop: Shop, house: StatehouseCapability, agent: AbstractAgent[Any, Any]) -> None:
+        self.house, self.agent = house, agent
         threads = AsyncClient(shop.addresses, **shop.connection)
         self._store = StatehouseConversationStore(threads, namespace=shop.threads_namespace)
-        client = AsyncOpenAI(**shop.provider, http_client=shop.async_http_client())
-        model = OpenAIChatModel(MODEL, provider=OpenAIProvider(openai_client=client))
-        tools = shop.tools(is_async=True)
-        options: dict[str, Any] = {"output_type": [str, DeferredToolRequests], "retries": _RETRIES_MAX}
-        self.house = StatehouseCapability(shop.db, shop.binding, **shop.recorder_options())
-        own = StatehouseCapability(shop.db, shop.binding + "-billing", **shop.recorder_options())
-        billing: Agent[Any, Any] = Agent(model, tools=tools, capabilities=[own], **options)
-
-        async def delegate(task: str) -> str:
-            """Hands a task to a subagent."""
-            return str((await billing.run(task)).output)
-
-        self.agent: Agent[Any, Any] = Agent(
-            model, instructions=shop.instructions, tools=[*tools, delegate], capabilities=[self.house], **options
-        )
 
     async def handle(self, job: Job) -> Outcome:
         """Sends the job's message, or resumes its session."""
         stored = await self._store.load(job.session) or Conversation(conversation_id=job.session)
+        if job.is_edit:
+            return self.outcome(await self._send(job, stored))
         prompts = [
             at for at, one in enumerate(stored.messages) for part in one.parts if isinstance(part, UserPromptPart)
         ]
@@ -81,9 +101,11 @@ class Support:
         return ("paused", "") if isinstance(result.output, DeferredToolRequests) else ("answered", str(result.output))
 
     async def _send(self, job: Job, stored: Conversation) -> AgentRunResult[Any]:
+        chunks = count(1)
+
         async def consume(context: Any, events: AsyncIterable[Any]) -> None:
             async for event in events:
-                if job.stream == "aborted" and isinstance(event, FunctionToolCallEvent):
+                if job.aborts_at(next(chunks), isinstance(event, FunctionToolCallEvent)):
                     raise _Aborted
 
         metadata = {"statehouse": job.run_options}

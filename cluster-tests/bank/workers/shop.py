@@ -4,27 +4,31 @@ import asyncio
 import http.client
 import json
 import re
+import time
 import uuid
 from collections.abc import Callable
 from functools import wraps
-from typing import Any, Literal, Protocol
+from typing import Any, Literal, Protocol, TypeVar
 
 import openai
 from pydantic import Field
-from statehouse import Client
+from statehouse import Client, runs
 from statehouse.runs import NOT_DONE, UNKNOWN, Guard, Recorder, mask_secrets
 
 from ..logs import Record
-from ..terms import price_of
+from ..programs import Program
+from ..terms import KEYED_TOOLS, price_of
 from .steps import JOB, Job, reach
+from .wrappers import TIMEOUT_SECONDS, Function, reporting, wrapped
 
+R = TypeVar("R", bound=Recorder)
 Outcome = tuple[Literal["answered", "paused", "aborted"], str]
 
 MODEL = "gpt-4o"
 
 
 class Support(Protocol):
-    """The agent of one binding. Each binding's module has a class of this name that takes a `Shop`."""
+    """The agent of one program. Each binding's module has a function `build` that returns it for a `Shop`."""
 
     agent: Any
 
@@ -46,42 +50,39 @@ class Declined(Exception):
 
 
 class Shop:
-    """One deployment of the application, built from a worker's settings."""
+    """One deployment of a program, built from a worker's settings."""
 
-    def __init__(self, settings: Record) -> None:
+    def __init__(self, settings: Record, db: Client, program: Program) -> None:
+        self.db, self.program = db, program
         self.binding: str = settings["binding"]
         self.instructions = f"You handle payments. Follow policy {settings['prompt']}."
         self.threads_namespace = f"{settings['namespace']}-threads"
         self.connection: Record = {"namespace": settings["namespace"], "timeout": settings["timeout"]}
         self.addresses: str = settings["grpc_addresses"]
-        self.db = Client(self.addresses, **self.connection)
         self.provider: Record = {"base_url": f"http://127.0.0.1:{settings['model_port']}/v1", "api_key": "unused"}
         self.provider["max_retries"] = 0
         self._settings = settings
 
-    def recorder_options(self) -> Record:
-        """Returns the options that every recorder takes."""
-        settings = self._settings
-        common: Record = {
-            "safe_errors": (Declined,),
-            "claim": settings["lease"],
-            "settle_after": settings["settle_after"],
-        }
-        checked: Record = common | {
-            "reconcile": self._look_up,
-            "approval": lambda a: a["amount"] > settings["approval_limit"],
-        }
-        guards = {
-            "refund": Guard(key=lambda a: a["order"], **checked),
-            "bonus": Guard(key=lambda a: a["email"], **common),
-            "transfer": Guard(**checked),
-            "wire": Guard(approval=True, approval_ttl=settings["wire_approval_ttl"], **common),
-        }
-        options: Record = {"guards": guards, "price": lambda model, usage: price_of(usage.input + usage.output)}
+    def recorders(self, kind: Callable[..., R]) -> tuple[R, R | None]:
+        """Returns the recorders of the agent and of its subagent."""
+        settings, program = self._settings, self.program
+        options: Record = {"lease": settings["lease"], "reserve": settings["reserve"]}
+        options |= {"price": lambda model, usage: price_of(usage.input + usage.output)}
         options |= {"mask": _mask_email} if settings["masks_email"] else {}
-        return options | {"lease": settings["lease"], "reserve": settings["reserve"]}
+        guards = {} if program.api == "declared" else {name: Guard(**one) for name, one in self._guards().items()}
+        house = kind(self.db, program.agent, guards=guards, **options)
+        if program.subagent in ("none", "same"):
+            return house, house if program.subagent == "same" else None
+        own = {name: Guard(**self._guards()[name]) for name in guards if program.subagent == "own"}
+        return house, kind(self.db, f"{program.agent}-billing", guards=own, **options)
 
-    def tools(self, is_async: bool) -> list[Callable[..., Any]]:
+    def delegate(self, ask: Function, fallback: Function) -> Function:
+        """Returns the tool that calls a subagent. Its context is kept, since only a run's model calls are charged."""
+        tool = wrapped(ask, self.program.wrapper, self.program.concurrency.removeprefix("bare-"), fallback)
+        tool.__name__, tool.__doc__ = "delegate", "Hands a task to a subagent."
+        return tool
+
+    def tools(self, house: Recorder, is_async: bool) -> list[Function]:
         """Returns the tools as plain functions."""
 
         def balance() -> str:
@@ -93,7 +94,7 @@ class Shop:
             return self._pay("wire", order=order, amount=amount, email=email, memo=memo)
 
         tools: list[Callable[..., str]] = [balance, wire, *map(self._payment_tool, ("refund", "bonus", "transfer"))]
-        return [_in_thread(tool) if is_async else tool for tool in tools]
+        return [self._shaped(house, _in_thread(tool) if is_async else tool) for tool in tools]
 
     def http_client(self) -> Any:
         """Returns an HTTP client for the provider that names the job, and makes a step of each response."""
@@ -114,6 +115,31 @@ class Shop:
             event_hooks={"request": [on_request], "response": [on_response]}, verify=False
         )
 
+    def _guards(self) -> dict[str, Record]:
+        settings = self._settings
+        common: Record = {
+            "safe_errors": (Declined,),
+            "claim": settings["lease"],
+            "settle_after": settings["settle_after"],
+        }
+        checked = common | {"reconcile": self._look_up, "approval": lambda a: a["amount"] > settings["approval_limit"]}
+        return {
+            "refund": checked | {"key": lambda a: a["order"]},
+            "bonus": common | {"key": lambda a: a["email"]},
+            "transfer": checked,
+            "wire": common | {"approval": True, "approval_ttl": settings["wire_approval_ttl"]},
+        }
+
+    def _shaped(self, house: Recorder, tool: Function) -> Function:
+        program = self.program
+        if program.api == "released" or tool.__name__ not in KEYED_TOOLS:
+            # A wrapper would be inside the guard, where a retry is the application's own second payment.
+            return wrapped(tool, "none", program.concurrency)
+        guarded = house.guard(labels=_labels, **self._guards()[tool.__name__])(tool)
+        # An entry function's agent may have no recorder that would tell the model of a refusal.
+        kinds = (Declined, runs.CallRefused) if program.composition == "entry" else (Declined,)
+        return wrapped(reporting(guarded, kinds), program.wrapper, program.concurrency)
+
     def _payment_tool(self, name: str) -> Callable[..., str]:
         def first_version(order: str, amount: int, email: str) -> str:
             """Pays an order."""
@@ -129,6 +155,8 @@ class Shop:
 
     def _pay(self, tool: str, **arguments: Any) -> str:
         reach("tool-start")
+        if self.program.wrapper == "timeout":
+            time.sleep(1.5 * TIMEOUT_SECONDS)
         status, response = self._post("/pay", {"tool": tool, "arguments": arguments})
         reach("late-payment")
         reach("tool-end")
@@ -149,6 +177,10 @@ class Shop:
             return response.status, json.loads(response.read())
         finally:
             connection.close()
+
+
+def _labels(arguments: Record) -> dict[str, str]:
+    return {"user": JOB.get().user, "conversation": JOB.get().session}
 
 
 def _new_memo() -> str:

@@ -19,16 +19,24 @@ class Job:
     def __init__(self, request: Record, report: Callable[[Record], None]) -> None:
         self.id: str = request["id"]
         self.is_resume: bool = request["kind"] == "resume"
+        self.is_edit: bool = request["kind"] == "edit"
+        self.program: str = request["program"]
+        self.user: str = request["user"]
         self.session: str = request["session"]
         self.turn: int = request["turn"]
         self.text: str = request["text"]
         self.stream: str | None = request["stream"]
+        self._chunks: int | None = request["chunks"]
         self.run_options: Record = {"labels": {"user": request["user"]}, "context": {"turn": self.turn}}
         if request["run_id"]:
             self.run_options["run_id"] = request["run_id"]
         self._fault: Record | None = request["fault"]
         self._report = report
         self._lock = threading.Lock()
+
+    def aborts_at(self, chunks: int, has_tool_call: bool) -> bool:
+        """Returns whether the user leaves a stream that has delivered this many chunks."""
+        return self.stream == "aborted" and (chunks == self._chunks if self._chunks else has_tool_call)
 
     def reach(self, step: str) -> None:
         """Announces the fault and signals this process, if the fault is due at this step."""

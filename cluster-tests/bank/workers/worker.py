@@ -13,17 +13,20 @@ import traceback
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
+from functools import partial
 from typing import Any
 
-from statehouse import OutcomeUnknown, QuotaExceeded, StatehouseError, Unavailable
+from statehouse import Client, OutcomeUnknown, QuotaExceeded, StatehouseError, Unavailable
 from statehouse.runs import GuardError, RunPaused
 
 from ..logs import Record
 from ..mutants import MUTANTS
+from ..programs import Program
 from ..terms import BINDINGS
-from .serving import Serving
+from .serving import Acquisitions, Serving
 from .shop import Outcome, Shop, Support
 from .steps import JOB, Job, watch_store_requests
+from .wrappers import retry_after_timeout, retry_beside_thread
 
 _GRACE_SECONDS = 0.2
 _THREADS = 64
@@ -39,8 +42,12 @@ class _Worker:
         self._settings = settings
         self._driver = socket.create_connection(("127.0.0.1", settings["driver_port"]))
         self._driver.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        self._is_blocking = settings["binding"] in ("langchain", "deepagents")
         self._sending = threading.Lock()
         self._tasks: set[asyncio.Task[None]] = set()
+        self._programs = {one["id"]: Program(**one) for one in settings["programs"]}
+        self._supports: dict[str, Support] = {}
+        self._db = Client(settings["grpc_addresses"], namespace=settings["namespace"], timeout=settings["timeout"])
         self._report({"worker": settings["worker"], "pid": os.getpid()})
 
     async def serve(self) -> None:
@@ -50,16 +57,13 @@ class _Worker:
         watch_store_requests()
         if mutant := self._settings["mutant"]:
             MUTANTS[mutant].inject()
-        module = importlib.import_module(f"{__package__}.{BINDINGS[self._settings['binding']].module}")
-        support: Support = module.Support(Shop(self._settings))
-
-        serving = Serving(support, self._report, self._end)
+        acquisitions = Acquisitions(self._report)
 
         def start(request: Record) -> None:
             if request["kind"] == "served":
-                serving.accept(Job(request, self._report))
+                acquisitions.accept(Job(request, self._report))
                 return
-            task = asyncio.create_task(self._run(support, request))
+            task = asyncio.create_task(self._run(request))
             self._tasks.add(task)
             task.add_done_callback(self._tasks.discard)
 
@@ -72,30 +76,41 @@ class _Worker:
         threading.Thread(target=receive, daemon=True).start()
         self._report({"type": "ready"})
         if self._settings["is_served"]:
-            await serving.run(stop, is_blocking=self._settings["binding"] in ("langchain", "deepagents"))
+            servings = [Serving(id, self._support(id), acquisitions, self._end) for id in self._programs]
+            await asyncio.gather(*(one.run(stop, self._is_blocking) for one in servings))
         await stop.wait()
-        await self._shut_down(support)
+        await self._shut_down()
 
-    async def _shut_down(self, support: Support) -> None:
+    def _support(self, program: str) -> Support:
+        if program not in self._supports:
+            module = importlib.import_module(f"{__package__}.{BINDINGS[self._settings['binding']].module}")
+            self._supports[program] = module.build(Shop(self._settings, self._db, self._programs[program]))
+        return self._supports[program]
+
+    async def _shut_down(self) -> None:
         await asyncio.sleep(_GRACE_SECONDS)
         for task in self._tasks:
             task.cancel()
         await asyncio.sleep(_GRACE_SECONDS)
         with suppress(StatehouseError):
-            await asyncio.to_thread(support.house.flush)
+            for support in list(self._supports.values()):
+                await asyncio.to_thread(support.house.flush)
         # A forked process must not return into the fork server's code, so it cannot exit in the ordinary way.
         atexit._run_exitfuncs()
         os._exit(0)
 
-    async def _run(self, support: Support, request: Record) -> None:
+    async def _run(self, request: Record) -> None:
         result: Outcome | BaseException
         job = None if request["kind"] == "ready" else Job(request, self._report)
         try:
+            support = self._support(request["program"])
             if job is None:
                 result = "answered", json.dumps(await asyncio.to_thread(support.house.ready))
             else:
                 JOB.set(job)
-                result = await support.handle(job)
+                call = partial(support.handle, job)
+                retry = retry_beside_thread if self._is_blocking else retry_after_timeout
+                result = await (retry(call) if self._programs[job.program].wrapper == "retry-call" else call())
                 job.reach("answer")
         except Exception as error:
             result = error
@@ -130,7 +145,8 @@ def _status_of(error: BaseException) -> str:
     ):
         if any(isinstance(cause, kinds) for cause in causes):
             return status
-    return "failed"
+    # The released clients lack this class.
+    return "conflict" if any(type(cause).__name__ == "RunConflict" for cause in causes) else "failed"
 
 
 def _causes(error: BaseException) -> Iterator[BaseException]:

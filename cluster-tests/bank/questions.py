@@ -1,0 +1,48 @@
+"""Finds the runs that asked a person whether a call repeats another, and those that had a reason to."""
+
+from collections import Counter, defaultdict
+from collections.abc import Iterator
+
+from .logs import Logs
+
+_Turn = tuple[str, int]
+
+
+def no_needless_question(logs: Logs) -> Iterator[str]:
+    """A run asks whether a call repeats another only after a fault, a change of the mask or an unfinished turn."""
+    for session, turn in sorted(_asking(logs) - _disturbed(logs)):
+        yield f"{session}: turn {turn} asked whether a call repeats another, although nothing had gone wrong"
+
+
+def count(logs: Logs) -> Counter[str]:
+    """Counts the runs with and without a reason to ask, and those that did."""
+    disturbed = len(_disturbed(logs))
+    others = len(logs.driver.of("message")) - disturbed
+    return Counter({"undisturbed runs": others, "disturbed runs": disturbed, "runs that asked": len(_asking(logs))})
+
+
+def _asking(logs: Logs) -> set[_Turn]:
+    turns, asking = {}, set()
+    for record in logs.driver:
+        if record["type"] == "message":
+            turns[record["session"]] = record["turn"]
+        elif record["type"] == "question":
+            asking.add((record["session"], turns[record["session"]]))
+    return asking
+
+
+def _disturbed(logs: Logs) -> set[_Turn]:
+    driver = logs.driver
+    if driver.of("disaster"):
+        return {(message["session"], message["turn"]) for message in driver.of("message")}
+    faulty = {fault["job"] for fault in driver.of("fault")}
+    faulty |= {result["job"] for result in driver.of("result") if result["status"] not in ("answered", "paused")}
+    masks: defaultdict[_Turn, set[bool]] = defaultdict(set)
+    disturbed = set()
+    for job in driver.of("job"):
+        turn = job["session"], job["turn"]
+        masks[turn].add(job["masks_email"])
+        if job["job"] in faulty or len(masks[turn]) > 1:
+            disturbed.add(turn)
+    unfinished = [(end["session"], end["turn"]) for end in driver.of("end") if end["status"] != "answered"]
+    return disturbed | {turn for turn in masks if any(one[0] == turn[0] and one < turn for one in unfinished)}
