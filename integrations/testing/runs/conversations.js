@@ -46,7 +46,8 @@ export async function approvalStatuses(db) {
  * `keepsCalls` if its history lacks the calls of a turn that has thrown.
  */
 export function testConversations(name, build, { hasDefaults = true, keepsCalls = true } = {}) {
-  const applies = (one) => (hasDefaults || !one.needs_defaults) && (keepsCalls || !one.steps.some(({ say }) => say === "recap"));
+  const applies = (one) =>
+    (hasDefaults || !one.needs_defaults) && (keepsCalls || !one.steps.some(({ say }) => say === "recap"));
   // Most of the time is spent waiting for leases and claims to expire.
   describe(name, { concurrency: 4 }, () => {
     for (const conversation of CASES.conversations.filter(applies)) {
