@@ -14,6 +14,8 @@ from shard_table import SHARDS
 
 ROOT = Path(__file__).resolve().parents[2]
 SEED_MAX = 1_000_000_000
+BINDING_TESTS = "-m '' -k 'not long or test_run or test_guard or test_attach'"
+"""The quick tests, and the long ones of the bindings, which rely on their frameworks' private names."""
 
 
 @dataclass(frozen=True)
@@ -40,7 +42,7 @@ JOBS = (
         if shard.name.startswith("chaos-")
     ),
     Job("mutants", "./scripts/mutants run all -Dstatehouse.seed={seed}"),
-    Job("newest-python", "./scripts/build && ./scripts/check-python --newest-frameworks"),
+    Job("newest-python", f"./scripts/build && ./scripts/check-python --newest-frameworks -- {BINDING_TESTS}"),
     Job("newest-typescript", "./scripts/build && ./scripts/check-typescript --newest-frameworks"),
     Job("newest-java", '"${{PYTHON:-python3}}" cluster-tests/shards/newest_java.py'),
 )
