@@ -106,3 +106,10 @@ def slowest(durations: Durations, count: int) -> list[str]:
             name = max(tests, key=tests.__getitem__)
             lines.append(f"{tests[name]:16.1f}  {name} (slowest of {len(tests)})")
     return lines
+
+
+def failed_checks(logs: Path) -> list[str]:
+    """Returns the errors of the default layer's build and static checks, which no test report has."""
+    files = (logs / name for name in ("test.log.clients", "test.log.typescript", "test.log"))
+    lines = (line for file in files if file.exists() for line in file.read_text(errors="replace").splitlines())
+    return [line for line in lines if line.startswith(("FAILED", "[ERROR]"))]

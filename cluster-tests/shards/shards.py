@@ -16,7 +16,7 @@ from pathlib import Path
 
 from shard_cli import INTERRUPTED, Parser, duration
 from shard_inputs import Inputs
-from shard_results import Counts, Durations, Result, Results, read_durations, slowest
+from shard_results import Counts, Durations, Result, Results, failed_checks, read_durations, slowest
 from shard_steps import MAVEN, Step, steps
 from shard_table import DEFAULT, SHARDS, Shard
 from shard_tree import Tree, assign, select
@@ -180,6 +180,8 @@ class Runner:
         for error in errors:
             print(f"FAILED {error}", flush=True)
             self._failures.append(f"FAILED {error}")
+        if shard == DEFAULT and errors:
+            self._failures += failed_checks(self._root / "target")
         return counts + Counts(failed=len(errors)), durations | read_durations(self._reports())
 
     def _reports(self) -> list[Path]:

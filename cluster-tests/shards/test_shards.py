@@ -6,7 +6,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from shard_results import Counts, Durations, Results
+from shard_results import Counts, Durations, Results, failed_checks
 from shard_steps import Step
 from shard_table import SHARDS, Shard
 from shard_tree import CHAOS_SUITES, CHAOS_TEST, Tree, assign
@@ -273,3 +273,9 @@ def test_commands_of_all_shards_run_although_one_fails(root: Path, tmp_path: Pat
     assert not Runner(root, table, Results(tmp_path)).run_commands()
     assert (root / "ran").exists()
     assert Runner(root, table[1:], Results(tmp_path)).run_commands()
+
+
+def test_a_failed_static_check_is_named(tmp_path):
+    (tmp_path / "test.log.clients").write_text("passed  types\nFAILED  format\n")
+    (tmp_path / "test.log").write_text("[INFO] Compiling\n[ERROR] Plan.java:3\n")
+    assert failed_checks(tmp_path) == ["FAILED  format", "[ERROR] Plan.java:3"]
