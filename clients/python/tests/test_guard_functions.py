@@ -34,7 +34,9 @@ from statehouse.runs._core import own_claims
 from statehouse.runs.binding import (
     ModelReply,
     ModelRequest,
+    NotStarted,
     RunScope,
+    ToolCall,
     ToolResult,
     call_part,
     enclosing_session,
@@ -478,3 +480,13 @@ def test_a_thread_may_leave_a_run_with_labels_only_if_its_guard_declares_labels(
     with pytest.raises(GuardError, match="copy_context"):
         settle(Desk(db))
     assert settle(Desk(db, labels={"user": "u"})) == "paid A"
+
+
+def test_a_call_without_a_key_is_refused_if_the_node_cannot_identify_it(db, monkeypatch):
+    decide = ToolCall._decide
+    monkeypatch.setattr(ToolCall, "_decide", lambda *given: decide(*given) | {"is_identified": None})
+    desk = Desk(db, {"refund": Guard()})
+    with pytest.raises(NotStarted, match="upgrade the nodes"):
+        desk.turn(lambda: desk.paid.append("refund"), "refund")
+    desk.turn(session_id="keyed")
+    assert desk.paid == ["A"]
