@@ -244,7 +244,8 @@ export class StatehouseMiddleware extends Recorder {
     }
     const asGiven = describe(messages);
     const all = await withResults(this, id, messages, asGiven);
-    const request = { ...(all === messages ? asGiven : describe(all)), branch: currentBranch() };
+    const tasks = currentInvocation.getStore()?.tasks;
+    const request = { ...(all === messages ? asGiven : describe(all)), branch: currentBranch(), tasks };
     return inInvocation(() => runMainCall(this.modelCall(id, request), model, () => invoke(all)));
   }
 

@@ -1,4 +1,4 @@
-"""Calls without a key, made by a subagent that has no recorder."""
+"""Calls without a key, made by an agent inside a tool or a node."""
 
 import uuid
 
@@ -10,6 +10,8 @@ from langchain_core.language_models import BaseChatModel
 from langchain_core.messages import AIMessage
 from langchain_core.outputs import ChatGeneration, ChatResult
 from langgraph.checkpoint.memory import InMemorySaver
+from langgraph.graph import START, MessagesState, StateGraph
+from langgraph.types import RetryPolicy
 
 from langgraph_checkpoint_statehouse.middleware import StatehouseMiddleware, resume
 from statehouse.runs import Guard
@@ -115,3 +117,39 @@ def test_equal_installments_are_all_paid_across_a_pause_and_in_the_next_turn(db,
         [request] = db.approvals("").pending()
         db.approvals("").approve(request, by="ada")
         assert answer(resume(agent, "t")) == expected
+
+
+@pytest.mark.parametrize("call_id", ["", "call_0"])
+@pytest.mark.parametrize("approval", [False, True])
+@pytest.mark.parametrize("is_nested", [False, True])
+@pytest.mark.parametrize("installments", [1, 2])
+def test_a_node_that_is_retried_after_its_agent_has_answered_pays_once(db, call_id, approval, is_nested, installments):
+    bank, errors = [], [ConnectionError("the mail server is down")] * 2
+
+    @tool
+    def pay(text: str):
+        """Pays."""
+        bank.append(text)
+        return f"#{len(bank)}"
+
+    def graph_of(node, **options):
+        return StateGraph(MessagesState).add_node("node", node, **options).add_edge(START, "node")
+
+    house = StatehouseMiddleware(db, "support", guards={"pay": Guard(approval=approval)})
+    model = Planner(plan=lambda done: None if done else ("pay", "rent"), call_id=call_id)
+    agent = create_agent(model, [pay], middleware=[house])
+    clerk = graph_of(agent).compile() if is_nested else agent
+
+    def settle(state):
+        receipts = [answer(clerk.invoke({"messages": "go"})) for _ in range(installments)]
+        if errors:
+            raise errors.pop()
+        return {"messages": AIMessage(" ".join(receipts))}
+
+    graph = graph_of(settle, retry_policy=RetryPolicy(initial_interval=0, jitter=False)).compile(InMemorySaver())
+    state = graph.invoke({"messages": "go"}, THREAD)
+    for _ in range(installments if approval else 0):
+        [request] = db.approvals("").pending()
+        db.approvals("").approve(request, by="ada")
+        state = resume(graph, "t")
+    assert (answer(state).split(), len(bank)) == (["#1", "#2"][:installments], installments)

@@ -16,6 +16,7 @@ import {
   isCommand,
   isGraphInterrupt,
   isParentCommand,
+  type LangGraphRunnableConfig,
 } from "@langchain/langgraph";
 import { StatehouseError } from "statehouse-client";
 import {
@@ -112,6 +113,13 @@ export function currentBranch(): string | undefined {
   );
 }
 
+/** Returns the id of the running node or task with its attempt number, which a retry policy raises. */
+function runningTask(): ModelRequest["tasks"] {
+  const config: LangGraphRunnableConfig | undefined = AsyncLocalStorageProviderSingleton.getRunnableConfig();
+  const info = config?.executionInfo;
+  return info && { [info.taskId]: info.nodeAttempt };
+}
+
 /** Returns an object and its prototypes, nearest first. */
 export function prototypes(value: object | null): object[] {
   return value === null ? [] : [value, ...prototypes(Object.getPrototypeOf(value))];
@@ -135,6 +143,8 @@ class InterruptListener extends GraphCallbackHandler {
 class Invocation {
   /** Set if this is an outermost invocation with a session. */
   starter: Starter | undefined;
+  /** The attempt number of each node or task inside which the graph runs. */
+  readonly tasks: ModelRequest["tasks"];
   private readonly scope: RunScope;
   private readonly session: string | undefined;
   private readonly config: RunnableConfig;
@@ -164,6 +174,7 @@ class Invocation {
     const isOtherThread = (given.configurable?.thread_id?.toString() ?? root?.session) !== root?.session;
     this.isDetached = root?.hasRun === true && !root.scope.isActive && toolSession() === undefined && isOtherThread;
     [this.outer, this.config] = this.isDetached ? [undefined, withoutNesting(given)] : [outer, given];
+    this.tasks = this.outer && { ...this.outer.tasks, ...runningTask() };
     const { config } = this;
     const { thread_id, statehouse } = {
       ...(!this.isDetached && configurable()),
@@ -243,6 +254,7 @@ class Invocation {
     return recorder.modelCall(session(), {
       ...request,
       branch: [currentBranch(), node].filter(Boolean).join("|") || undefined,
+      tasks: this.tasks,
     });
   }
 

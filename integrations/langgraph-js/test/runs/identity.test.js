@@ -1,7 +1,7 @@
-// Calls without a key, made by a subagent that has no recorder.
+// Calls without a key, made by an agent inside a tool or a node.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { MemorySaver } from "@langchain/langgraph";
+import { MemorySaver, MessagesAnnotation, START, StateGraph } from "@langchain/langgraph";
 import { createAgent, tool } from "langchain";
 import { resume, StatehouseMiddleware } from "langgraph-checkpoint-statehouse/middleware";
 import { Statehouse } from "statehouse-client";
@@ -42,5 +42,37 @@ for (const [shape, approval, twice] of shapes) {
       state = await resume(agent, "s");
     }
     assert.equal(payments, 2);
+  });
+}
+
+for (const approval of [false, true]) {
+  test(`a node that is retried after its agent has answered pays once, ${approval ? "with" : "without"} an approval`, async () => {
+    const db = new Statehouse({ addresses: await testAddress(), namespace: newNamespace() });
+    let [payments, attempts, plans] = [0, 0, 0];
+    const clerk = createAgent({
+      model: new Answering((messages) =>
+        messages.length > 1 ? messages.at(-1) : { calls: [{ id: `call_${plans++}`, name: "pay", args: {} }] },
+      ),
+      tools: [tool(() => `#${++payments}`, { name: "pay", schema: z.object({}) })],
+      middleware: [new StatehouseMiddleware(db, "support", { guards: { pay: { approval } } })],
+    });
+    const settle = async () => {
+      const state = await clerk.invoke(input);
+      if (++attempts < 3) {
+        throw new Error("the mail server is down");
+      }
+      return state;
+    };
+    const graph = new StateGraph(MessagesAnnotation)
+      .addNode("settle", settle, { retryPolicy: { initialInterval: 1, jitter: false, logWarning: false } })
+      .addEdge(START, "settle")
+      .compile({ checkpointer: new MemorySaver() });
+
+    let state = await graph.invoke(input, { configurable: { thread_id: "s" } });
+    if (approval) {
+      await db.approvals("").approve((await db.approvals("").pending())[0], "ada");
+      state = await resume(graph, "s");
+    }
+    assert.deepEqual([state.messages.at(-2).text, payments, attempts], ["#1", 1, 3]);
   });
 }

@@ -27,6 +27,8 @@ export interface ModelRequest {
   readonly settings?: Readonly<Record<string, unknown>> | undefined;
   /** Tells apart the parallel branches of a graph that share an agent. It is not part of the request's digest. */
   readonly branch?: string | undefined;
+  /** The attempt number of each enclosing task that the framework can retry. It is not part of the digest either. */
+  readonly tasks?: Readonly<Record<string, number>> | undefined;
 }
 
 /** The facts that determine the cost of a provider call. */

@@ -37,6 +37,6 @@ export function requestEvents(
       const masked = isAltered(messages[at], real.messages[at]) || undefined;
       return newEvent("user_message", `${key}/user/${at}`, lane, { ...common, message: messages[at] as Message, masked });
     }),
-    newEvent("llm_request", key, lane, fields, { model: setup.model }, causes),
+    newEvent("llm_request", key, lane, { ...fields, tasks: real.tasks }, { model: setup.model }, causes),
   ];
 }

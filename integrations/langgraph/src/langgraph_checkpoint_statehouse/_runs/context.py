@@ -1,6 +1,7 @@
 """Locates the calling code in a graph: its session, and its branch within the run."""
 
 from langchain_core.runnables.config import var_child_runnable_config
+from langgraph.runtime import get_runtime
 
 from statehouse.runs.binding import enclosing_session, guarded_session, locate_session_with
 
@@ -22,6 +23,12 @@ def node_branch() -> str | None:
     """Like `agent_branch`, for a plain graph, in which each node and each `Send` may have a conversation of its own."""
     path = (var_child_runnable_config.get() or {}).get("metadata", {}).get("langgraph_path") or [""]
     return (_namespace() if path[0] == "__pregel_push" else _namespace().rpartition(":")[0]) or None
+
+
+def running_task() -> dict[str, int]:
+    """Returns the id of the running node or task with its attempt number, which a `RetryPolicy` raises."""
+    info = getattr(get_runtime(), "execution_info", None) if _namespace() else None
+    return {info.task_id: info.node_attempt} if info else {}
 
 
 def _namespace() -> str:

@@ -1,6 +1,7 @@
 """Starts the recorded call for a model request of the main loop."""
 
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from functools import partial
 from typing import Any
 
@@ -13,7 +14,7 @@ from statehouse.runs.binding import MissingResult, ModelCall
 
 from .context import session
 from .conversion import request_of, with_results
-from .steps import abefore_step, before_step
+from .steps import FRAME, Frame, abefore_step, before_step
 
 
 class Prompt:
@@ -44,7 +45,8 @@ class Prompt:
         return self._start(branch)
 
     def _start(self, branch: str | None) -> ModelCall:
-        call = self._recorder.model_call(session(), self._request, branch=branch)
+        request = replace(self._request, tasks=(FRAME.get() or Frame()).tasks)
+        call = self._recorder.model_call(session(), request, branch=branch)
         call.meter.sees_all = self._is_intercepted
         return call
 

@@ -1,7 +1,7 @@
 """Prepares the run for a model call or a tool call, and refuses the step if a hook on which it relies was bypassed."""
 
 import logging
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from functools import cache
@@ -50,6 +50,8 @@ class Frame:
 
     invocation: Admitting | None = None
     attached: AttachedCall | None = None
+    tasks: Mapping[str, int] = field(default_factory=dict)
+    """The attempt number of each node or task inside which the graph runs."""
 
 
 FRAME: ContextVar[Frame | None] = ContextVar("statehouse_frame", default=None)

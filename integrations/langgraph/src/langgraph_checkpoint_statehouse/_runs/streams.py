@@ -21,6 +21,7 @@ from langgraph.pregel import Pregel
 from statehouse.runs import current_run
 from statehouse.runs.binding import Json, RunScope, current_rerun, current_scope, enclosing_session, lost_context_check
 
+from .context import running_task
 from .discovery import entry_of
 from .entries import ENTRY, Entry, Graph, declared_entry
 from .inputs import messages_in
@@ -124,7 +125,7 @@ async def _astream(
 def _place(graph: Graph, input: Any, config: RunnableConfig | None, options: Json) -> tuple[Invocation | None, Enter]:
     """Returns the invocation if it is an outermost one, and the context in which the graph computes."""
     entry, caller_session = declared_entry(graph), enclosing_session()
-    joined = partial(_joined, AttachedCall(entry.recorder, messages_in(input)) if entry else None)
+    joined = partial(_joined, AttachedCall(entry.recorder, messages_in(input)) if entry else None, running_task())
     if caller_session and not _is_own_run(graph, config, caller_session):
         return None, joined
     merged = ensure_config(graph.config, config)["configurable"]
@@ -159,13 +160,13 @@ def _run_id(configurable: Mapping[str, Any]) -> Any:
 
 
 @contextmanager
-def _joined(own: AttachedCall | None, enter_caller: Enter = nullcontext) -> Iterator[None]:
+def _joined(own: AttachedCall | None, task: Mapping[str, int], enter_caller: Enter = nullcontext) -> Iterator[None]:
     """Applies to a graph that is part of its caller's run, or of none."""
     with enter_caller():
         outer, scope = FRAME.get() or Frame(), current_scope()
         if own and scope:
             scope.adopt(own.recorder)
-        token = FRAME.set(Frame(outer.invocation, own or (outer.attached if scope else None)))
+        token = FRAME.set(Frame(outer.invocation, own or (outer.attached if scope else None), {**outer.tasks, **task}))
         try:
             with backstop() if own or scope or current_rerun() else nullcontext():
                 yield

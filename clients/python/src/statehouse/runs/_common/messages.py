@@ -22,6 +22,8 @@ class ModelRequest:
     settings: Mapping[str, Any] = field(default_factory=dict)
     injected: Sequence[int] = ()
     """The positions of the user messages that middleware wrote, such as a summary. They are not the run's input."""
+    tasks: Mapping[str, int] = field(default_factory=dict)
+    """The attempt number of each enclosing task that the framework can retry. It is not part of the request's digest."""
 
 
 @dataclass(frozen=True)

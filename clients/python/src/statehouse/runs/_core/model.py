@@ -242,6 +242,7 @@ class ModelCall:
             "input": pieces,
             "new": [*map(self._settings.mask.message, new.values())],
             "setup": digest(setup),
+            **({"tasks": dict(self._request.tasks)} if self._request.tasks else {}),
         }
         if fields["setup"] not in log.setups:
             fields["setups"] = {fields["setup"]: setup}

@@ -110,6 +110,7 @@ final class Conversations {
                         || (one.calls.contains(call) && count(one, call) == preceding && request.hasInputOf(one)))
                 .max(Comparator.comparing(request::isOnTrackOf)
                         .thenComparing(request::beginsLike)
+                        .thenComparingLong(one -> one.lastWorkedOnBy(request.asked))
                         .thenComparingInt(one -> one.index))
                 .orElse(null);
     }

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * The stretches of a run during which a step's result was held: those in which its conversation, or one that followed it, was at
- * work. A stretch ends with its attempt, or when the conversation or an enclosing tool fails.
+ * work. A stretch ends with its attempt, or when the conversation or an enclosing tool or task fails.
  */
 final class Holding {
     private final Conversations scope;
@@ -32,6 +32,7 @@ final class Holding {
                 .min()
                 .orElse(Long.MAX_VALUE);
         failures.addAll(failures());
+        step.plan.tasks.keySet().forEach(this::addRetriesOf);
         List<Plan> heirs = new ArrayList<>(List.of(step.plan));
         for (Plan plan : scope.plans().subList(step.plan.index, scope.plans().size())) {
             boolean isHolding = heirs.stream().anyMatch(heir -> scope.continues(plan, heir));
@@ -60,6 +61,22 @@ final class Holding {
             plan.steps.stream().filter(one -> one.result == null).forEach(one -> found.addAll(one.errors));
         });
         return found;
+    }
+
+    /** A task's error is not recorded, but it precedes the first request of the retry. */
+    private void addRetriesOf(String task) {
+        Plan previous = step.plan;
+        for (Plan plan : scope.plans().subList(step.plan.index, scope.plans().size())) {
+            Long number = plan.tasks.get(task);
+            if (number != null) {
+                // Each attempt of the run counts from 1.
+                boolean isCounting = plan.asked.attempt() == previous.asked.attempt();
+                if (number > (isCounting ? previous.tasks.getOrDefault(task, 1L) : 1)) {
+                    failures.add(plan.asked.sequence() - 1);
+                }
+                previous = plan;
+            }
+        }
     }
 
     /** A summary continues the track with other messages, and a graph's next node starts after the answer. */

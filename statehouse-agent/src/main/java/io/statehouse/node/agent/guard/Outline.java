@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -135,7 +136,10 @@ final class Outline {
         if (!payload.has("input")) {
             whole.add(RecordedMessage.unknown(key));
         }
-        register(scopeOf(payload).add(key, at, whole), payload);
+        Plan plan = scopeOf(payload).add(key, at, whole);
+        DocumentBuilder tasks = payload.object("tasks");
+        plan.tasks = tasks.toNode().members().keySet().stream().collect(Collectors.toMap(id -> id, tasks::number));
+        register(plan, payload);
     }
 
     private static int position(JsonNode value) {
@@ -154,6 +158,7 @@ final class Outline {
         Conversations scope = scopeOf(payload);
         boolean isFirst = request.respondedAt == 0 && scope.plans().contains(request);
         Plan plan = isFirst ? request : scope.add(request.request, responded, request.messages);
+        plan.tasks = request.tasks;
         if (attempt != plan.asked.attempt()) {
             plan.moments.add(responded);
         }

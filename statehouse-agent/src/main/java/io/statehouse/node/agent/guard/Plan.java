@@ -3,6 +3,7 @@ package io.statehouse.node.agent.guard;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -26,6 +27,9 @@ final class Plan {
     String branch = "";
     List<RecordedMessage.Call> calls = List.of();
 
+    /** The attempt number of each task around the request that its framework can retry, such as a graph's node. */
+    Map<String, Long> tasks = Map.of();
+
     /** The sequence numbers of the response and of the request's last error; 0 if there is none. */
     long respondedAt;
 
@@ -48,6 +52,15 @@ final class Plan {
 
     boolean isAnswer() {
         return respondedAt > 0 && calls.isEmpty();
+    }
+
+    /** Returns the sequence number of the plan's last moment up to another. A replay can make an old plan the latest. */
+    long lastWorkedOnBy(Moment end) {
+        return moments.stream()
+                .mapToLong(Moment::sequence)
+                .filter(sequence -> sequence <= end.sequence())
+                .max()
+                .orElse(0);
     }
 
     boolean isOnTrackOf(Plan other) {

@@ -20,6 +20,9 @@ final class RecordingWorker {
     /** The branch of the next requests. */
     String branch = "";
 
+    /** The tasks around the next requests, with their attempt numbers. */
+    String tasks = "{}";
+
     /** A planned call of {@code pay} or {@code delegate}. {@code parent} is empty outside subagents. */
     record Call(String step, String id, String tool, String text, String plan, String parent) {
         String part() {
@@ -62,11 +65,8 @@ final class RecordingWorker {
                 .map(one -> "'" + digest(one) + "'")
                 .collect(Collectors.joining(",", "'input':[", "]"));
         String key = "llm/" + digest("{" + input + "}") + "/" + UUID.randomUUID();
-        record(event(
-                "llm_request",
-                key,
-                parent,
-                input + ",'new':[" + messages.stream().filter(sent::add).collect(Collectors.joining(",")) + "]"));
+        String unsent = messages.stream().filter(sent::add).collect(Collectors.joining(","));
+        record(event("llm_request", key, parent, "%s,'new':[%s],'tasks':%s".formatted(input, unsent, tasks)));
         return key;
     }
 

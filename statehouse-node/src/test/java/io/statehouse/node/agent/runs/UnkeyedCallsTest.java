@@ -7,6 +7,8 @@ import io.statehouse.node.agent.runs.RecordingWorker.Call;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The cases of the rule for calls without a key that {@link AgentTree} does not generate, and the person's question. */
 class UnkeyedCallsTest extends RunFixture {
@@ -172,6 +174,18 @@ class UnkeyedCallsTest extends RunFixture {
         first.respond(first.ask("", List.of(PAY, said(rent), rent.result("paid"))), "", List.of());
 
         pay(first.resumeAfter("paused"), "t2", "water", AGAIN);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"node,2,rent,reuse", "node,2,the rent,pause", "node,1,rent,execute", "next,2,rent,execute"})
+    void onlyARetryOfItsOwnTaskOrphansAnAnsweredCall(String task, int attempt, String text, String expected) {
+        RecordingWorker worker = RecordingWorker.start(this, "s");
+        worker.tasks = "{'node':1}";
+        Call rent = pay(worker, "t1", "rent", PAY);
+        worker.respond(worker.ask("", List.of(PAY, said(rent), rent.result("paid"))), "", List.of());
+        worker.tasks = "{'%s':%d}".formatted(task, attempt);
+
+        assertThat(verdict(worker.begin(plan(worker, "t2", text, PAY)))).isEqualTo(expected);
     }
 
     @Test
