@@ -7,7 +7,9 @@ export async function shareNodes(): Promise<{ environment: Record<string, string
   if (process.env.STATEHOUSE_TEST_HTTP) {
     return { environment: {}, stop: async () => undefined };
   }
-  const starts = [Cluster.start(1, IN_MEMORY), Cluster.start(1, GUARDED)];
+  // The open node keeps the data of all packages' tests in its heap.
+  const roomy = { ...IN_MEMORY, STATEHOUSE_JVM_OPTS: `${IN_MEMORY.STATEHOUSE_JVM_OPTS} -Xmx1g` };
+  const starts = [Cluster.start(1, roomy), Cluster.start(1, GUARDED)];
   const stop = async (): Promise<void> => {
     // One that did not start has stopped itself.
     await Promise.allSettled(starts.map(async (start) => (await start).stop()));
