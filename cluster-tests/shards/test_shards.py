@@ -275,7 +275,7 @@ def test_commands_of_all_shards_run_although_one_fails(root: Path, tmp_path: Pat
     assert Runner(root, table[1:], Results(tmp_path)).run_commands()
 
 
-def test_a_failed_static_check_is_named(tmp_path):
+def test_a_failed_static_check_is_named(tmp_path: Path) -> None:
     (tmp_path / "test.log.clients").write_text("passed  types\nFAILED  format\n")
     (tmp_path / "test.log").write_text("[INFO] Compiling\n[ERROR] Plan.java:3\n")
     assert failed_checks(tmp_path) == ["FAILED  format", "[ERROR] Plan.java:3"]
