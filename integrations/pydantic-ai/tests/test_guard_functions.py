@@ -27,10 +27,10 @@ def approve(db):
     db.approvals("").approve(request, "ada")
 
 
-async def served(house, agent=None):
+async def served(house, agent=None, **options):
     ends = asyncio.Queue()
     callbacks = dict.fromkeys(("on_result", "on_error", "on_pause"), lambda run, end: ends.put_nowait(end))
-    async with house.serving(agent, **callbacks):
+    async with house.serving(agent, **callbacks, **options):
         return await asyncio.wait_for(ends.get(), 120)
 
 
@@ -118,6 +118,35 @@ async def test_serve_continues_a_run_with_its_own_agent(statehouse_client, is_at
     async with house.serving(north):
         assert (await served(house, None if is_attached else south)).output == "south refunded A"
     assert (paid, house.runs("s")[0].entry) == (["south"], "south")
+
+
+async def test_serve_takes_the_answer_that_an_earlier_attempt_saved_late(statehouse_client):
+    # A masked answer is not replayed, so each attempt gets its own.
+    voucher = "sk-" + "a1" * 16
+
+    def refund(order: str) -> str:
+        return voucher
+
+    class LateStore:
+        """The first attempt's write arrives after the second attempt has loaded the conversation."""
+
+        async def load(self, session_id):
+            return (saved[0] if len(saved) > 1 else paused).conversation
+
+        async def save(self, result):
+            saved.append(result)
+            raise ConnectionError
+
+    saved, house = [], StatehouseCapability(statehouse_client, "support", guards={"refund": Guard(approval=True)})
+    agent = Agent(FunctionModel(script), tools=[refund], capabilities=[house], output_type=[str, DeferredToolRequests])
+    paused = await agent.run("refund A", conversation_id="s")
+    approve(statehouse_client)
+    for _ in range(2):
+        assert isinstance(await served(house, agent, prepare=lambda run: {"store": LateStore()}), ConnectionError)
+        house.retry("s", house.runs("s")[0].id)
+
+    result = await served(house, agent, prepare=lambda run: {"store": LateStore()})
+    assert (len(saved), result.output) == (2, voucher)
 
 
 async def test_a_call_of_a_truncated_response_is_refused(statehouse_client):

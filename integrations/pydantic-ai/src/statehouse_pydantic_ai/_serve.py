@@ -8,13 +8,12 @@ from typing import Any
 from pydantic_ai import AgentRunResult, Conversation, RunContext
 from pydantic_ai import messages as ai
 from pydantic_ai.conversation_store import ConversationConflict, ConversationStore
-from statehouse import Client
 from statehouse.runs import Recorder
 from statehouse.runs.binding import Json, ServedRun, location_of, media_uri
 
 from ._conversion import neutral, response_of
 from ._locations import store_of
-from ._start import ends_with_prompt, paused_run
+from ._start import ends_with_prompt, paused_run, saved_answer
 from .store import StatehouseConversationStore
 
 _URLS: dict[str, Any] = {"image": ai.ImageUrl, "audio": ai.AudioUrl, "video": ai.VideoUrl, "document": ai.DocumentUrl}
@@ -32,7 +31,7 @@ def origin_of(recorder: Recorder, session_id: str, history: Sequence[ai.ModelMes
 
 
 async def resume_served(
-    db: Client, agent: Any, resume: Callable[..., Awaitable[AgentRunResult[Any]]], served: ServedRun
+    recorder: Recorder, agent: Any, resume: Callable[..., Awaitable[AgentRunResult[Any]]], served: ServedRun
 ) -> AgentRunResult[Any]:
     """Returns the result of `resume`, after saving it if the conversation has a store."""
     served.restore_context("deps")
@@ -48,14 +47,15 @@ async def resume_served(
         options["event_stream_handler"] = forward
     async with AsyncExitStack() as opened:
         if not options.keys() & {"store", "conversation"} and (location := served.origin.get("history")):
-            options["store"] = await opened.enter_async_context(StatehouseConversationStore(db, **location))
+            options["store"] = await opened.enter_async_context(StatehouseConversationStore(recorder._db, **location))
         store: ConversationStore | None = options.pop("store", None)
         conversation = options.pop("conversation", None) or (store and await store.load(session_id))
         conversation = conversation or await _rebuilt(agent, served)
         if conversation.conversation_id != session_id:
             raise ValueError(f"prepare returned conversation {conversation.conversation_id}, not {session_id}")
         is_paused = paused_run(conversation.messages) == served.info.id
-        is_saved = not is_paused and _has_last_response(conversation, served)
+        is_answered = saved_answer(recorder, served.info, conversation.messages) is not None
+        is_saved = is_answered or (not is_paused and _has_last_response(conversation, served))
         if is_paused or is_saved or _has_input(conversation, served):
             options["user_prompt"] = None
         elif not served.run.path.first_request and (stored := served.settings(options).get("user_prompt")):

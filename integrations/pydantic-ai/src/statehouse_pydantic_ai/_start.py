@@ -6,7 +6,7 @@ from typing import Any
 
 from pydantic_ai import DeferredToolResults, ToolReturn, UserPromptNode
 from pydantic_ai.messages import ModelMessage, ModelRequest, ModelResponse, ToolCallPart, ToolReturnPart, UserPromptPart
-from statehouse.runs import Recorder
+from statehouse.runs import Recorder, RunInfo
 from statehouse.runs.binding import UNKNOWN_OUTCOME, Json, RunScope, current_rerun
 
 from ._conversion import neutral, response_of
@@ -37,6 +37,18 @@ def open_calls(history: Sequence[ModelMessage]) -> list[ToolCallPart]:
             return [call for call in message.tool_calls if call.tool_call_id not in answered]
         answered |= {getattr(part, "tool_call_id", None) for part in message.parts}
     return []
+
+
+def saved_answer(recorder: Recorder, run: RunInfo, history: Sequence[ModelMessage]) -> ModelResponse | None:
+    """Returns the answer that ends a conversation if any attempt of the run gave it, including an overtaken one."""
+    last = history[-1] if history else None
+    if not isinstance(last, ModelResponse) or last.tool_calls:
+        return None
+    log = recorder._settings.journals.get(run.session_id).log
+    responses = [log.events[key] for key in log.responses.get(run.id, ())]
+    natives = (one.payload["native"] for one in responses if not one.lane[1])
+    times = (response_of(one).timestamp for one in natives if isinstance(one, dict))
+    return last if last.timestamp in times else None
 
 
 @dataclass
@@ -74,6 +86,8 @@ class Starter:
 
     def _answer_in(self, history: Sequence[ModelMessage]) -> ModelResponse | None:
         responses = self.scope.responses
+        if responses and (answer := saved_answer(self.recorder, self.scope.info, history)):
+            return answer
         last = response_of(responses[-1].native) if responses else None
         if last is None or (last.tool_calls and self.scope.previous != "completed"):
             return None

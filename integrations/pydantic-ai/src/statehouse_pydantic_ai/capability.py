@@ -256,7 +256,7 @@ class StatehouseCapability(Recorder, AbstractCapability[Any]):
             given = served.options.get("capabilities") or ()
             if not any(isinstance(one, StatehouseCapability) for one in (*installed, *given)):
                 served.options["capabilities"] = [*given, self]
-            return await resume_served(self._db, agent, self.resume, served)
+            return await resume_served(self, agent, self.resume, served)
 
         return resume
 
