@@ -137,15 +137,23 @@ final class CallFinish {
             return;
         }
         call.close();
-        call.unpause();
+        StoredRun run = run();
+        if (run == null || !isLate(call, run)) {
+            call.unpause();
+        }
         withdraw(Objects.requireNonNullElse(call.approval(), call.id()));
         // The result of a superseded or cancelled run reaches no model, so the next equal call must still find it.
-        StoredRun run = run();
         if (record != null
                 && record.isSettled()
                 && (run == null || (run.status() != RunStatus.SUPERSEDED && run.status() != RunStatus.CANCELLED))) {
             claims.remove(record.tool(), record.key());
         }
+    }
+
+    /** The run may have paused for this very outcome. It becomes ready only through that pause, which must then stay. */
+    private boolean isLate(GuardedCall call, StoredRun run) {
+        boolean isOvertaken = !run.invocation().equals(at.run().invocation()) && !call.wasReachedBy(at.run());
+        return isOvertaken || (request.claim() != null && run.status() == RunStatus.PAUSED);
     }
 
     private void withdrawAtPause() {

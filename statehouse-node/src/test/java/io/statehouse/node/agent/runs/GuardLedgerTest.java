@@ -212,6 +212,21 @@ class GuardLedgerTest extends RunFixture {
     }
 
     @Test
+    void lateSuccessMakesTheRunThatPausedForItReady() {
+        Attempt stale = start("s", "r1");
+        DocumentBuilder claim = stale.begin("t1", ORDER);
+        pass(CLAIM.plus(LEASE));
+        Attempt second = resume(stale);
+        assertThat(verdict(second.begin("t1", ORDER))).isEqualTo("pause");
+        second.release("paused");
+
+        stale.finish("t1", claim, "succeeded");
+
+        assertThat(second.status()).isEqualTo("ready");
+        assertThat(verdict(resume(second).begin("t1", ORDER))).isEqualTo("reuse");
+    }
+
+    @Test
     void lateReportOfAnUnknownOutcomeLeavesAPause() {
         Attempt run = start("s", "r1");
         DocumentBuilder claim = run.begin("t1", ORDER);
