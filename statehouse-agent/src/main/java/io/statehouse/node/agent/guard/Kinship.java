@@ -24,7 +24,7 @@ final class Kinship {
         SEPARATE,
         /** Its result was lost, so the new call may be its repetition. */
         ORPHANED,
-        /** Its conversation may still be going on, so only a person can say that the new call repeats it. */
+        /** Its conversation may still be going on or have been kept, so only a person can say that the new call repeats it. */
         DOUBTFUL;
 
         boolean isAccountedFor() {
@@ -58,8 +58,8 @@ final class Kinship {
         if (theirs.isEmpty() || ours.isEmpty() || earlier().plan.equals(plan())) {
             return Standing.SEPARATE;
         }
-        if (isShown() && isTold() && isPassedUp() && !isResent()) {
-            return Standing.KNOWN;
+        if (isShown() && isTold() && isPassedUp()) {
+            return seen();
         }
         if (!step.run().equals(outline.now().run())) {
             return inOtherRun();
@@ -126,24 +126,30 @@ final class Kinship {
     }
 
     /**
-     * A model that gets the run's input again may plan even the calls that it sees in the history. The application may resend it,
-     * and so may a framework that resumes a turn by starting it again.
+     * Judges a step whose result is among the messages. A model that gets the run's input again may plan even the calls that it
+     * sees in the history. The application may resend it, and so may a framework that resumes a turn by starting it again.
      */
-    private boolean isResent() {
+    private Standing seen() {
         Plan theirPlan = earlier().plan;
         PlannedStep.Result result = earlier().result;
-        long attempt = result == null ? theirPlan.asked.attempt() : result.at().attempt();
+        long attempt = Math.min((result == null ? theirPlan.asked : result.at()).attempt(), reachedIn());
         if (!step.run().equals(outline.now().run()) || !scope().showsInEarlierTurn(plan(), theirPlan)) {
-            return false;
+            return Standing.KNOWN;
         }
         Plan next = between().stream()
                 .filter(one -> scope().showsInEarlierTurn(one, theirPlan))
                 .findFirst()
                 .orElseThrow();
-        return next.asked.attempt() > Math.min(attempt, reachedIn())
-                && next.repeatsInputOf(startOf(theirPlan))
-                && (attempts().isResentAfter(theirPlan.asked.attempt())
-                        || !new Holding(scope(), earlier()).isAnsweredBefore(next.asked));
+        if (next.asked.attempt() <= attempt || !next.repeatsInputOf(startOf(theirPlan))) {
+            return Standing.KNOWN;
+        }
+        if (attempts().isResentAfter(theirPlan.asked.attempt())
+                || !new Holding(scope(), earlier()).isAnsweredBefore(next.asked)) {
+            return Standing.ORPHANED;
+        }
+        // A graph may repeat a message after its answer, but so may a worker that took the answer for an earlier
+        // turn's.
+        return attempts().hasOnlyPausedAfter(attempt) ? Standing.KNOWN : Standing.DOUBTFUL;
     }
 
     /** Results are not fenced, so one may be recorded during a later attempt than the one that made its call. */

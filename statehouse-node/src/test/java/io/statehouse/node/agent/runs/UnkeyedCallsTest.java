@@ -188,6 +188,20 @@ class UnkeyedCallsTest extends RunFixture {
         assertThat(verdict(worker.begin(plan(worker, "t2", text, PAY)))).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({"failed,pause", "paused,execute"})
+    void inputThatIsRepeatedAfterItsAnswerAsksOnlyAfterAFault(String end, String expected) {
+        RecordingWorker first = RecordingWorker.start(this, "s");
+        Call rent = pay(first, "t1", "rent", PAY);
+        first.respond(first.ask("", List.of(PAY, said(rent), rent.result("paid"))), "", List.of());
+        RecordingWorker second = first.resumeAfter(end);
+        String answer = RecordingWorker.assistant(List.of());
+
+        Call again = plan(second, "t2", "rent", PAY, said(rent), rent.result("paid"), answer, PAY);
+
+        assertThat(verdict(second.begin(again))).isEqualTo(expected);
+    }
+
     @Test
     void longRunThatStartsOverMeetsAllOfItsCalls() {
         RecordingWorker worker = RecordingWorker.start(this, "s");
