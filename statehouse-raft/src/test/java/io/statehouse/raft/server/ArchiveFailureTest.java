@@ -59,10 +59,16 @@ class ArchiveFailureTest {
             String leader = cluster.awaitLeader();
             List<String> followers =
                     cluster.ids().stream().filter(id -> !id.equals(leader)).toList();
-            long lost = raftLog(cluster, leader).getNextIndex();
-            followers.parallelStream().forEach(cluster::kill);
-            var unused = cluster.log(leader).propose(LogCommands.put("lost", "lost", "1"));
-            await().atMost(TIMEOUT).until(() -> raftLog(cluster, leader).getFlushIndex() >= lost);
+            // The entry is proposed first: stopping the followers can take so long that the leader steps down.
+            var isolation = Isolation.of(leader);
+            try {
+                long lost = raftLog(cluster, leader).getNextIndex();
+                var unused = cluster.log(leader).propose(LogCommands.put("lost", "lost", "1"));
+                followers.parallelStream().forEach(cluster::kill);
+                await().atMost(TIMEOUT).until(() -> raftLog(cluster, leader).getFlushIndex() >= lost);
+            } finally {
+                isolation.heal();
+            }
             await().atMost(TIMEOUT).until(() -> !cluster.log(leader).cluster().isReady());
             cluster.kill(leader);
 
