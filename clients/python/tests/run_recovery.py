@@ -8,12 +8,15 @@ import queue
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, nullcontext
+from unittest.mock import patch
 
 import pytest
-from run_conversations import CASES, World, eventually
+from refunds import kill
+from run_conversations import CASES, Died, World, eventually
 
 from statehouse import Client
 from statehouse.runs import RunNotRestorable, RunPaused
+from statehouse.runs._core.run import Run
 
 
 class RecoveryWorld(World):
@@ -58,6 +61,19 @@ class RecoveryWorld(World):
             raise end
         return (end[0].kind, None) if isinstance(end, list) else ("done", self.agent.text_of(end))
 
+    def die_at_start(self, text):
+        """Sends a message through a worker that dies as soon as it has acquired the run."""
+        acquire = Run.acquire
+
+        def acquire_and_die(run, mode):
+            acquire(run, mode)
+            self.worker._is_dead = True
+            kill(self.agent.house)
+            raise Died
+
+        with patch.object(Run, "acquire", acquire_and_die):
+            self.run({"say": text, "run_id": "new", "expect": ["died"]})
+
     def shutdown(self):
         self.stop.set()
         eventually(lambda: self.agent.house._settings.is_draining)
@@ -97,6 +113,32 @@ class Recovery:
             world = RecoveryWorld(db, case, self.adapter)
             for step in case["steps"]:
                 world.run(step)
+
+
+class UnstoredInput:
+    """The tests of a run whose worker died before storing its input, after a turn that was cancelled."""
+
+    refusal = "again"
+
+    @pytest.fixture
+    def world(self, statehouse_client):
+        world = RecoveryWorld(statehouse_client, {"guard": {"approval": True}}, self.adapter)
+        world.run({"say": "refund A", "expect": ["approval"]})
+        world.run({"cancel": True})
+        world.die_at_start("check A")
+        return world
+
+    @pytest.mark.long
+    def test_serve_answers_the_unstored_input_with_its_history(self, world):
+        assert world.serve_one(prepare=lambda run: {"input": world.agent.input_of("check A")}) == ("done", "lookup 1")
+        assert world.model_calls[-1] > world.model_calls[0]
+
+    @pytest.mark.long
+    def test_resume_asks_for_the_unstored_input(self, world):
+        for _ in range(2):
+            with pytest.raises(Exception, match=self.refusal):
+                world.agent.resume("s", "check A")
+        world.run({"resend": True, "expect": ["done"], "answer": "lookup 1", "model_calls": 3})
 
 
 class Rebuilding:

@@ -274,7 +274,9 @@ export class Recorder {
   async progress({ sessionId, id }: RunInfo, conversation: readonly Message[]): Promise<Progress> {
     const journal = this.settings.journals.get(sessionId);
     await journal.locked(() => journal.catchUp());
-    return progressOf(journal.log, id, maskMessages(this.settings.masked, conversation));
+    const progress = progressOf(journal.log, id, maskMessages(this.settings.masked, conversation));
+    const runs = progress.isBlank ? await this.runs(sessionId) : [];
+    return { ...progress, followsUnfinished: runs.some(({ status }, at) => runs[at + 1]?.id === id && status !== "completed") };
   }
 
   /** For bindings: returns the results to insert for the calls in `messages` that have none. They do not change later. */

@@ -14,10 +14,14 @@ export interface Progress {
   readonly isAnswered: boolean;
   /** The user messages with which the run began; empty if the mask has changed one. */
   readonly input: readonly Message[];
+  /** Whether the run has recorded no step, so that the framework may not have stored its input. */
+  readonly isBlank: boolean;
+  /** Whether it is blank and its predecessor did not complete, so that an unfinished turn may be of either. */
+  readonly followsUnfinished: boolean;
 }
 
 /** Returns a run's place among masked messages. */
-export function progressOf(log: Log, run: string, messages: readonly Message[]): Progress {
+export function progressOf(log: Log, run: string, messages: readonly Message[]): Omit<Progress, "followsUnfinished"> {
   const stored = { messages, names: messages.map(digest) };
   const responses = outermost(log, run, "llm_response").filter(({ payload }) => !payload.duplicate);
   const last = responses.at(-1);
@@ -25,6 +29,7 @@ export function progressOf(log: Log, run: string, messages: readonly Message[]):
     position: Math.max(-1, ...responses.map((response) => positionOf(log, response, stored))),
     isAnswered: last !== undefined && callDigests(last).length === 0,
     input: isInputMasked(log, run) ? [] : inputEvents(log, run).flatMap(({ payload }) => payload.message ?? []),
+    isBlank: ![...log.events.values()].some(({ payload }) => payload.run === run && !payload.parent),
   };
 }
 

@@ -46,6 +46,7 @@ class StoredSettings:
 
     values: Json = field(default_factory=dict)
     lost: Sequence[str] = ()
+    origin: Json = field(default_factory=dict)
 
 
 def members_of(declared: Declaration, mask: Masker) -> Json:

@@ -253,14 +253,10 @@ class ModelCall:
 
     def _origin(self) -> Json:
         """Returns the notes for `serve` that belong in a run's first request."""
-        run, mask = self._run, self._settings.mask
+        run = self._run
         if self._lane[1] or run.has_request or run.path.first_request or not self._membership.has_scope:
             return {}
-        flags = {
-            "masked": self._is_masked,
-            "masked_context": run.info.context and mask(run.info.context) != run.info.context,
-        }
-        return run.origin | {name: True for name, is_set in flags.items() if is_set}
+        return run.recorded_origin | ({"masked": True} if self._is_masked else {})
 
     def _user_input(self, roles: list[str], literals: list[int]) -> list[int]:
         return [at for at in user_input(roles, literals) if at not in self._request.injected][-_USER_EVENTS_MAX:]

@@ -27,6 +27,8 @@ class RunPath:
         """The user messages of the run's first request."""
         self.first_request: RunEvent | None = None
         self.first_messages: list[Json] = []
+        self.is_blank: bool = False
+        """Whether earlier attempts recorded no step, so that the framework may not have stored the input."""
         self._run_id = run_id
         self._earlier: list[RunEvent] = []
         self._asides: list[RunEvent] = []
@@ -62,6 +64,7 @@ class RunPath:
         has_inherited = is_first_attempt or bool(own and not self.input)
         outermost = (one for one in self._earlier if not one.lane[1] and one.key not in log.replaced)
         self.kept = [one for one in outermost if one.run or has_inherited]
+        self.is_blank = not (is_first_attempt or own)
 
     def drop_unstarted(self, log: Log) -> None:
         """Gives up the last responses, on which nothing was done. Replaying them could fail the run again forever."""

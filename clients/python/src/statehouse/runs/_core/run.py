@@ -8,6 +8,7 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from itertools import pairwise
 from typing import Literal
 from weakref import WeakSet
 
@@ -32,6 +33,7 @@ from .._common.threads import holding, long_wait, waiting
 from .._events.journal import UNREACHABLE, WAIT_SECONDS, Journal, Write
 from .._events.log import Track
 from .._guards.guard import Pause, RunPaused
+from .control import list_runs
 from .declaration import Declaration, StoredSettings, members_of
 from .enclosing_tool import EnclosingTool, outward
 from .path import RunPath
@@ -100,6 +102,7 @@ class Run:
         self.origin: Json = {}
         """Recorded with the first request, for the worker that continues the run."""
         self.has_request: bool = False
+        self.follows_unfinished: bool = False
         self.stop: RunLost | None = None
         """The hand-back or cancellation that ends this attempt, whatever the framework does with the exception."""
         self.stopped_calls: set[str] = set()
@@ -159,6 +162,11 @@ class Run:
             self._may_own = True
             self._worker.own(self)
         return self.fence | {"start": self._spec() | ({"force": True} if is_forced else {})}
+
+    @property
+    def recorded_origin(self) -> Json:
+        context = self.info.context
+        return self.origin | ({"masked_context": True} if context and self.settings.mask(context) != context else {})
 
     def acquire(self, mode: Mode) -> None:
         """Starts the run, or takes over the one that the invocation continues. Waits while another worker owns that."""
@@ -289,8 +297,12 @@ class Run:
         )
 
     def _acquisition(self, mode: Mode) -> Json:
-        request = {"session_id": self.info.session_id, "mode": mode, "is_named": self.is_named}
-        return request | self.fence | self._spec() | {"create": {"labels": self.labels(self.settings)}}
+        request = {"session_id": self.info.session_id, "mode": mode, "is_named": self.is_named} | self._spec()
+        # The worker may die before the first request records the origin.
+        if mode == "new" and self.origin:
+            stored = self._declared.get("settings", {"values": {}, "lost": []})
+            request["settings"] = stored | {"origin": to_json(self.recorded_origin)}
+        return request | self.fence | {"create": {"labels": self.labels(self.settings)}}
 
     def _recreation(self) -> Json:
         return self._acquisition("continue") | {"is_named": True}
@@ -353,7 +365,9 @@ class Run:
         elif answer["verdict"] == "acquired":
             self.info, self.previous = info_of(answer["run"]), answer["previous"]
             stored = answer["run"].get("settings") or {}
-            self.stored_settings = StoredSettings(stored.get("values", {}), stored.get("lost", ()))
+            self.stored_settings = StoredSettings(
+                stored.get("values", {}), stored.get("lost", ()), stored.get("origin", {})
+            )
             self.answered = answer.get("answered")
         elif answer.get("run"):
             self.info = replace(info_of(answer["run"]), context=self.info.context)
@@ -369,6 +383,9 @@ class Run:
         self.path = RunPath(self.info.id)
         if answer and (self.previous or self.mode != "new"):
             self._load_path(journal)
+        if self.path.is_blank:
+            runs = pairwise(list_runs(self.db, {"session_id": self.info.session_id}))
+            self.follows_unfinished = any(one.id == self.info.id and last.status != "completed" for last, one in runs)
         self.is_started = True
 
     def _load_path(self, journal: Journal) -> None:

@@ -166,6 +166,18 @@ class RunScope:
         run = self._main()
         return bool(run and any(one.payload.get("masked") for one in run.path.input))
 
+    @property
+    def is_blank(self) -> bool:
+        """Whether earlier attempts recorded no step, so that the framework may not have stored the run's input."""
+        run = self._main()
+        return bool(run and run.path.is_blank)
+
+    @property
+    def follows_unfinished(self) -> bool:
+        """Whether the run is blank and its predecessor did not complete, so that an unfinished turn may be of either."""
+        run = self._main()
+        return bool(run and run.follows_unfinished)
+
     def acquire(self, messages: Sequence[Json] = ()) -> None:
         """Owns the run now. Call it before loading state that another worker could still change.
 

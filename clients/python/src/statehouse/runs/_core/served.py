@@ -39,7 +39,7 @@ class ServedRun:
     def origin(self) -> Json:
         """The `RunScope.origin` of the invocation that began the run."""
         first = self.run.path.first_request
-        return first.payload.get("origin", {}) if first else {}
+        return first.payload.get("origin", {}) if first else self.run.stored_settings.origin
 
     def settings(self, supplied: Iterable[str] = ()) -> Json:
         """Returns the settings with which the run began. Raises if one was lost and is not among those `supplied`."""
