@@ -2,7 +2,7 @@
 
 from langchain.agents.middleware import ModelRetryMiddleware, ToolRetryMiddleware
 from run_conversations import ModelFailed
-from run_recovery import Rebuilding, Recovery
+from run_recovery import Rebuilding, Recovery, UnstoredInput
 from test_run_conversations import AsyncLangChain, LangChain
 
 from langgraph_checkpoint_statehouse import StatehouseSaver
@@ -16,6 +16,9 @@ class Stored(LangChain):
 
     def saver(self, db):
         return StatehouseSaver(db, namespace=f"{db.options.namespace}-threads")
+
+    def input_of(self, text):
+        return {"messages": [("user", text)]}
 
     def text_of(self, state):
         return state["messages"][-1].text
@@ -40,9 +43,6 @@ class Unstored(Stored):
         self.storage["history"] = state["messages"]
         return state
 
-    def input_of(self, text):
-        return {"messages": [("user", text)]}
-
 
 class TestRecovery(Recovery):
     adapter = Stored
@@ -54,3 +54,7 @@ class TestRebuilding(Rebuilding):
 
 class TestAsyncRecovery(Recovery):
     adapter = AsyncWithRetries
+
+
+class TestUnstoredInput(UnstoredInput):
+    adapter = Stored

@@ -135,7 +135,7 @@ export class Starter {
     if (this.place.context === undefined) {
       restorer?.requireNoContext();
     }
-    if (input === undefined ? items.length > 0 && !isAnswered(items) : holds(items, input)) {
+    if (input === undefined ? await this.endsInOwnTurn(items) : holds(items, input)) {
       return this.fromSession(items, responses);
     }
     if (restorer !== undefined) {
@@ -149,6 +149,15 @@ export class Starter {
     }
     await this.keepStatus();
     throw new TypeError(`session ${sessionId} has no paused run; ${session ? "" : "pass its session, or "}run its input again`);
+  }
+
+  /** Returns whether the session's last turn is unfinished, and cannot be one that an earlier run has left. */
+  private async endsInOwnTurn(items: Items): Promise<boolean> {
+    if (items.length === 0 || isAnswered(items)) {
+      return false;
+    }
+    const progress = this.acquired?.previous && (await this.place.recorder.progress(this.acquired.run, []));
+    return !(progress?.followsUnfinished || (progress?.isBlank && splitLastTurn(items)[1].length > 0));
   }
 
   /** Repeats the last response of a run that has ended, without a model call or a write to the session. */

@@ -1,6 +1,6 @@
 """The shared recovery cases, through the OpenAI Agents SDK."""
 
-from run_recovery import Rebuilding, Recovery
+from run_recovery import Rebuilding, Recovery, UnstoredInput
 from test_run_conversations import Awaited
 
 from statehouse_openai_agents import StatehouseSession
@@ -13,6 +13,9 @@ class Stored(Awaited):
 
     def session(self, session_id):
         return StatehouseSession(session_id, self.db, namespace=f"{self.db.options.namespace}-items")
+
+    def input_of(self, text):
+        return [{"role": "user", "content": text}]
 
     def text_of(self, result):
         return result.final_output
@@ -27,9 +30,6 @@ class Unstored(Stored):
         self.storage["history"] = result.to_input_list()
         return result
 
-    def input_of(self, text):
-        return [{"role": "user", "content": text}]
-
 
 class TestRecovery(Recovery):
     adapter = Stored
@@ -37,3 +37,7 @@ class TestRecovery(Recovery):
 
 class TestRebuilding(Rebuilding):
     adapter = Unstored
+
+
+class TestUnstoredInput(UnstoredInput):
+    adapter = Stored

@@ -4,7 +4,8 @@ import asyncio
 
 import pytest
 from pydantic_ai import Conversation
-from run_recovery import Rebuilding, Recovery
+from run_recovery import Rebuilding, Recovery, RecoveryWorld, UnstoredInput
+from statehouse.runs import RunNotRestorable
 from test_run_conversations import Support
 
 from statehouse_pydantic_ai import StatehouseConversationStore, _locations
@@ -59,3 +60,16 @@ class TestRecovery(Recovery):
 
 class TestRebuilding(Rebuilding):
     adapter = Unstored
+
+
+class TestUnstoredInput(UnstoredInput):
+    adapter = Stored
+    refusal = "cancelled"
+
+    @pytest.mark.long
+    def test_a_history_that_was_neither_stored_nor_recorded_must_come_from_prepare(self, statehouse_client):
+        world = RecoveryWorld(statehouse_client, {"guard": {}}, Unstored)
+        world.run({"say": "check A", "expect": ["done"]})
+        world.die_at_start("refund A")
+        with pytest.raises(RunNotRestorable, match="return 'conversation'"):
+            world.serve_one(prepare=lambda run: {"input": "refund A"})

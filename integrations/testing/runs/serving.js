@@ -157,3 +157,20 @@ export function testServing(name, build) {
     });
   });
 }
+
+/** For a binding that acquires a run before its framework stores the input. */
+export function testUnstoredInput(name, build) {
+  test(`${name}: a run that died before storing its input does not continue a cancelled turn`, async (t) => {
+    const { worker, world } = await fleet(t, build, { approval: true });
+    const memory = new Map();
+    const [first, second] = [worker({ memory, options: { leaseMs: 1000 } }), worker({ memory })];
+    await second.say("refund A", { runId: "old" });
+    await second.house.cancel("s", "old");
+    const acquire = first.house.acquire.bind(first.house);
+    first.house.acquire = (...all) => acquire(...all).then(() => first.kill() ?? Promise.reject(new Error("died")));
+    await assert.rejects(first.say("check A", { runId: "new" }), /died/);
+    await assert.rejects(second.resume("s"), /input again/);
+    await assert.rejects(second.resume("s"), /input again/);
+    assert.deepEqual([await second.say("check A", { runId: "new" }), world.modelCalls], ["lookup 1", 3]);
+  });
+}

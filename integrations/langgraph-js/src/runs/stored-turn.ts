@@ -27,7 +27,8 @@ export async function storedTurn(
   // The state of a workflow is its result, which may be any value.
   const { messages = [] }: { messages?: unknown } = Object(state.values);
   const stored = Array.isArray(messages) ? messages.filter((one) => BaseMessage.isInstance(one) && one.type !== "system") : [];
-  const { position, isAnswered, input: recorded } = await recorder.progress(run, requestOf({}, stored, [], {}).messages);
+  const progress = await recorder.progress(run, requestOf({}, stored, [], {}).messages);
+  const { position, isAnswered, input: recorded, followsUnfinished } = progress;
   if (position >= 0) {
     const later = stored.slice(position).find(({ type }) => type === "human");
     const before = later && (messages as BaseMessage[]).slice(0, (messages as BaseMessage[]).indexOf(later));
@@ -40,7 +41,9 @@ export async function storedTurn(
   // A graph may keep its agent's messages out of the state.
   const isHidden =
     state.createdAt !== undefined && (!("messages" in Object(state.values)) || (isAnswered && input === undefined));
-  return isHidden || (state.tasks.length > 0 && isOwnInput)
+  const hasBrokenOff = previous === "abandoned" || previous === "failed";
+  const mayBeOfEarlierRun = followsUnfinished && hasBrokenOff && (input === undefined || isHidden);
+  return !mayBeOfEarlierRun && (isHidden || (state.tasks.length > 0 && isOwnInput))
     ? { kind: "latest" }
     : { kind: "missing", input: restore(recorded) };
 }

@@ -2,13 +2,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { modelRetryMiddleware, toolRetryMiddleware } from "langchain";
 import { testRecovery } from "../../../testing/runs/recovery.js";
-import { fleet, testServing } from "../../../testing/runs/serving.js";
+import { fleet, testServing, testUnstoredInput } from "../../../testing/runs/serving.js";
 import { adapter } from "./adapter.js";
 
 // Both turn the errors on which they give up into messages.
 const earlier = [modelRetryMiddleware, toolRetryMiddleware].map((retry) => retry({ maxRetries: 1, initialDelayMs: 0 }));
 
 testRecovery("createAgent", adapter);
+testUnstoredInput("createAgent", adapter);
 testServing("createAgent with retries", (worker) => adapter({ ...worker, earlier }));
 
 test("an agent without a checkpointer continues from its recorded messages", async (t) => {

@@ -6,10 +6,11 @@ import { promisify } from "node:util";
 import { Agent } from "@openai/agents";
 import { testAddress } from "statehouse-client/testing";
 import { testRecovery } from "../../../testing/runs/recovery.js";
-import { fleet, testServing } from "../../../testing/runs/serving.js";
+import { fleet, testServing, testUnstoredInput } from "../../../testing/runs/serving.js";
 import { adapter, modelOf } from "./binding.js";
 
 testRecovery("OpenAI Agents", (worker) => adapter({ ...worker, isStored: true }));
+testUnstoredInput("OpenAI Agents", adapter);
 testServing("OpenAI Agents", adapter);
 testServing("OpenAI Agents, streamed and stored", (worker) => adapter({ ...worker, stream: true, isStored: true }));
 

@@ -99,15 +99,20 @@ class Starter:
             if isinstance(start.input, RunState):
                 await self._release_decided(start.input)
             return start
+        if input is None and items and self.scope.is_blank and self.scope.previous != "completed":
+            input = (self.scope.served and self.scope.served.input) or self.scope.settings.values.get("input")
         if input is not None and not _holds(items, items_of(input)):
             return await self._new_turn(input)
-        if not items or is_answered(items):
+        if not items or is_answered(items) or (input is None and self._may_end_in_earlier_turn(items)):
             if self.scope.served:
                 return await self._new_turn(lost_input(self.scope.served, with_history=not items))
             await self._keep_status()
             remedy = "run its input again" if self.session is not None else "pass its session=, or run its input again"
             raise ValueError(f"session {self.scope.session_id} has no paused run; {remedy}")
         return await self._from_session(items)
+
+    def _may_end_in_earlier_turn(self, items: list[Item]) -> bool:
+        return self.scope.follows_unfinished or (self.scope.is_blank and bool(split_last_turn(items)[1]))
 
     async def _from_answer(self, items: list[Item]) -> Start | None:
         """Repeats the last response of a run that has ended, without a model call or a write to the session."""

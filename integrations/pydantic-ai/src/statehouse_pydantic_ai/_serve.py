@@ -23,7 +23,7 @@ def origin_of(recorder: Recorder, session_id: str, history: Sequence[ai.ModelMes
     """Returns the notes from which another worker finds or rebuilds a conversation."""
     store = store_of(session_id)
     location = store and location_of(store, recorder._db.options)
-    origin: Json = {"history": location} if location else {}
+    origin: Json = {"history": location} if location else {"had_history": True} if history else {}
     # A recorded request does not tell system prompts from instructions.
     if any(isinstance(part, ai.SystemPromptPart) for one in history[:1] for part in one.parts):
         origin["system"] = True
@@ -97,6 +97,8 @@ def _has_input(conversation: Conversation, served: ServedRun) -> bool:
 
 async def _rebuilt(agent: Any, served: ServedRun) -> Conversation:
     """Returns the conversation that preceded the run's input, from the recording."""
+    if served.origin.get("had_history") and not served.run.path.first_request:
+        raise served.lacks("conversation", "its history was not recorded")
     count = len(served.run.path.first_messages) - len(served.run.path.input)
     history = served.restore_messages("conversation", _messages, neutral, with_history=True)[:count] if count else []
     if history and served.origin.get("system"):

@@ -330,6 +330,8 @@ class Invocation:
             self._restore_messages((yield from thread.state()))
         elif thread and served and not self._has_stored_run((yield from thread.state())):
             self.input = lost_input(self._graph, served, with_history=False)
+        elif thread and is_broken and not served and self._is_of_earlier_run((yield from thread.state())):
+            raise _missing_input(scope.session_id)
 
     def _restore_messages(self, state: StateSnapshot) -> None:
         scope, served = self.scope, self.scope.served
@@ -344,7 +346,7 @@ class Invocation:
             return
         parts = [one["parts"] for one in scope.input]
         if not parts or scope.is_input_masked or any(len(one) != 1 or one[0]["type"] != "text" for one in parts):
-            raise EmptyInputError(f"thread {scope.session_id} lacks the input of its last run; send the message again")
+            raise _missing_input(scope.session_id)
         self.input = {"messages": [HumanMessage(one[0]["content"]) for one in parts]}
 
     def _has_stored_run(self, state: StateSnapshot) -> bool:
@@ -356,9 +358,10 @@ class Invocation:
 
     def _is_of_earlier_run(self, state: StateSnapshot) -> bool:
         """Whether a worker died between starting the run and storing its input, over the steps that another run left."""
-        served = self.scope.served
-        is_other = (state.metadata or {}).get(_RUN, self.scope.info.id) != self.scope.info.id
-        return bool(is_other and served and not served.run.path.first_request)
+        scope, served, mark = self.scope, self.scope.served, (state.metadata or {}).get(_RUN)
+        if mark is None or served is None:
+            return scope.follows_unfinished and mark != scope.info.id
+        return bool(mark != scope.info.id and not served.run.path.first_request)
 
     def _watch_input(self) -> None:
         options = self.options
@@ -407,6 +410,10 @@ class Invocation:
 
     def _configure(self, values: dict[str, Any]) -> None:
         self.config = merge_configs(self.config, {"configurable": values})
+
+
+def _missing_input(thread_id: str) -> EmptyInputError:
+    return EmptyInputError(f"thread {thread_id} lacks the input of its last run; send the message again")
 
 
 def _mode_of(input: Any) -> Literal["new", "continue"] | None:
