@@ -1,8 +1,11 @@
 """The shared recovery cases, on `create_agent`."""
 
+import pytest
 from langchain.agents.middleware import ModelRetryMiddleware, ToolRetryMiddleware
+from langgraph.errors import EmptyInputError
+from langgraph.graph import START, MessagesState, StateGraph
 from run_conversations import ModelFailed
-from run_recovery import Rebuilding, Recovery, UnstoredInput
+from run_recovery import Rebuilding, Recovery, RecoveryWorld, UnstoredInput
 from test_run_conversations import AsyncLangChain, LangChain
 
 from langgraph_checkpoint_statehouse import StatehouseSaver
@@ -44,6 +47,13 @@ class Unstored(Stored):
         return state
 
 
+class HandBuilt(Stored):
+    def __init__(self, worker):
+        super().__init__(worker)
+        builder = StateGraph(MessagesState).add_node("support", self.graph).add_edge(START, "support")
+        self.served = self.graph = builder.compile(checkpointer=worker.storage["threads"])
+
+
 class TestRecovery(Recovery):
     adapter = Stored
 
@@ -58,3 +68,13 @@ class TestAsyncRecovery(Recovery):
 
 class TestUnstoredInput(UnstoredInput):
     adapter = Stored
+
+    @pytest.mark.long
+    @pytest.mark.parametrize("earlier", [{}, {"run_id": "old"}])
+    def test_a_hand_built_graph_does_not_return_the_previous_answer(self, statehouse_client, earlier):
+        world = RecoveryWorld(statehouse_client, {"guard": {}}, HandBuilt)
+        world.run({"say": "check A", "expect": ["done"], **earlier})
+        world.die_at_start("refund A")
+        with pytest.raises(EmptyInputError, match="again"):
+            world.agent.resume("s", "refund A")
+        world.run({"resend": True, "expect": ["done"], "bank": ["A"]})

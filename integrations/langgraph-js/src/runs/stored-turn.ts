@@ -28,7 +28,7 @@ export async function storedTurn(
   const { messages = [] }: { messages?: unknown } = Object(state.values);
   const stored = Array.isArray(messages) ? messages.filter((one) => BaseMessage.isInstance(one) && one.type !== "system") : [];
   const progress = await recorder.progress(run, requestOf({}, stored, [], {}).messages);
-  const { position, isAnswered, input: recorded, followsUnfinished } = progress;
+  const { position, isAnswered, input: recorded, isBlank, followsUnfinished } = progress;
   if (position >= 0) {
     const later = stored.slice(position).find(({ type }) => type === "human");
     const before = later && (messages as BaseMessage[]).slice(0, (messages as BaseMessage[]).indexOf(later));
@@ -42,7 +42,8 @@ export async function storedTurn(
   const isHidden =
     state.createdAt !== undefined && (!("messages" in Object(state.values)) || (isAnswered && input === undefined));
   const hasBrokenOff = previous === "abandoned" || previous === "failed";
-  const mayBeOfEarlierRun = followsUnfinished && hasBrokenOff && (input === undefined || isHidden);
+  const isInDoubt = state.tasks.length > 0 ? followsUnfinished : isBlank;
+  const mayBeOfEarlierRun = isInDoubt && hasBrokenOff && (input === undefined || isHidden);
   return !mayBeOfEarlierRun && (isHidden || (state.tasks.length > 0 && isOwnInput))
     ? { kind: "latest" }
     : { kind: "missing", input: restore(recorded) };

@@ -360,7 +360,7 @@ class Invocation:
         """Whether a worker died between starting the run and storing its input, over the steps that another run left."""
         scope, served, mark = self.scope, self.scope.served, (state.metadata or {}).get(_RUN)
         if mark is None or served is None:
-            return scope.follows_unfinished and mark != scope.info.id
+            return mark != scope.info.id and (scope.follows_unfinished if state.tasks else scope.is_blank)
         return bool(mark != scope.info.id and not served.run.path.first_request)
 
     def _watch_input(self) -> None:
