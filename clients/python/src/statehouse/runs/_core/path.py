@@ -6,6 +6,7 @@ from contextlib import suppress
 from itertools import takewhile
 
 from .._common.digest import digest
+from .._common.info import RunStatus
 from .._common.messages import Json
 from .._events.log import ASIDE, Lane, Log, RunEvent, Track, step_of
 
@@ -41,7 +42,7 @@ class RunPath:
         self._unstarted: dict[str, list[RunEvent]] = {}
         self._lock = threading.Lock()
 
-    def load(self, log: Log, horizon: int, is_resuming: bool, is_first_attempt: bool) -> None:
+    def load(self, log: Log, horizon: int, is_resuming: bool, previous: RunStatus | None) -> None:
         """Takes the responses of earlier attempts, and those of a turn that was recorded without a run."""
         turns = log.last_turns if is_resuming else log.open_turns
         keys = [key for lane in turns for key in log.runless(turns[lane], self._run_id)]
@@ -61,10 +62,11 @@ class RunPath:
         with suppress(KeyError):
             self.first_messages = log.request(self.first_request.key)["messages"] if self.first_request else []
         # A run with its own input has superseded a turn without a run. One that has recorded nothing yet may have too.
-        has_inherited = is_first_attempt or bool(own and not self.input)
+        has_inherited = previous is None or bool(own and not self.input)
         outermost = (one for one in self._earlier if not one.lane[1] and one.key not in log.replaced)
         self.kept = [one for one in outermost if one.run or has_inherited]
-        self.is_blank = not (is_first_attempt or own)
+        # A run that continues a turn without a run may pause at one of its calls, and record nothing.
+        self.is_blank = not (previous is None or own or (keys and previous in ("paused", "ready")))
 
     def drop_unstarted(self, log: Log) -> None:
         """Gives up the last responses, on which nothing was done. Replaying them could fail the run again forever."""

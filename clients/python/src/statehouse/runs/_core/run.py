@@ -391,7 +391,7 @@ class Run:
     def _load_path(self, journal: Journal) -> None:
         with journal.lock:
             journal.catch_up(is_required=True)
-            self.path.load(journal.log, journal.count, self.mode == "resume", self.previous is None)
+            self.path.load(journal.log, journal.count, self.mode == "resume", self.previous)
             if self.previous == "failed":
                 self.path.drop_last_asides(journal.log)
             if self.previous == "failed" and self.mode != "resume":
