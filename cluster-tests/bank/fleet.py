@@ -220,6 +220,8 @@ class Fleet:
                 job.frozen.set_result(None)
         await asyncio.sleep(seconds)
         worker.is_frozen = False
+        # A thread may have reported the worker's last job before the signal stopped it.
+        worker.send_signal(signal.SIGCONT)
         # The worker announces the signal first, so on a slow machine it may not have stopped yet.
         while not all(job.result.done() for job in frozen):
             if not worker.is_frozen:
