@@ -9,7 +9,7 @@ _Turn = tuple[str, int]
 
 
 def no_needless_question(logs: Logs) -> Iterator[str]:
-    """A run asks whether a call repeats another only after a fault, a change of the mask or an unfinished turn."""
+    """A run asks about a repetition only after a fault, a new mask or tool schema, or an unfinished turn."""
     for session, turn in sorted(_asking(logs) - _disturbed(logs)):
         yield f"{session}: turn {turn} asked whether a call repeats another, although nothing had gone wrong"
 
@@ -37,12 +37,12 @@ def _disturbed(logs: Logs) -> set[_Turn]:
         return {(message["session"], message["turn"]) for message in driver.of("message")}
     faulty = {fault["job"] for fault in driver.of("fault")}
     faulty |= {result["job"] for result in driver.of("result") if result["status"] not in ("answered", "paused")}
-    masks: defaultdict[_Turn, set[bool]] = defaultdict(set)
+    setups: defaultdict[_Turn, set[tuple[bool, bool]]] = defaultdict(set)
     disturbed = set()
     for job in driver.of("job"):
         turn = job["session"], job["turn"]
-        masks[turn].add(job["masks_email"])
-        if job["job"] in faulty or len(masks[turn]) > 1:
+        setups[turn].add((job["masks_email"], bool(job.get("has_currency"))))
+        if job["job"] in faulty or len(setups[turn]) > 1:
             disturbed.add(turn)
     unfinished = [(end["session"], end["turn"]) for end in driver.of("end") if end["status"] != "answered"]
-    return disturbed | {turn for turn in masks if any(one[0] == turn[0] and one < turn for one in unfinished)}
+    return disturbed | {turn for turn in setups if any(one[0] == turn[0] and one < turn for one in unfinished)}

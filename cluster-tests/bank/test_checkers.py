@@ -264,6 +264,16 @@ def test_charged_call_without_an_event_is_a_violation() -> None:
     assert violated(logs) == {"totals_match_the_bill"}
 
 
+@pytest.mark.parametrize(
+    ("change", "is_reason"), [({"has_currency": True}, True), ({"masks_email": False}, True), ({"prompt": 2}, False)]
+)
+def test_question_may_follow_a_deployment_that_changes_the_arguments(change: Record, is_reason: bool) -> None:
+    logs = history("transfer")
+    logs.driver.add("question", session="s", id="a", order=ORDER)
+    last(logs, "driver", "job").update(change)
+    assert ("no_needless_question" not in violated(logs)) == is_reason
+
+
 def test_question_needs_a_fault() -> None:
     logs = history("transfer")
     logs.driver.add("question", session="s", id="a", order=ORDER)
