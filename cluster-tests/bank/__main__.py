@@ -69,15 +69,16 @@ def _run_seeds(options: argparse.Namespace) -> Iterator[tuple[str, Verdict]]:
             stack.callback(shutil.copy, node.log, directory)
         for mutant in options.mutant or [""]:
             is_served = MUTANTS[mutant].is_served if mutant else options.serve
+            causes_questions = bool(mutant) and MUTANTS[mutant].causes_questions
             for seed in options.seeds:
                 scenario = generate(
                     seed,
                     options.clients,
                     bindings,
                     options.conversations,
-                    options.faults,
+                    0 if causes_questions else options.faults,
                     options.programs,
-                    has_keys=not options.unkeyed,
+                    has_keys=not (options.unkeyed or causes_questions),
                     replays=not options.no_replay,
                 )
                 home = directory / "-".join(

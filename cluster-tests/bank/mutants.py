@@ -22,6 +22,8 @@ class Mutant:
     checker: str
     inject: Callable[[], None]
     is_served: bool = False
+    causes_questions: bool = False
+    """Whether it runs without keys, which prevent a question, and without worker faults, which excuse one."""
 
 
 def _intercept(bug: Callable[[_Execute, str, Record], Any]) -> None:
@@ -99,7 +101,7 @@ MUTANTS = {
     "skip-approved-tool": Mutant("approvals_end_visibly", partial(_intercept, _skip_approved_tool)),
     "release-as-paused": Mutant("runs_end", _changing("runs.release", status="paused")),
     "confirm-refused-call": Mutant("answers_are_true", partial(_intercept, _confirm_refused_call)),
-    "withhold-results": Mutant("no_needless_question", partial(_intercept, _withhold_results)),
+    "withhold-results": Mutant("no_needless_question", partial(_intercept, _withhold_results), causes_questions=True),
     "drop-labels": Mutant("no_text_of_another_user", partial(_intercept, _drop_labels)),
     "skip-secrets": Mutant("no_masked_value_in_events", _skip_secrets),
     "ignore-hold": Mutant("no_claim_after_a_stop", partial(_intercept, _ignore_hold), is_served=True),
