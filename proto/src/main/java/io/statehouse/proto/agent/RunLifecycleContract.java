@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * ownership is an attempt, whose random {@code invocation} token fences the attempts before it.
  */
 public final class RunLifecycleContract {
+    /** Begins the id of a run in which a subagent continues after its caller's run has completed. */
+    public static final String BACKGROUND_PREFIX = "statehouse-background-";
+
     /** The limit on the JSON text of a run's context, and on that of its labels. */
     public static final int CONTEXT_BYTES_MAX = 64 << 10;
 

@@ -76,10 +76,10 @@ final class RunAdmission {
                 }
                 return LostCancellations.startCancelled(table, id, spec, owner);
             }
-            if (!isForced && (candidates.find(AcquireMode.NEW) != null || refusal() != null)) {
+            if (!isForced && (candidates.find(id, AcquireMode.NEW) != null || refusal() != null)) {
                 throw exists("session " + table.change().sessionId() + " has an unfinished run");
             }
-            supersede();
+            supersede(id);
             return table.start(id, spec, owner);
         }
         if (!isForced && !known.invocation().equals(owner.invocation())) {
@@ -101,7 +101,7 @@ final class RunAdmission {
         if (repeated != null) {
             return repeated;
         }
-        StoredRun candidate = isNamed ? named(id) : candidates.find(mode);
+        StoredRun candidate = isNamed ? named(id) : candidates.find(id, mode);
         if (candidate == null
                 && table.find(id) == null
                 && LostCancellations.isMarked(table.change(), id, isNamed, spec)) {
@@ -190,7 +190,7 @@ final class RunAdmission {
             if (refusal != null) {
                 return refusal;
             }
-            supersede();
+            supersede(id);
         }
         StoredRun run = table.start(id, spec, owner);
         RunInfo started = run.describe(
@@ -226,7 +226,10 @@ final class RunAdmission {
         return run == null && pause == null ? null : new RunAcquisition(AcquireVerdict.PAUSED, run, null, pause, null);
     }
 
-    private void supersede() {
+    private void supersede(String id) {
+        if (RunCandidates.isBackground(id)) {
+            return;
+        }
         RunSelection scope = RunSelection.of(spec);
         List<StoredRun> superseded = table.unfinished().stream()
                 .filter(run -> scope.contains(run) && !candidates.isRunningHere(run))

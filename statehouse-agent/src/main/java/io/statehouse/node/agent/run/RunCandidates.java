@@ -1,6 +1,7 @@
 package io.statehouse.node.agent.run;
 
 import io.statehouse.node.agent.session.StoredRun;
+import io.statehouse.proto.agent.RunLifecycleContract;
 import io.statehouse.proto.agent.RunLifecycleContract.AcquireMode;
 import io.statehouse.proto.agent.RunLifecycleContract.RunSpec;
 import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
@@ -36,15 +37,22 @@ final class RunCandidates {
         this.labels = Objects.requireNonNullElse(spec.labels(), Map.of());
     }
 
+    static boolean isBackground(String id) {
+        return id.startsWith(RunLifecycleContract.BACKGROUND_PREFIX);
+    }
+
+    /** @param id the id that the invocation would give a new run */
     @Nullable
-    StoredRun find(AcquireMode mode) {
+    StoredRun find(String id, AcquireMode mode) {
+        Predicate<StoredRun> isEligible = run -> isEligible(id, run);
+        Predicate<StoredRun> mayContinue = isEligible.and(this::mayContinue);
         return switch (mode) {
-            case NEW -> best(this::isSameMessage).orElse(null);
-            case CONTINUE -> best(this::mayContinue).or(this::cancelled).orElse(null);
+            case NEW -> best(isEligible.and(this::isSameMessage)).orElse(null);
+            case CONTINUE -> best(mayContinue).or(() -> cancelled(mayContinue)).orElse(null);
             case RESUME ->
-                best(this::mayContinue)
-                        .or(this::recentlyEnded)
-                        .or(this::cancelled)
+                best(mayContinue)
+                        .or(() -> recentlyEnded(isEligible))
+                        .or(() -> cancelled(mayContinue))
                         .orElse(null);
         };
     }
@@ -60,6 +68,14 @@ final class RunCandidates {
         return run.status() == RunStatus.RUNNING
                 && run.worker().equals(owner.worker())
                 && run.isOn(table.change().call());
+    }
+
+    /** A background run is not a turn of the conversation, so neither continues the other, except to end a pause. */
+    private boolean isEligible(String id, StoredRun run) {
+        if (!isBackground(run.id())) {
+            return !isBackground(id);
+        }
+        return run.agent().equals(spec.agent()) && (isBackground(id) || run.status() == RunStatus.PAUSED);
     }
 
     private Optional<StoredRun> best(Predicate<StoredRun> matches) {
@@ -91,14 +107,15 @@ final class RunCandidates {
                 && (spec.input() == null || run.input() == null || spec.input().equals(run.input()));
     }
 
-    private Optional<StoredRun> cancelled() {
-        return table.cancelled().stream().filter(this::mayContinue).findFirst();
+    private Optional<StoredRun> cancelled(Predicate<StoredRun> matches) {
+        return table.cancelled().stream().filter(matches).findFirst();
     }
 
-    private Optional<StoredRun> recentlyEnded() {
+    private Optional<StoredRun> recentlyEnded(Predicate<StoredRun> isEligible) {
         RunSelection scope = RunSelection.of(spec);
         if (spec.history() != null) {
             return table.ended().stream()
+                    .filter(isEligible)
                     .filter(run -> scope.contains(run)
                             && isOfSameUser(run)
                             && spec.history().equals(run.history()))
@@ -109,6 +126,8 @@ final class RunCandidates {
                 table.views().pauses().stream().anyMatch(open -> scope.containsRunless(table.change(), open));
         return hasRunlessPause
                 ? Optional.empty()
-                : table.ended().stream().filter(this::mayContinue).findFirst();
+                : table.ended().stream()
+                        .filter(isEligible.and(this::mayContinue))
+                        .findFirst();
     }
 }

@@ -82,8 +82,9 @@ final class RunViews {
 
     /** Returns whether polling workers may take a run that has this derived status. */
     boolean isOffered(StoredRun run, RunStatus status) {
-        return status == RunStatus.READY
-                || (status == RunStatus.ABANDONED && hasCrashed(run) && !run.awaitsRelease(view));
+        // A worker would give the task of a background run's subagent to the agent that it serves.
+        boolean isRecoverable = status == RunStatus.ABANDONED && !RunCandidates.isBackground(run.id());
+        return status == RunStatus.READY || (isRecoverable && hasCrashed(run) && !run.awaitsRelease(view));
     }
 
     /** Returns the number of attempts whose workers disappeared, including the latest. */

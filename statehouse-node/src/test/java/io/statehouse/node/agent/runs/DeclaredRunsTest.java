@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 /** Entry points, settings, and the binding of a run id to its input or answer. */
 class DeclaredRunsTest extends RunFixture {
     private static final String NAMED = "'is_named':true";
+    private static final String BACKGROUND = "statehouse-background-";
     private static final String NORTH = "'entry':'north'";
     private static final String APPROVE = "'answer':{'digest':'approve','question':'q1'}";
 
@@ -40,6 +41,45 @@ class DeclaredRunsTest extends RunFixture {
                 .contains("other_entry");
         assertThat(verdict(new Attempt("s", "r2").acquire("resume", NORTH))).isEqualTo("acquired");
         assertThat(verdict(new Attempt("t", "r2").acquire("resume"))).isEqualTo("acquired");
+    }
+
+    @Test
+    void backgroundRunLeavesTheConversationsPausedRunAlone() {
+        pausedForApproval("s", "turn");
+
+        assertThat(verdict(new Attempt("s", BACKGROUND + 1).acquire("continue")))
+                .isEqualTo("started");
+        assertThat(verdict(new Attempt("s", BACKGROUND + 2).acquire("new"))).isEqualTo("started");
+        assertThat(resumed("s")).isEqualTo("turn");
+    }
+
+    @Test
+    void backgroundRunIsResumedOnlyAtAPauseByItsOwnAgent() {
+        start("s", "turn").release("completed");
+        start("s", BACKGROUND + 1).release("failed");
+        start("t", "turn").release("completed");
+        pausedForApproval("t", BACKGROUND + 1, "'agent':'b'");
+
+        assertThat(resumed("s")).isEqualTo("turn");
+        assertThat(resumed("t", "'supersede':'session'")).isEqualTo("turn");
+        assertThat(resumed("t", "'agent':'b'")).isEqualTo(BACKGROUND + 1);
+    }
+
+    @Test
+    void backgroundRunIsNotServedAfterACrash() {
+        start("s", "turn");
+        start("t", BACKGROUND + 1);
+
+        pass(LEASE);
+
+        assertThat(poll()).containsExactly("turn");
+    }
+
+    private String resumed(String session, String... members) {
+        return new Attempt(session, "unused")
+                .acquire("resume", members)
+                .object("run")
+                .text("id");
     }
 
     @Test
