@@ -401,6 +401,17 @@ def test_a_task_leaves_a_completed_run_but_not_one_that_will_be_continued(db):
         assert [event.payload.get("parent") for event in db.sessions.events(f"job-{number}")][:2] == [None, None]
 
 
+def test_a_task_of_a_completed_run_keeps_its_labels_in_that_session(db):
+    desk, contexts = Desk(db), []
+    with RunScope("s", desk.house, options={"labels": {"user": "ada"}}):
+        desk.turn(lambda: contexts.append(copy_context()), tool="start")
+
+    for session_id in ("s", "job"):
+        contexts[0].run(desk.turn, session_id=session_id)
+    assert [run.labels for run in desk.house.runs("s")] == [{"user": "ada"}] * 2
+    assert [run.labels for run in desk.house.runs("job")] == [{}]
+
+
 def test_a_rerun_replays_the_function_and_refuses_it_in_a_thread_without_its_context(db):
     desk = Desk(db)
     desk.turn(tool="checkout")

@@ -223,6 +223,23 @@ test("entry: a task that outlives its run is not part of it", async () => {
   assert.match(String(await job), /^statehouse-call\/pay\//);
 });
 
+test("a subagent that outlives its run continues in a background run of the same user", async () => {
+  const { house } = await office();
+  const step = () => asTool(house, "look", SMALL, () => "seen");
+  let job: Promise<unknown> | undefined;
+  const first: Promise<unknown> = new RunScope({ runId: "r", labels: { user: "ada" } }).run(() =>
+    asTool(house, "start", SMALL, () => {
+      job = new RunScope({ runId: "r" }).run(() => first.then(step)).then(() => new RunScope().run(step));
+    }),
+  );
+  await first;
+  await job;
+  assert.deepEqual(
+    (await house.runs("s")).map(({ id, labels }) => [id.startsWith("statehouse-background-"), labels]),
+    [false, true, false].map((isBackground) => [isBackground, { user: "ada" }]),
+  );
+});
+
 test("entry: duplicates wait for an original in their own process without polling", async () => {
   let acquisitions = 0;
   const counting: typeof fetch = (url, init) => {

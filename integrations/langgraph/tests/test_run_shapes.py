@@ -9,7 +9,7 @@ from types import SimpleNamespace
 
 import pytest
 from langchain.agents import create_agent
-from langchain.agents.middleware import HumanInTheLoopMiddleware
+from langchain.agents.middleware import HumanInTheLoopMiddleware, wrap_model_call
 from langchain_core.language_models import GenericFakeChatModel
 from langchain_core.messages import AIMessage, HumanMessage, SystemMessage
 from langchain_core.runnables import RunnableConfig
@@ -294,6 +294,39 @@ def test_a_background_job_is_a_run_of_its_own(shop, is_late):
     assert [(run.session_id, run.labels) for run in house.runs()] == [("job", {"user": "b"})]
     shop.decide("A")
     assert (serve_one(house, graph), statuses(house)) == ("Done: sent 5", ["completed"])
+
+
+def test_a_subagent_that_outlives_its_run_keeps_the_user_and_is_not_resumed_in_its_place(shop):
+    async def wait(order: str) -> str:
+        """Waits for the caller's answer."""
+        began.set()
+        await answered.wait()
+        return "late"
+
+    async def start(order: str) -> str:
+        """Starts a subagent."""
+        jobs.append(asyncio.create_task(subagent.ainvoke(said("use wait A"))))
+        await began.wait()
+        return "started"
+
+    @wrap_model_call
+    async def failing_late(request, handler):
+        if answered.is_set():
+            raise TimeoutError
+        return await handler(request)
+
+    async def main():
+        await graph.ainvoke(said("use start A"), config("s", statehouse={"labels": {"user": "ada"}}))
+        answered.set()
+        with pytest.raises(TimeoutError):
+            await jobs[0]
+
+    house, jobs, began, answered = recorder(shop), [], asyncio.Event(), asyncio.Event()
+    subagent = agent(shop, house, failing_late, tools=[wait, *shop.tools()])
+    graph = agent(shop, house, tools=[start, *shop.tools()], checkpointer=InMemorySaver())
+    asyncio.run(main())
+    assert [run.labels for run in house.runs("s")] == [{"user": "ada"}] * 2
+    assert (answer(resume(graph, "s")), statuses(house)) == ("Done: started", ["completed", "failed"])
 
 
 @pytest.mark.parametrize("model", ["recorded", "live"])

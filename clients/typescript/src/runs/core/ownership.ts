@@ -26,6 +26,7 @@ import type { Halt } from "./halt.js";
 import type { Settings } from "./settings.js";
 import { Worker } from "./worker.js";
 
+const BACKGROUND_PREFIX = "statehouse-background-";
 const AWAITED_MAX = 16;
 const ERROR_CHARS_MAX = 2000;
 /** How often an invocation that waits for an owner in its own process asks the server anyway. */
@@ -41,6 +42,8 @@ export type FinalStatus = ReleaseStatus;
 export interface OwnershipOptions extends RunOptions {
   /** Whether a new run supersedes the paused runs of its agent (the default) or of the whole session. */
   readonly supersede?: "agent" | "session" | undefined;
+  /** @internal Set for a subagent that continues after its caller's run has completed. */
+  readonly isBackground?: boolean | undefined;
   /** Ends the wait for a run that another worker owns. */
   readonly signal?: AbortSignal | undefined;
   /** Where the framework keeps the conversation, and the context that it was given. `serve` gets them as `Origin`. */
@@ -100,7 +103,7 @@ export class Ownership {
     this.answer = answer && { digest: digest(toJson(answer.value)), question: answer.question };
     this.worker = Worker.of(journals.calls, leaseMs);
     this.info = {
-      id: options.runId ?? newId(),
+      id: options.runId ?? (options.isBackground ? BACKGROUND_PREFIX : "") + newId(),
       sessionId,
       agent: journals.agent,
       status: "running",

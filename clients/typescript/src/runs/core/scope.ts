@@ -5,7 +5,7 @@ import { namedSession, runningTool } from "../common/context.js";
 import type { RunInfo } from "../common/run-info.js";
 import type { Pause } from "../guards/guard.js";
 import { currentRerun, refuseOutsideRerun } from "./active-rerun.js";
-import { enclosingTools, frames, startingTools } from "./frames.js";
+import { enclosingTools, type Frame, frames, isLeft, startingTools } from "./frames.js";
 import type { OwnershipOptions } from "./ownership.js";
 import { type Ending, type Invocation, Run } from "./run.js";
 import { isSameStore, type Settings } from "./settings.js";
@@ -54,6 +54,7 @@ export function resuming<T>(run: () => T): T {
 export class RunScope {
   private readonly parent = activeScope();
   private readonly isResuming = isResuming();
+  private readonly callers = enclosingTools();
   private readonly owned: Run[] = [];
   /** The runs of enclosing invocations that this one has joined. */
   private readonly joined = new Set<Run>();
@@ -140,7 +141,7 @@ export class RunScope {
     if (owner === undefined) {
       return undefined;
     }
-    const run = servedIn(settings, session) ?? new Run(settings, session, owner.invocation());
+    const run = servedIn(settings, session) ?? new Run(settings, session, owner.invocation(settings, session));
     run.halt.listeners.add(owner.options.onHalt).add(this.options.onHalt);
     owner.owned.push(run);
     owner.options.onRun?.();
@@ -162,9 +163,25 @@ export class RunScope {
     return [this, ...(this.parent?.chain() ?? [])];
   }
 
-  private invocation(): Invocation {
-    return { ...this.options, isResuming: this.isResuming };
+  private invocation(settings: Settings, session: string): Invocation {
+    const options = inheriting(settings, session, this.options, this.callers);
+    return { ...options, isResuming: this.isResuming };
   }
+}
+
+/**
+ * Adds the labels of the session's completed run whose tool has started the calling code, so that its user's budgets still
+ * apply. An invocation that began as part of that run, inside one of `callers`, continues in a background run.
+ */
+function inheriting(settings: Settings, session: string, options: ScopeOptions, callers: readonly Frame[]): ScopeOptions {
+  const tool = startingTools().find(
+    (one) => isLeft(one) && one.run.sessionId === session && isSameStore(one.settings, settings),
+  );
+  if (tool === undefined) {
+    return options;
+  }
+  const labels = { ...tool.run.ownership.info.labels, ...options.labels };
+  return { ...options, labels, ...(callers.includes(tool) && { runId: undefined, isBackground: true }) };
 }
 
 /** Returns whether an invocation that begins here is a resumption. One that a resumed tool makes is not. */
@@ -229,7 +246,8 @@ export function findRun(settings: Settings, session: string): Run | ScopeOptions
   const inTool = enclosingTools().find(({ run }) => run.sessionId === session && isSameStore(run.settings, settings))?.run;
   const run =
     scope?.runOf(settings, session) ?? (inTool?.ended === undefined ? inTool : undefined) ?? servedIn(settings, session);
-  const options = scope?.options.isInferred ? scope.options : {};
+  const given = scope?.options.isInferred ? scope.options : {};
+  const options = inheriting(settings, session, given, given.runId === undefined ? startingTools() : []);
   // A rerun opens no run, so nothing needs to be inferred.
   return run ?? (currentRerun.getStore() ? new Run(settings, session, { ...options, isResuming: false }) : options);
 }

@@ -46,6 +46,7 @@ _log = logging.getLogger("statehouse.runs")
 
 _ERROR_CHARACTERS_MAX = 2000
 _CAUSES_MAX = 10
+_BACKGROUND_PREFIX = "statehouse-background-"
 _AWAITED_MAX = 16
 _SIBLING_CHECK_SECONDS = 0.01
 
@@ -70,12 +71,13 @@ class Run:
         supersede: str,
         is_dropped: Callable[["Run"], bool],
         declared: Declaration | None = None,
+        is_background: bool = False,
     ) -> None:
         self.settings: Settings = settings
         self.mode: Mode | None = mode
         """None if the first step decides."""
         self.info: RunInfo = RunInfo(
-            options.get("run_id") or new_id(),
+            options.get("run_id") or (_BACKGROUND_PREFIX if is_background else "") + new_id(),
             session_id,
             settings.journals.agent,
             labels={**settings.labels, **options.get("labels", {})},

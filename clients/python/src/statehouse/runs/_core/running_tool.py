@@ -3,8 +3,10 @@
 from dataclasses import dataclass, field
 
 from ..._ambient import STEP, Reads
+from .._common.info import RunOptions
 from .._events.log import Lane, Track
 from .._guards.guard import CallInfo
+from .enclosing_tool import outward
 from .run import Run
 from .settings import Settings, StepRecorder
 from .shared_call import SharedCall
@@ -55,6 +57,20 @@ def starting_tool() -> RunningTool | None:
     """Returns the tool from which the calling code was started, even if it has ended. Its guards still apply."""
     step = STEP.get()
     return step if isinstance(step, RunningTool) else None
+
+
+def outlived_run(session_id: str) -> Run | None:
+    """Returns the completed run of a session whose tool has started the calling code."""
+    runs = (tool.run for tool in outward(starting_tool()) if tool.info.session_id == session_id)
+    return next((run for run in runs if run and run.end == "completed"), None)
+
+
+def inheriting(outlived: Run | None, settings: Settings, options: RunOptions) -> RunOptions:
+    """Adds the labels of an outlived run, so that its user's budgets still apply."""
+    if outlived is None:
+        return options
+    labels = {name: value for name, value in outlived.labels(settings).items() if name != "agent"}
+    return {**options, "labels": {**labels, **options.get("labels", {})}}
 
 
 def current_lane(settings: Settings) -> Lane:

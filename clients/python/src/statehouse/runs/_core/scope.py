@@ -22,7 +22,7 @@ from .active_rerun import active_rerun, active_rerun_of
 from .declaration import Declaration, StoredSettings
 from .enclosing_tool import outward
 from .run import End, Mode, Run, is_idle
-from .running_tool import running_tool, starting_tool
+from .running_tool import inheriting, outlived_run, running_tool, starting_tool
 from .served import SERVED, ServedRun
 from .settings import Settings, StepRecorder
 
@@ -78,7 +78,7 @@ class RunScope:
         """Whether an entry function has opened it."""
         self._mode: Mode | None = "resume" if _RESUMING.get() and mode != "new" else mode
         self._declared, self._began = declared, time.monotonic()
-        tool = starting_tool()
+        tool, self._outlived = starting_tool(), outlived_run(session_id)
         self._is_detached = bool(self.is_outermost and tool and tool.run and (is_detached or tool.run.end))
         """Whether a tool's background task begins this run, which is not part of the tool's."""
         self._guardians = {id(one.recorder): one.recorder for one in outward(tool if self._is_detached else None)}
@@ -295,7 +295,8 @@ class RunScope:
             self._recorders.setdefault(id(recorder), recorder)
             if settings.namespace not in self._runs:
                 declared = None if self._runs else self._declared
-                place = settings, self.session_id, self._mode, self.options, self._supersede
+                options = inheriting(self._outlived, settings, self.options)
+                place = settings, self.session_id, self._mode, options, self._supersede
                 run = Run(*place, lambda _: not scope(), declared)
                 run.began = self._began
                 self._runs[settings.namespace], run.end, run.origin = run, self._end, self.origin
@@ -317,7 +318,7 @@ class Membership:
         inherited = _tool_run(session_id)
         self._inherited = inherited if inherited and inherited.settings.namespace == self._settings.namespace else None
         self._run: Run | None = None
-        self._outer = running_tool()
+        self._outer, self._outlived = running_tool(), outlived_run(session_id)
 
     @property
     def has_scope(self) -> bool:
@@ -376,9 +377,9 @@ class Membership:
             if old and not old.end and (old.steps or not is_new_turn):
                 run, old = old, None
             else:
-                run = Run(
-                    self._settings, self._session_id, "resume" if self._is_resuming else None, {}, "agent", _expire
-                )
+                mode: Mode | None = "resume" if self._is_resuming else None
+                options, is_background = inheriting(self._outlived, self._settings, {}), self._outlived is not None
+                run = Run(self._settings, self._session_id, mode, options, "agent", _expire, None, is_background)
             runs[place] = run
             run.steps.add(self)
         if old:
