@@ -11,7 +11,7 @@ from .logs import Log, Record
 from .scenario import Conversation, Turn
 from .staff import Staff
 from .store import Store
-from .terms import SPENDER
+from .terms import BACKGROUND_PREFIX, SPENDER
 
 FAILURES_MAX = 4
 """Consecutive failures of one run after which the application gives up."""
@@ -155,9 +155,9 @@ class Application:
     async def _is_abandoned(self) -> bool:
         """Waits until no run of the session is running, since a worker may have buffered its release."""
         while True:
-            statuses = {run["status"] for run in await self._store.runs(self._session)}
-            if "running" not in statuses:
-                return "abandoned" in statuses
+            runs = await self._store.runs(self._session)
+            if all(run["status"] != "running" for run in runs):
+                return any(run["status"] == "abandoned" and not run["id"].startswith(BACKGROUND_PREFIX) for run in runs)
             await asyncio.sleep(POLL_SECONDS)
 
     async def _attend_pause(self, turn: Turn) -> End | None:

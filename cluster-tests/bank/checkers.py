@@ -9,7 +9,7 @@ from .billing import charges_match_the_bill, no_budget_exceeded
 from .logs import Logs, Record
 from .payments import CONFIRMATION
 from .questions import no_needless_question
-from .terms import FINISHED, KEYED_TOOLS, account_of, email_of, needs_approval
+from .terms import BACKGROUND_PREFIX, FINISHED, KEYED_TOOLS, account_of, email_of, needs_approval
 from .totals import totals_match_the_bill
 
 _ACCOUNT = re.compile(r"account-of-[\w-]+\.")
@@ -101,7 +101,8 @@ def runs_end(logs: Logs) -> Iterator[str]:
     for run in logs.store.of("run"):
         session, status = run["session_id"], run["status"]
         is_waiting = status == "paused" and session in waiting
-        if status not in FINISHED and not is_waiting:
+        is_unwanted = status == "abandoned" and run["id"].startswith(BACKGROUND_PREFIX)
+        if status not in FINISHED and not (is_waiting or is_unwanted):
             yield f"{session}: the store lists run {run['id']} as {status} after the conversation has ended"
     for death in logs.driver.of("death"):
         yield f"{death['binding']}: {death['worker']} exited without a signal"

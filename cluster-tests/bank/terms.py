@@ -27,6 +27,8 @@ SPENDER_CALLS = 3
 
 KEYED_TOOLS = ("refund", "bonus")
 GUARDED_TOOLS = (*KEYED_TOOLS, "transfer", "wire")
+BACKGROUND_PREFIX = "statehouse-background-"
+"""Begins the run id of a subagent that has outlived its caller. Nobody resumes it after a crash."""
 FINISHED = frozenset(("completed", "failed", "superseded", "cancelled"))
 """The statuses of a run that nobody has to attend."""
 
