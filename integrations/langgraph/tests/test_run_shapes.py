@@ -329,6 +329,32 @@ def test_a_subagent_that_outlives_its_run_keeps_the_user_and_is_not_resumed_in_i
     assert (answer(resume(graph, "s")), statuses(house)) == ("Done: started", ["completed", "failed"])
 
 
+def test_a_subagent_that_outlives_its_run_does_not_repeat_the_payment_of_its_retry(shop):
+    async def start(order: str) -> str:
+        """Repeats a subagent that is slow."""
+        jobs.append(asyncio.create_task(subagent.ainvoke(said("pay A 5"))))
+        await began.wait()
+        return answer(await subagent.ainvoke(said("pay A 5")))
+
+    @wrap_model_call
+    async def slow_once(request, handler):
+        if not began.is_set():
+            began.set()
+            await answered.wait()
+        return await handler(request)
+
+    async def main():
+        await graph.ainvoke(said("use start A"), thread("s"))
+        answered.set()
+        await asyncio.gather(*jobs, return_exceptions=True)
+
+    house, jobs, began, answered = recorder(shop), [], asyncio.Event(), asyncio.Event()
+    subagent = agent(shop, house, slow_once)
+    graph = agent(shop, house, tools=[start, *shop.tools()], checkpointer=InMemorySaver())
+    asyncio.run(main())
+    assert (shop.payments, statuses(house)) == (["A 5"], ["completed", "paused"])
+
+
 @pytest.mark.parametrize("model", ["recorded", "live"])
 def test_a_rerun_does_not_execute_the_tool_of_an_agent_without_a_recorder(shop, model):
     def send(session_id):

@@ -223,6 +223,9 @@ final class Kinship {
         if (isShown() && !earlier().hasResultBefore(plan())) {
             return Standing.ORPHANED;
         }
+        if (ToolRuns.mayBeCallerOf(step.run(), outline.now().run()) && (isEqual || step.parent != null)) {
+            return Standing.DOUBTFUL;
+        }
         if (status == RunStatus.RUNNING || status == RunStatus.COMPLETED) {
             boolean isOver = status == RunStatus.COMPLETED
                     && !new Holding(scope(), earlier()).isActiveAfter(startOf(plan()).asked);

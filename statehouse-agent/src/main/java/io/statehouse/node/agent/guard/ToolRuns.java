@@ -42,12 +42,20 @@ final class ToolRuns {
 
     /** A run that has completed with this tool has also dealt with the effects of its user's runs that had ended before. */
     private boolean isFinal(StoredRun other, List<StoredRun> listed) {
-        return run.eventsBefore() - other.eventsBefore() > EVENTS_MAX
-                || listed.stream()
+        if (run.eventsBefore() - other.eventsBefore() > EVENTS_MAX) {
+            return true;
+        }
+        return !mayBeCallerOf(other.id(), run.id())
+                && listed.stream()
                         .anyMatch(closer -> closer.status() == RunStatus.COMPLETED
                                 && hasEndedBefore(closer, run)
                                 && Objects.equals(closer.user(), other.user())
                                 && (closer.id().equals(other.id()) || hasEndedBefore(other, closer)));
+    }
+
+    /** A background run began inside a run that has completed since, and which may have repeated its work after a timeout. */
+    static boolean mayBeCallerOf(String other, String run) {
+        return StoredRun.isBackground(run) && !StoredRun.isBackground(other);
     }
 
     private boolean hasEndedBefore(StoredRun earlier, StoredRun later) {

@@ -227,7 +227,7 @@ final class RunAdmission {
     }
 
     private void supersede(String id) {
-        if (RunCandidates.isBackground(id)) {
+        if (StoredRun.isBackground(id)) {
             return;
         }
         RunSelection scope = RunSelection.of(spec);

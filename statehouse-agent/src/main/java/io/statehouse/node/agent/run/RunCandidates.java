@@ -1,7 +1,6 @@
 package io.statehouse.node.agent.run;
 
 import io.statehouse.node.agent.session.StoredRun;
-import io.statehouse.proto.agent.RunLifecycleContract;
 import io.statehouse.proto.agent.RunLifecycleContract.AcquireMode;
 import io.statehouse.proto.agent.RunLifecycleContract.RunSpec;
 import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
@@ -37,10 +36,6 @@ final class RunCandidates {
         this.labels = Objects.requireNonNullElse(spec.labels(), Map.of());
     }
 
-    static boolean isBackground(String id) {
-        return id.startsWith(RunLifecycleContract.BACKGROUND_PREFIX);
-    }
-
     /** @param id the id that the invocation would give a new run */
     @Nullable
     StoredRun find(String id, AcquireMode mode) {
@@ -72,10 +67,10 @@ final class RunCandidates {
 
     /** A background run is not a turn of the conversation, so neither continues the other, except to end a pause. */
     private boolean isEligible(String id, StoredRun run) {
-        if (!isBackground(run.id())) {
-            return !isBackground(id);
+        if (!StoredRun.isBackground(run.id())) {
+            return !StoredRun.isBackground(id);
         }
-        return run.agent().equals(spec.agent()) && (isBackground(id) || run.status() == RunStatus.PAUSED);
+        return run.agent().equals(spec.agent()) && (StoredRun.isBackground(id) || run.status() == RunStatus.PAUSED);
     }
 
     private Optional<StoredRun> best(Predicate<StoredRun> matches) {

@@ -83,7 +83,7 @@ final class RunViews {
     /** Returns whether polling workers may take a run that has this derived status. */
     boolean isOffered(StoredRun run, RunStatus status) {
         // A worker would give the task of a background run's subagent to the agent that it serves.
-        boolean isRecoverable = status == RunStatus.ABANDONED && !RunCandidates.isBackground(run.id());
+        boolean isRecoverable = status == RunStatus.ABANDONED && !StoredRun.isBackground(run.id());
         return status == RunStatus.READY || (isRecoverable && hasCrashed(run) && !run.awaitsRelease(view));
     }
 

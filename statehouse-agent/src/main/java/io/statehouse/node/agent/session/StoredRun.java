@@ -10,6 +10,7 @@ import io.statehouse.node.agent.totals.IndexedRun;
 import io.statehouse.proto.agent.HoldContract.HoldInfo;
 import io.statehouse.proto.agent.RawJson;
 import io.statehouse.proto.agent.ReservedKeys;
+import io.statehouse.proto.agent.RunLifecycleContract;
 import io.statehouse.proto.agent.RunLifecycleContract.RunCancellation;
 import io.statehouse.proto.agent.RunLifecycleContract.RunInfo;
 import io.statehouse.proto.agent.RunLifecycleContract.RunSpec;
@@ -201,6 +202,11 @@ public final class StoredRun {
 
     public @Nullable String version() {
         return document.optionalText("version");
+    }
+
+    /** Returns whether an id names the run of a subagent that has outlived its caller's. */
+    public static boolean isBackground(String id) {
+        return id.startsWith(RunLifecycleContract.BACKGROUND_PREFIX);
     }
 
     public long order() {

@@ -45,6 +45,10 @@ final class RecordingWorker {
         return new RecordingWorker(node, node.start(session, UUID.randomUUID().toString(), spec), 1);
     }
 
+    static RecordingWorker startInBackground(RunFixture node, String session) {
+        return new RecordingWorker(node, node.start(session, "statehouse-background-" + UUID.randomUUID()), 1);
+    }
+
     /** Ends this attempt with a status, and returns the next one. */
     RecordingWorker resumeAfter(String status) {
         attempt.release(status);

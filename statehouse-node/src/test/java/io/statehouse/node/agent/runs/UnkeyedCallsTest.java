@@ -202,6 +202,34 @@ class UnkeyedCallsTest extends RunFixture {
         assertThat(verdict(second.begin(again))).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({"d,rent,pause", "d,the rent,pause", "'',rent,pause", "'',water,execute"})
+    void subagentThatOutlivesItsRunAsksAboutThePaymentOfItsRetry(String parent, String text, String expected) {
+        RecordingWorker caller = RecordingWorker.start(this, "s");
+        String outer = caller.ask("", List.of(AGAIN));
+        var delegate = new Call("d", "d", "delegate", "pay", outer + "/response", "");
+        caller.respond(outer, "", List.of(delegate));
+        caller.enter(delegate);
+        String request = caller.ask(parent, List.of(PAY));
+        var rent = new Call("t1", "t1", "pay", "rent", request + "/response", parent);
+        caller.respond(request, parent, List.of(rent));
+        caller.finish(rent, caller.begin(rent));
+        caller.leave(delegate, "done");
+        caller.attempt.release("completed");
+        RecordingWorker late = RecordingWorker.startInBackground(this, "s");
+
+        assertThat(verdict(late.begin(plan(late, "t2", text, PAY)))).isEqualTo(expected);
+    }
+
+    @Test
+    void backgroundRunsOfTwoTurnsEachPay() {
+        for (String step : List.of("t1", "t2")) {
+            RecordingWorker late = RecordingWorker.startInBackground(this, "s");
+            pay(late, step, "rent", PAY);
+            late.attempt.release("completed");
+        }
+    }
+
     @Test
     void longRunThatStartsOverMeetsAllOfItsCalls() {
         RecordingWorker worker = RecordingWorker.start(this, "s");
