@@ -39,6 +39,9 @@ public final class RemovalDetector extends PeriodicTask {
     /** The number of maximum election timeouts for which to retry, since the others may be electing a leader. */
     private static final int ELECTION_TIMEOUTS_MAX = 2;
 
+    /** The additional time for which to retry, since Ratis can close a replica before its removal is committed. */
+    private static final Duration COMMIT_WAIT = Duration.ofSeconds(5);
+
     private final RaftOptions options;
     private final RaftServer.Division division;
     private final PeerLink link;
@@ -95,13 +98,13 @@ public final class RemovalDetector extends PeriodicTask {
         return division.getRaftConf().getLogEntryIndex() <= division.getInfo().getLastAppliedIndex();
     }
 
-    /** Halts after Ratis has closed the replica. Blocks for at most a few peer link timeouts. */
+    /** Halts after Ratis has closed the replica. Blocks until a leader confirms a removal or the retries end. */
     public void end() {
         if (isReported.get()) {
             return;
         }
         // An interrupted join can also close the replica. Such a node is restarted and can still be added.
-        if (guard.wasAdmitted() && isRemoved()) {
+        if (guard.wasAdmitted() && !others().isEmpty() && isRemoved()) {
             reportRemoved();
         } else if (isReported.compareAndSet(false, true)) {
             halt.now(ExitCode.ZOMBIE, "Ratis has closed this replica unexpectedly", null);
@@ -125,9 +128,10 @@ public final class RemovalDetector extends PeriodicTask {
         long deadline = System.nanoTime()
                 + options.electionTimeoutMax()
                         .multipliedBy(ELECTION_TIMEOUTS_MAX)
+                        .plus(COMMIT_WAIT)
                         .toNanos();
         Set<Boolean> responses = send();
-        while (responses.isEmpty() && System.nanoTime() - deadline < 0 && ConditionWait.isOver(PAUSE)) {
+        while (!responses.contains(false) && System.nanoTime() - deadline < 0 && ConditionWait.isOver(PAUSE)) {
             responses = send();
         }
         return responses.contains(false);

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,6 +83,22 @@ class RemovalDetectorTest {
             cluster.kill(leader);
             cluster.commit(LogCommands.put("t2", "task", "2"));
             assertThat(LocalCluster.read(cluster.log(spare), "task")).isEqualTo("2");
+        }
+    }
+
+    @Test
+    void aMemberThatRatisClosesBeforeItsRemovalIsCommittedIsTold() throws Exception {
+        try (var cluster = LocalCluster.start(directory, 3)) {
+            String removed = cluster.anyFollower();
+            cluster.commit(LogCommands.put("t1", "task", "1"));
+            var closing = CompletableFuture.runAsync(cluster.log(removed).running().division()::close);
+            await().pollDelay(Duration.ofSeconds(1))
+                    .untilAsserted(() -> assertThat(cluster.halts()).isEmpty());
+
+            remove(cluster, removed);
+
+            awaitToldTimes(cluster, removed, 1);
+            closing.join();
         }
     }
 
