@@ -52,6 +52,15 @@ export function unfinishedStep(items: Items): number {
   return turn.length - 1 - turn.slice(0, turn.indexOf(call)).findLastIndex(({ type = "" }) => /_(output|result)$/.test(type));
 }
 
+/** Returns the last step if it has only the ids of items that precede this response's first call. */
+export function preamble(items: Items, response: Items): AgentInputItem[] {
+  const [, turn] = splitLastTurn(items);
+  const step = turn.slice(turn.findLastIndex(({ type = "" }) => /_(output|result)$/.test(type)) + 1);
+  const firstCall = response.findIndex(({ type }) => type === "function_call");
+  // The session may still end in the previous turn, so an item without an id of its own could be that turn's answer.
+  return step.every(({ id }, at) => at < firstCall && id && id !== "FAKE_ID" && id === response[at]?.id) ? step : [];
+}
+
 /** Returns how many items at the end are results of these calls. */
 export function trailingResults(items: Items, callIds: readonly string[]): number {
   const isResult = (item: AgentInputItem): boolean => item.type === "function_call_result" && callIds.includes(item.callId);

@@ -13,7 +13,16 @@ import { type AnyAgent, findAgent } from "./agents.js";
 import { cancelledTurn } from "./cancelled.js";
 import { argumentsOf, itemsOf, type NativeResponse, neutral, resultItem } from "./conversion.js";
 import { type Fence, takeOver } from "./fence.js";
-import { callsIn, hasRole, isAnswered, splitLastTurn, trailingResults, unanswered, unfinishedStep } from "./history.js";
+import {
+  callsIn,
+  hasRole,
+  isAnswered,
+  preamble,
+  splitLastTurn,
+  trailingResults,
+  unanswered,
+  unfinishedStep,
+} from "./history.js";
 import type { Restorer } from "./serve.js";
 import type { StateSlot, StoredState } from "./states.js";
 
@@ -117,7 +126,8 @@ export class Starter {
 
   private async continue(given: Items | undefined, mustKeep = false): Promise<Start> {
     const { slot, session, sessionId, restorer } = this.place;
-    const [items, responses, found] = [await this.items(), await this.responses(), await slot.load()];
+    const responses = await this.responses();
+    const [items, found] = [await this.repairedItems(responses.at(-1)), await slot.load()];
     const stored = found?.statehouse_run === this.acquired?.run.id ? found : undefined;
     const input = given ?? stored?.input ?? (await this.recordedInput());
     const answer = this.fromAnswer(items, responses, input);
@@ -149,6 +159,17 @@ export class Starter {
     }
     await this.keepStatus();
     throw new TypeError(`session ${sessionId} has no paused run; ${session ? "" : "pass its session, or "}run its input again`);
+  }
+
+  /** Finishes the removal of a step. A session pops one item at a time, and a step's text looks like an answer. */
+  private async repairedItems(last: Recorded | undefined): Promise<Items> {
+    const items = await this.items();
+    const left = last && this.acquired?.previous !== "completed" ? preamble(items, last.native.output) : [];
+    if (!last || left.length === 0 || !isSame(this.masked(left, last), last.native.output.slice(0, left.length))) {
+      return items;
+    }
+    await this.pop(left.length);
+    return items.slice(0, -left.length);
   }
 
   /** Returns whether the session's last turn is unfinished, and cannot be one that an earlier run has left. */

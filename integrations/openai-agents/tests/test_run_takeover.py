@@ -8,7 +8,7 @@ from agents import Agent, SQLiteSession, function_tool
 from agents.testing.model import ModelStep, ScriptedModel, assistant_message, function_call
 from refunds import freeze, isolated
 from statehouse import Client
-from statehouse.runs import Guard, RunLost
+from statehouse.runs import Guard, RunLost, RunPaused
 
 from statehouse_openai_agents import StatehouseRunner
 
@@ -164,3 +164,27 @@ async def test_a_conversation_continues_with_a_damaged_history(db, worker, is_st
     await owner.session.add_items(items)
     assert await owner.say("news?") == "done"
     assert [item["output"] for item in owner.request if "output" in item] == outputs
+
+
+@pytest.mark.parametrize("remark", ["One moment.", f"Using sk-test{0:024}."], ids=["plain", "masked"])
+@pytest.mark.parametrize("store", ["statehouse", "sqlite"])
+async def test_the_text_of_a_half_removed_step_is_not_the_answer(db, worker, is_streamed, store, remark):
+    class Talkative(Worker):
+        async def respond(self, request):
+            output = (await super().respond(request)).output
+            return ModelStep(output=[assistant_message(remark), *output] if len(request.input) == 1 else output)
+
+    def refund():
+        raise TimeoutError
+
+    one = Talkative(db, worker() if store == "statehouse" else SQLiteSession("s"), is_streamed)
+    tools, one.agent.tools = one.agent.tools, [function_tool(refund)]
+    with pytest.raises(RunPaused):
+        await one.say("refund")
+    one.agent.tools = tools
+    (call,) = db.tools("").list()
+    db.tools("").reconcile(call["key"], "refunded")
+    # A worker that removes the unfinished step dies after its first `pop_item`.
+    assert (await one.session.pop_item())["type"] == "function_call"
+    assert await one.say(None) == "done"
+    assert (await one.history(), one.paid) == (["user", "assistant", *TURN[1:]], 0)

@@ -389,3 +389,24 @@ test("a context that is not JSON pauses, and must be passed again", async () => 
     assert.equal(await outcome(desk.house.resume(desk.agent, { session: desk.session, context })), "same context: true");
   }
 });
+
+for (const remark of ["One moment.", `Using sk-test${"0".repeat(24)}.`]) {
+  test(`the text of a half-removed step is not the answer: ${remark}`, async () => {
+    const desk = await Desk.open({ approval: true });
+    const { getResponse } = desk.model;
+    const said = { type: "message", role: "assistant", status: "completed", content: [{ type: "output_text", text: remark }] };
+    desk.model.getResponse = async (request) => {
+      const response = await getResponse(request);
+      return response.output[0].type === "message"
+        ? response
+        : { ...response, output: [{ ...said, id: randomUUID() }, ...response.output] };
+    };
+    await desk.say("refund A");
+    await desk.approve();
+    // One worker dies before it saves its state, and the next after its first `popItem`.
+    await desk.db.delete("run-states", "s");
+    assert.equal((await desk.session.popItem()).type, "function_call");
+    assert.equal(await desk.resume(), "refunded A");
+    assert.deepEqual([await desk.history(), desk.paid], [["user", "assistant", ...STEP, "assistant"], ["A"]]);
+  });
+}

@@ -61,6 +61,19 @@ def partial_step(items: Sequence[Item], response: Sequence[Item]) -> list[Item]:
     return turn[start:] if stored and stored < planned else []
 
 
+def preamble(items: Sequence[Item], response: Sequence[Item]) -> list[Item]:
+    """Returns the last step if it has only the types and ids of items that precede this response's first call."""
+    turn = split_last_turn(items)[1]
+    step = turn[max((at + 1 for at, one in enumerate(turn) if one.get("type", "").endswith("_output")), default=0) :]
+    first_call = next((at for at, one in enumerate(response) if one["type"] == "function_call"), 0)
+    # The SDK may omit ids from a session.
+    is_prefix = len(step) <= first_call and all(
+        stored.get("type") == one["type"] and stored.get("id") in (None, one.get("id"))
+        for stored, one in zip(step, response, strict=False)
+    )
+    return step if is_prefix else []
+
+
 def trailing_outputs(items: Sequence[Item], call_ids: set[str | None]) -> int:
     """Returns how many items at the end are outputs of these calls."""
     count = 0

@@ -18,7 +18,16 @@ from statehouse.runs.binding import Json, RunScope, offload
 from ._agents import find_agent
 from ._conversion import items_of, neutral, output_item, parse_arguments
 from ._fence import take_over
-from ._history import Item, is_answered, partial_step, split_last_turn, trailing_outputs, unanswered, unfinished_step
+from ._history import (
+    Item,
+    is_answered,
+    partial_step,
+    preamble,
+    split_last_turn,
+    trailing_outputs,
+    unanswered,
+    unfinished_step,
+)
 from ._serve import lost_input
 from ._states import StateSlot, StoredState
 from ._tools import needs_approval
@@ -89,8 +98,21 @@ class Starter:
         if self.scope.previous != "completed":
             await take_over(self.session)
 
+    async def _repaired_items(self) -> list[Item]:
+        """Finishes the removal of a step. A session pops one item at a time, and a step's text looks like an answer."""
+        items, responses = await self._items(), self.scope.responses
+        output = responses[-1].native["output"] if responses and self.scope.previous != "completed" else []
+        left = preamble(items, output)
+        if not left or neutral(output[: len(left)]) not in (
+            shown := neutral(left),
+            self.recorder._settings.mask(shown),
+        ):
+            return items
+        await self._pop(len(left))
+        return items[: -len(left)]
+
     async def _continue(self, input: Any) -> Start:
-        items = await self._items()
+        items = await self._repaired_items()
         stored = await self.slot.load() if input is None or self.uses_states else None
         if not (stored and stored.run_id is None) and (start := await self._from_answer(items)):
             return start
