@@ -91,7 +91,8 @@ class RemovalDetectorTest {
         try (var cluster = LocalCluster.start(directory, 3)) {
             String removed = cluster.anyFollower();
             cluster.commit(LogCommands.put("t1", "task", "1"));
-            var closing = CompletableFuture.runAsync(cluster.log(removed).running().division()::close);
+            var closing =
+                    CompletableFuture.runAsync(cluster.log(removed).running().division()::close);
             await().pollDelay(Duration.ofSeconds(1))
                     .untilAsserted(() -> assertThat(cluster.halts()).isEmpty());
 
