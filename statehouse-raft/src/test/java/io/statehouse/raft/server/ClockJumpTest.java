@@ -120,7 +120,7 @@ class ClockJumpTest {
 
             assertThat(wasAhead).isBetween(YEARS.minus(NEAR), YEARS.plus(NEAR));
             assertNear(cluster.commit(LogCommands.put("t2", "after", "1")));
-            cluster.log(cluster.awaitLeader()).transferLeadership(null).join();
+            cluster.makeLeader(cluster.anyFollower());
             assertNear(cluster.commit(LogCommands.put("t3", "after", "2")));
             assertThat(LocalCluster.read(cluster.log(cluster.awaitLeader()), "hour"))
                     .isEqualTo("1");

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.statehouse.raft.ClusterView;
 import io.statehouse.raft.LogException;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.MembershipChange;
@@ -50,11 +49,7 @@ class WedgedChangeTest {
                     .filter(id -> !id.equals(leader) && !id.equals(leaving))
                     .findFirst()
                     .orElseThrow();
-            // On a busy machine a hand-over may take longer than it may, and is asked for again.
-            await().atMost(LocalCluster.SOON)
-                    .ignoreExceptions()
-                    .until(() -> cluster.log(next).cluster().role() == ClusterView.Role.LEADER
-                            || cluster.log(leader).transferLeadership(next).join() != null);
+            cluster.makeLeader(next);
             // A new leader is ready only when it has applied what the old one left.
             await().atMost(LocalCluster.SOON)
                     .ignoreExceptions()
