@@ -73,6 +73,9 @@ public final class LoopDisk implements AutoCloseable {
     /** Remounts the disk as a reboot would. No process may have a file open on it. */
     public void powerOn() {
         Shell.run("umount", directory.toString());
+        // A mount namespace that was created meanwhile keeps the dead file system, until its mount point is removed.
+        Shell.delete(directory);
+        Shell.directory(directory);
         mount();
     }
 

@@ -38,6 +38,24 @@ class LoopDiskTest {
     }
 
     @Test
+    void powerReturnsAlthoughAnotherMountNamespaceHasTheDisk(@TempDir Path parent) throws IOException {
+        assumeTrue(LoopDisk.obstacle().isEmpty(), LoopDisk.obstacle());
+        try (LoopDisk disk = LoopDisk.make(parent, "disk", MEGABYTES)) {
+            Process other = new ProcessBuilder("unshare", "--mount", "sh", "-c", "echo; exec cat").start();
+            try {
+                assertThat(other.getInputStream().read()).isEqualTo('\n');
+                disk.cutPower();
+                disk.powerOn();
+
+                write(disk.directory().resolve("later"), true);
+                assertThat(disk.directory().resolve("later")).hasSize(5);
+            } finally {
+                other.destroy();
+            }
+        }
+    }
+
+    @Test
     void aFullDiskRefusesWritesUntilSpaceIsFreed(@TempDir Path parent) throws IOException {
         assumeTrue(LoopDisk.obstacle().isEmpty(), LoopDisk.obstacle());
         try (LoopDisk disk = LoopDisk.make(parent, "disk", MEGABYTES)) {
