@@ -203,8 +203,11 @@ export type Fence = {
 /** The runs that a new run supersedes: those of its agent, or all in its session. */
 export type SupersedeScope = "agent" | "session";
 
-/** The effect of a new message on a paused run. */
-export type OnMessage = "supersede" | "refuse";
+/** The effect of a new message on a paused run. `queue` needs `on_running`. */
+export type OnMessage = "supersede" | "refuse" | "queue";
+
+/** The treatment of a new message while a run is running or queued. Without one, both run at once. */
+export type OnRunning = "queue" | "refuse" | "interrupt";
 
 /** A new run. With `force`, it starts even if an unfinished run should be continued instead. */
 export type RunStart = {
@@ -217,6 +220,7 @@ export type RunStart = {
   readonly instructions?: string | undefined;
   readonly supersede?: SupersedeScope | undefined;
   readonly on_message?: OnMessage | undefined;
+  readonly on_running?: OnRunning | undefined;
   readonly entry?: string | undefined;
   readonly is_inferred?: boolean | undefined;
   readonly request?: string | undefined;
@@ -226,13 +230,14 @@ export type RunStart = {
   readonly force?: boolean | undefined;
 };
 
-/** The run on whose behalf events are recorded. With `start`, their commit creates it; otherwise it is a fence. `agent` is the subagent that makes the request. A request that a hold refused is recorded by repeating it with the hold's scope in `held_by`. */
+/** The run on whose behalf events are recorded. With `start`, their commit creates it; otherwise it is a fence. `agent` is the subagent that makes the request. A request that a hold refused is recorded by repeating it with the hold's scope in `held_by`. A request that `is_in_guarded_call` passes a stop, so that the call can finish. */
 export type RecordingRun = {
   readonly id: string;
   readonly invocation: string;
   readonly start?: RunStart | undefined;
   readonly agent?: string | undefined;
   readonly held_by?: string | undefined;
+  readonly is_in_guarded_call?: boolean | undefined;
 };
 
 /** Appends the events whose keys the session has not seen, in one commit with `reads` as its read set. The same commit creates the session if needed, and adds or removes pauses. Only `events.record` and `budget.reserve` accept a `run`. With `first_sequence`, the request fails if the session has been purged since it began with that number. */
@@ -1105,7 +1110,7 @@ export type RunAnswer = {
   readonly question?: string | undefined;
 };
 
-/** Takes over the run that an invocation continues, or starts one. With `is_named`, only `id` selects it. With `if_ready`, a named run is skipped unless `runs.poll` would offer it. With `answer`, an `id` that names no run identifies that answer, and selects the run that received it or waits for it. */
+/** Takes over the run that an invocation continues, or starts one. With `is_named`, only `id` selects it. With `if_ready`, a named run is skipped unless `runs.poll` would offer it. With `answer`, an `id` that names no run identifies that answer, and selects the run that received it or waits for it. After the verdict `queued`, the caller renews its lease and repeats the request with that run's `id` and `is_waiting`. It is `skipped` if another worker has taken the run. */
 export type AcquireRun = {
   readonly session_id: string;
   readonly id: string;
@@ -1120,6 +1125,7 @@ export type AcquireRun = {
   readonly instructions?: string | undefined;
   readonly supersede?: SupersedeScope | undefined;
   readonly on_message?: OnMessage | undefined;
+  readonly on_running?: OnRunning | undefined;
   readonly entry?: string | undefined;
   readonly is_inferred?: boolean | undefined;
   readonly request?: string | undefined;
@@ -1131,21 +1137,23 @@ export type AcquireRun = {
   readonly wait_ms?: number | undefined;
   readonly if_ready?: boolean | undefined;
   readonly answer?: RunAnswer | undefined;
+  readonly is_waiting?: boolean | undefined;
 };
 
 /** The answer to `runs.acquire`. The caller owns the run only if it is `started` or `acquired`. */
-export type AcquireVerdict = "started" | "acquired" | "wait" | "paused" | "superseded" | "cancelled" | "skipped";
+export type AcquireVerdict = "started" | "acquired" | "wait" | "paused" | "superseded" | "cancelled" | "skipped" | "queued";
 
 /** The state of a run. An abandoned run's owner has no lease, a parked run was abandoned three times, and a ready run waits only for a worker. */
 export type RunStatus = "running" | "paused" | "ready" | "abandoned" | "completed" | "failed" | "superseded" | "parked" | "cancelled";
 
-/** The person who cancelled a run, and the reason. */
+/** The person who cancelled a run, and the reason. With `is_stop`, `runs.stop` or a later message did. */
 export type RunCancellation = {
   readonly by: string | null;
   readonly reason: string | null;
+  readonly is_stop?: boolean;
 };
 
-/** A run. `owner` is the worker of a running run. Only `runs.get` returns the user messages in `input`, and the granted approvals whose calls the run has not reached. Only that method and `runs.acquire` return `settings`. */
+/** A run. `owner` is the worker of a running run. Only `runs.get` returns the user messages in `input`, and the granted approvals whose calls the run has not reached. Only that method and `runs.acquire` return `settings`. A paused run that `is_queued` waits for its turn. */
 export type RunInfo = {
   readonly id: string;
   readonly session_id: string;
@@ -1166,6 +1174,7 @@ export type RunInfo = {
   readonly entry?: string;
   readonly settings?: Json;
   readonly unused_approvals?: Array<string>;
+  readonly is_queued?: boolean;
 };
 
 /** The tool call at which a run waits. `ref` is the id of the approval or the key of the tool call. */
@@ -1245,6 +1254,18 @@ export type AttentionSummary = {
   readonly holds: Array<HoldInfo>;
   readonly is_partial: boolean;
   readonly restore?: RestoreBacklog;
+};
+
+/** Waits until one of a worker's attempts is stopped whose `invocation` is not `known`. */
+export type AwaitStops = {
+  readonly worker: string;
+  readonly known?: ReadonlyArray<string> | undefined;
+  readonly wait_ms?: number | undefined;
+};
+
+/** The stopped attempts that a worker has yet to release. */
+export type StoppedAttempts = {
+  readonly invocations: Array<string>;
 };
 
 /** Ends an unfinished or failed run, and withdraws its approvals. `by` defaults to the name of the caller's token. */
@@ -1507,6 +1528,18 @@ export type ScoredRun = {
   readonly session_id: string;
   readonly run_id: string | null;
   readonly sequence: number;
+};
+
+/** Cancels the unfinished runs of a session, including the queued ones, and makes their workers abort their model calls. */
+export type StopRuns = {
+  readonly session_id: string;
+  readonly reason?: string | undefined;
+  readonly by?: string | undefined;
+};
+
+/** The runs that were stopped, oldest first. */
+export type StoppedRuns = {
+  readonly runs: Array<RunInfo>;
 };
 
 /** The grouping of daily totals. */
@@ -1800,6 +1833,7 @@ export interface Reads {
   "reruns.get": [GetRerun, RerunCasePage];
   "reruns.list": [ListReruns, RerunPage];
   "runs.attention": [GetAttention, AttentionSummary];
+  "runs.await_stops": [AwaitStops, StoppedAttempts];
   "runs.export": [ExportCalls, ExportedCalls];
   "runs.find": [FindRuns, FoundRuns];
   "runs.follow": [FollowRun, RunProgress];
@@ -1848,6 +1882,7 @@ export interface Writes {
   "runs.release_restored": [ReleaseRestored, ReleasedRestored];
   "runs.retry": [RetryRun, RunInfo];
   "runs.score": [ScoreRun, ScoredRun];
+  "runs.stop": [StopRuns, StoppedRuns];
   "state.load": [LoadDocument, DocumentInfo];
   "state.remove": [DocumentRef, null];
   "state.update": [UpdateDocument, DocumentInfo];

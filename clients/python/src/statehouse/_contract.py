@@ -197,8 +197,11 @@ class Fence(TypedDict):
 SupersedeScope = Literal["agent", "session"]
 """The runs that a new run supersedes: those of its agent, or all in its session."""
 
-OnMessage = Literal["supersede", "refuse"]
-"""The effect of a new message on a paused run."""
+OnMessage = Literal["supersede", "refuse", "queue"]
+"""The effect of a new message on a paused run. `queue` needs `on_running`."""
+
+OnRunning = Literal["queue", "refuse", "interrupt"]
+"""The treatment of a new message while a run is running or queued. Without one, both run at once."""
 
 class RunStart(TypedDict):
     """A new run. With `force`, it starts even if an unfinished run should be continued instead."""
@@ -211,6 +214,7 @@ class RunStart(TypedDict):
     instructions: NotRequired[str | None]
     supersede: NotRequired[SupersedeScope | None]
     on_message: NotRequired[OnMessage | None]
+    on_running: NotRequired[OnRunning | None]
     entry: NotRequired[str | None]
     is_inferred: NotRequired[bool | None]
     request: NotRequired[str | None]
@@ -220,12 +224,13 @@ class RunStart(TypedDict):
     force: NotRequired[bool | None]
 
 class RecordingRun(TypedDict):
-    """The run on whose behalf events are recorded. With `start`, their commit creates it; otherwise it is a fence. `agent` is the subagent that makes the request. A request that a hold refused is recorded by repeating it with the hold's scope in `held_by`."""
+    """The run on whose behalf events are recorded. With `start`, their commit creates it; otherwise it is a fence. `agent` is the subagent that makes the request. A request that a hold refused is recorded by repeating it with the hold's scope in `held_by`. A request that `is_in_guarded_call` passes a stop, so that the call can finish."""
     id: str
     invocation: str
     start: NotRequired[RunStart | None]
     agent: NotRequired[str | None]
     held_by: NotRequired[str | None]
+    is_in_guarded_call: NotRequired[bool | None]
 
 class RecordEvents(TypedDict):
     """Appends the events whose keys the session has not seen, in one commit with `reads` as its read set. The same commit creates the session if needed, and adds or removes pauses. Only `events.record` and `budget.reserve` accept a `run`. With `first_sequence`, the request fails if the session has been purged since it began with that number."""
@@ -1007,7 +1012,7 @@ class RunAnswer(TypedDict):
     question: NotRequired[str | None]
 
 class AcquireRun(TypedDict):
-    """Takes over the run that an invocation continues, or starts one. With `is_named`, only `id` selects it. With `if_ready`, a named run is skipped unless `runs.poll` would offer it. With `answer`, an `id` that names no run identifies that answer, and selects the run that received it or waits for it."""
+    """Takes over the run that an invocation continues, or starts one. With `is_named`, only `id` selects it. With `if_ready`, a named run is skipped unless `runs.poll` would offer it. With `answer`, an `id` that names no run identifies that answer, and selects the run that received it or waits for it. After the verdict `queued`, the caller renews its lease and repeats the request with that run's `id` and `is_waiting`. It is `skipped` if another worker has taken the run."""
     session_id: str
     id: str
     is_named: NotRequired[bool | None]
@@ -1021,6 +1026,7 @@ class AcquireRun(TypedDict):
     instructions: NotRequired[str | None]
     supersede: NotRequired[SupersedeScope | None]
     on_message: NotRequired[OnMessage | None]
+    on_running: NotRequired[OnRunning | None]
     entry: NotRequired[str | None]
     is_inferred: NotRequired[bool | None]
     request: NotRequired[str | None]
@@ -1032,20 +1038,22 @@ class AcquireRun(TypedDict):
     wait_ms: NotRequired[int | None]
     if_ready: NotRequired[bool | None]
     answer: NotRequired[RunAnswer | None]
+    is_waiting: NotRequired[bool | None]
 
-AcquireVerdict = Literal["started", "acquired", "wait", "paused", "superseded", "cancelled", "skipped"]
+AcquireVerdict = Literal["started", "acquired", "wait", "paused", "superseded", "cancelled", "skipped", "queued"]
 """The answer to `runs.acquire`. The caller owns the run only if it is `started` or `acquired`."""
 
 RunStatus = Literal["running", "paused", "ready", "abandoned", "completed", "failed", "superseded", "parked", "cancelled"]
 """The state of a run. An abandoned run's owner has no lease, a parked run was abandoned three times, and a ready run waits only for a worker."""
 
 class RunCancellation(TypedDict):
-    """The person who cancelled a run, and the reason."""
+    """The person who cancelled a run, and the reason. With `is_stop`, `runs.stop` or a later message did."""
     by: str | None
     reason: str | None
+    is_stop: NotRequired[bool]
 
 class RunInfo(TypedDict):
-    """A run. `owner` is the worker of a running run. Only `runs.get` returns the user messages in `input`, and the granted approvals whose calls the run has not reached. Only that method and `runs.acquire` return `settings`."""
+    """A run. `owner` is the worker of a running run. Only `runs.get` returns the user messages in `input`, and the granted approvals whose calls the run has not reached. Only that method and `runs.acquire` return `settings`. A paused run that `is_queued` waits for its turn."""
     id: str
     session_id: str
     agent: str
@@ -1065,6 +1073,7 @@ class RunInfo(TypedDict):
     entry: NotRequired[str]
     settings: NotRequired[Any]
     unused_approvals: NotRequired[list[str]]
+    is_queued: NotRequired[bool]
 
 class PausedCall(TypedDict):
     """The tool call at which a run waits. `ref` is the id of the approval or the key of the tool call."""
@@ -1135,6 +1144,16 @@ class AttentionSummary(TypedDict):
     holds: list[HoldInfo]
     is_partial: bool
     restore: NotRequired[RestoreBacklog]
+
+class AwaitStops(TypedDict):
+    """Waits until one of a worker's attempts is stopped whose `invocation` is not `known`."""
+    worker: str
+    known: NotRequired[Sequence[str] | None]
+    wait_ms: NotRequired[int | None]
+
+class StoppedAttempts(TypedDict):
+    """The stopped attempts that a worker has yet to release."""
+    invocations: list[str]
 
 class CancelRun(TypedDict):
     """Ends an unfinished or failed run, and withdraws its approvals. `by` defaults to the name of the caller's token."""
@@ -1368,6 +1387,16 @@ class ScoredRun(TypedDict):
     session_id: str
     run_id: str | None
     sequence: int
+
+class StopRuns(TypedDict):
+    """Cancels the unfinished runs of a session, including the queued ones, and makes their workers abort their model calls."""
+    session_id: str
+    reason: NotRequired[str | None]
+    by: NotRequired[str | None]
+
+class StoppedRuns(TypedDict):
+    """The runs that were stopped, oldest first."""
+    runs: list[RunInfo]
 
 RunGrouping = Literal["agent", "model", "tool", "label"]
 """The grouping of daily totals."""
@@ -1663,6 +1692,7 @@ RERUNS_LIST: Method[ListReruns, RerunPage] = Method("reruns.list")
 RERUNS_SAVE: Method[SaveRerun, SavedRerun] = Method("reruns.save")
 RUNS_ACQUIRE: Method[AcquireRun, RunAcquisition] = Method("runs.acquire")
 RUNS_ATTENTION: Method[GetAttention, AttentionSummary] = Method("runs.attention")
+RUNS_AWAIT_STOPS: Method[AwaitStops, StoppedAttempts] = Method("runs.await_stops")
 RUNS_CANCEL: Method[CancelRun, CancelledRun] = Method("runs.cancel")
 RUNS_EXPORT: Method[ExportCalls, ExportedCalls] = Method("runs.export")
 RUNS_FIND: Method[FindRuns, FoundRuns] = Method("runs.find")
@@ -1675,6 +1705,7 @@ RUNS_RELEASE: Method[ReleaseRun, RunRelease] = Method("runs.release")
 RUNS_RELEASE_RESTORED: Method[ReleaseRestored, ReleasedRestored] = Method("runs.release_restored")
 RUNS_RETRY: Method[RetryRun, RunInfo] = Method("runs.retry")
 RUNS_SCORE: Method[ScoreRun, ScoredRun] = Method("runs.score")
+RUNS_STOP: Method[StopRuns, StoppedRuns] = Method("runs.stop")
 RUNS_TOTALS: Method[GetRunTotals, RunTotals] = Method("runs.totals")
 STATE_FETCH: Method[FetchDocument, FetchedDocument] = Method("state.fetch")
 STATE_LOAD: Method[LoadDocument, DocumentInfo] = Method("state.load")

@@ -19,6 +19,10 @@ public final class RunControlContract {
             AgentMethod.of("runs.poll", Access.READER, PollRuns.class, OfferedRuns.class);
     public static final AgentMethod<CancelRun, CancelledRun> CANCEL =
             AgentMethod.of("runs.cancel", Access.WRITER, CancelRun.class, CancelledRun.class);
+    public static final AgentMethod<StopRuns, StoppedRuns> STOP =
+            AgentMethod.of("runs.stop", Access.WRITER, StopRuns.class, StoppedRuns.class);
+    public static final AgentMethod<AwaitStops, StoppedAttempts> AWAIT_STOPS =
+            AgentMethod.of("runs.await_stops", Access.READER, AwaitStops.class, StoppedAttempts.class);
     public static final AgentMethod<RetryRun, RunInfo> RETRY =
             AgentMethod.of("runs.retry", Access.WRITER, RetryRun.class, RunInfo.class);
     public static final AgentMethod<FollowRun, RunProgress> FOLLOW =
@@ -68,6 +72,24 @@ public final class RunControlContract {
 
     /** The run claims nothing after {@code commit_ts}, which is null if it had already completed or been superseded. */
     public record CancelledRun(RunInfo run, @Nullable Long commitTs, List<CallInFlight> inFlight) {}
+
+    /** Cancels the unfinished runs of a session, including the queued ones, and makes their workers abort their model calls. */
+    public record StopRuns(
+            @NotEmpty String sessionId,
+            @Nullable String reason,
+            @Nullable String by) {}
+
+    /** The runs that were stopped, oldest first. */
+    public record StoppedRuns(List<RunInfo> runs) {}
+
+    /** Waits until one of a worker's attempts is stopped whose {@code invocation} is not {@code known}. */
+    public record AwaitStops(
+            @NotEmpty String worker,
+            @Nullable List<String> known,
+            @Max(LeaseContract.DURATION_MAX_MS) @Nullable Long waitMs) {}
+
+    /** The stopped attempts that a worker has yet to release. */
+    public record StoppedAttempts(List<String> invocations) {}
 
     /** Makes a parked, abandoned or failed run ready, and resets its count of crashes. */
     public record RetryRun(

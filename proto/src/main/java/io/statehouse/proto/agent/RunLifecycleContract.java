@@ -32,6 +32,9 @@ public final class RunLifecycleContract {
     /** The limit on the JSON text of the settings with which a run starts. */
     public static final int SETTINGS_BYTES_MAX = 256 << 10;
 
+    /** The limit on the queued runs of one session. */
+    public static final int QUEUED_MAX = 32;
+
     public static final AgentMethod<AcquireRun, RunAcquisition> ACQUIRE =
             AgentMethod.of("runs.acquire", Access.WRITER, AcquireRun.class, RunAcquisition.class);
     public static final AgentMethod<ReleaseRun, RunRelease> RELEASE =
@@ -79,10 +82,18 @@ public final class RunLifecycleContract {
         SESSION
     }
 
-    /** The effect of a new message on a paused run. */
+    /** The effect of a new message on a paused run. {@code queue} needs {@code on_running}. */
     public enum OnMessage implements Word {
         SUPERSEDE,
-        REFUSE
+        REFUSE,
+        QUEUE
+    }
+
+    /** The treatment of a new message while a run is running or queued. Without one, both run at once. */
+    public enum OnRunning implements Word {
+        QUEUE,
+        REFUSE,
+        INTERRUPT
     }
 
     /** The answer to {@code runs.acquire}. The caller owns the run only if it is {@code started} or {@code acquired}. */
@@ -93,7 +104,8 @@ public final class RunLifecycleContract {
         PAUSED,
         SUPERSEDED,
         CANCELLED,
-        SKIPPED
+        SKIPPED,
+        QUEUED
     }
 
     /**
@@ -112,6 +124,7 @@ public final class RunLifecycleContract {
             @Nullable String instructions,
             @Nullable SupersedeScope supersede,
             @Nullable OnMessage onMessage,
+            @Nullable OnRunning onRunning,
             @NotEmpty @Nullable String entry,
             @Nullable Boolean isInferred,
             @NotEmpty @Nullable String request,
@@ -129,7 +142,7 @@ public final class RunLifecycleContract {
     /**
      * The run on whose behalf events are recorded. With {@code start}, their commit creates it; otherwise it is a fence.
      * {@code agent} is the subagent that makes the request. A request that a hold refused is recorded by repeating it with
-     * the hold's scope in {@code held_by}.
+     * the hold's scope in {@code held_by}. A request that {@code is_in_guarded_call} passes a stop, so that the call can finish.
      */
     @Closed
     public record RecordingRun(
@@ -137,7 +150,8 @@ public final class RunLifecycleContract {
             @NotEmpty String invocation,
             @Nullable RunStart start,
             @Nullable String agent,
-            @NotEmpty @Nullable String heldBy) {}
+            @NotEmpty @Nullable String heldBy,
+            @Nullable Boolean isInGuardedCall) {}
 
     /** A new run. With {@code force}, it starts even if an unfinished run should be continued instead. */
     @Closed
@@ -150,7 +164,9 @@ public final class RunLifecycleContract {
     /**
      * Takes over the run that an invocation continues, or starts one. With {@code is_named}, only {@code id} selects it.
      * With {@code if_ready}, a named run is skipped unless {@code runs.poll} would offer it. With {@code answer}, an
-     * {@code id} that names no run identifies that answer, and selects the run that received it or waits for it.
+     * {@code id} that names no run identifies that answer, and selects the run that received it or waits for it. After the verdict
+     * {@code queued}, the caller renews its lease and repeats the request with that run's {@code id} and {@code is_waiting}. It is
+     * {@code skipped} if another worker has taken the run.
      */
     public record AcquireRun(
             @NotEmpty String sessionId,
@@ -164,7 +180,8 @@ public final class RunLifecycleContract {
             @Nullable SessionSeed create,
             @Max(LeaseContract.DURATION_MAX_MS) @Nullable Long waitMs,
             @Nullable Boolean ifReady,
-            @Nullable RunAnswer answer) {}
+            @Nullable RunAnswer answer,
+            @Nullable Boolean isWaiting) {}
 
     /** The pause of a guarded call in another session, as {@code guard.begin} reported it. */
     @Closed
@@ -207,6 +224,7 @@ public final class RunLifecycleContract {
     /**
      * A run. {@code owner} is the worker of a running run. Only {@code runs.get} returns the user messages in {@code input}, and
      * the granted approvals whose calls the run has not reached. Only that method and {@code runs.acquire} return {@code settings}.
+     * A paused run that {@code is_queued} waits for its turn.
      */
     public record RunInfo(
             String id,
@@ -227,11 +245,14 @@ public final class RunLifecycleContract {
             @Omitted @Nullable RunCancellation cancellation,
             @Omitted @Nullable String entry,
             @Omitted @Nullable RawJson settings,
-            @Omitted @Nullable List<String> unusedApprovals) {}
+            @Omitted @Nullable List<String> unusedApprovals,
+            @Omitted @Nullable Boolean isQueued) {}
 
-    /** The person who cancelled a run, and the reason. */
+    /** The person who cancelled a run, and the reason. With {@code is_stop}, {@code runs.stop} or a later message did. */
     public record RunCancellation(
-            @Nullable String by, @Nullable String reason) {}
+            @Nullable String by,
+            @Nullable String reason,
+            @Omitted @Nullable Boolean isStop) {}
 
     /**
      * The response to {@code runs.acquire}. {@code previous} is the status that an acquired run had before. {@code answered} is

@@ -21,6 +21,7 @@ import io.statehouse.node.agent.run.RunFollowing;
 import io.statehouse.node.agent.run.RunListing;
 import io.statehouse.node.agent.run.RunMethods;
 import io.statehouse.node.agent.run.RunPolling;
+import io.statehouse.node.agent.run.StopNotices;
 import io.statehouse.node.agent.scope.GuildMethods;
 import io.statehouse.node.agent.scope.ScopeMethods;
 import io.statehouse.node.agent.session.EventCatalogue;
@@ -116,6 +117,7 @@ public final class AgentEngine {
         methods.putAll(new RunControl(runs).all());
         methods.putAll(new RunPolling().all());
         methods.putAll(RunFollowing.all());
+        methods.putAll(StopNotices.all());
         methods.putAll(RunAttention.all());
         methods.putAll(ReviewMethods.all());
         methods.putAll(RerunReports.all());

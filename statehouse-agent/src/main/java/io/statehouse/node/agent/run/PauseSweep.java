@@ -95,9 +95,14 @@ final class PauseSweep {
 
     /** Removes the pauses of the runs that cannot be continued, in commits of its own. */
     void removeAllStale() {
+        removeAfterCommit();
+        finish();
+    }
+
+    /** Leaves the pauses of the runs that a decision ends to {@link #finish}. */
+    void removeAfterCommit() {
         latest = table -> removeStale(table, null, "");
         repeatAfterCommit();
-        finish();
     }
 
     /** Forgets the sweep of a decision that did not commit. */

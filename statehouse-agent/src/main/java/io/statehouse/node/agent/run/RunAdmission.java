@@ -5,23 +5,27 @@ import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.session.Pauses;
 import io.statehouse.node.agent.session.StoredRun;
+import io.statehouse.node.agent.session.UnfinishedRuns;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.proto.agent.RunLifecycleContract;
 import io.statehouse.proto.agent.RunLifecycleContract.AcquireMode;
 import io.statehouse.proto.agent.RunLifecycleContract.AcquireVerdict;
 import io.statehouse.proto.agent.RunLifecycleContract.OnMessage;
+import io.statehouse.proto.agent.RunLifecycleContract.OnRunning;
 import io.statehouse.proto.agent.RunLifecycleContract.PausedCall;
 import io.statehouse.proto.agent.RunLifecycleContract.RunAcquisition;
 import io.statehouse.proto.agent.RunLifecycleContract.RunInfo;
 import io.statehouse.proto.agent.RunLifecycleContract.RunSpec;
 import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
+import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonWriter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +39,7 @@ final class RunAdmission {
     private final RunSpec spec;
     private final RunOwner owner;
     private final RunCandidates candidates;
+    private @Nullable Key awaited;
 
     RunAdmission(RunTable table, PauseSweep sweep, RunSpec spec, RunOwner owner) {
         this.table = table;
@@ -49,6 +54,9 @@ final class RunAdmission {
     static void validate(RunSpec spec, AcquireMode mode) {
         if (spec.agent() == null && mode != AcquireMode.RESUME) {
             throw Refusals.invalid("agent", "missing");
+        }
+        if (spec.onMessage() == OnMessage.QUEUE && spec.onRunning() == null) {
+            throw Refusals.invalid("on_message", "queue needs on_running");
         }
         requireSmall("runContextBytesMax", RunLifecycleContract.CONTEXT_BYTES_MAX, ContractCodec.node(spec.context()));
         requireSmall(
@@ -76,7 +84,7 @@ final class RunAdmission {
                 }
                 return LostCancellations.startCancelled(table, id, spec, owner);
             }
-            if (!isForced && (candidates.find(id, AcquireMode.NEW) != null || refusal() != null)) {
+            if (!isForced && (candidates.find(id, AcquireMode.NEW) != null || refusal() != null || mustWait(id))) {
                 throw exists("session " + table.change().sessionId() + " has an unfinished run");
             }
             supersede(id);
@@ -115,6 +123,9 @@ final class RunAdmission {
                     "run " + candidate.id() + " began at the entry point " + candidate.entry() + "; continue it there",
                     "other_entry");
         }
+        if (candidate.isQueued()) {
+            return acquireQueued(candidate, mode);
+        }
         RunStatus status = table.views().status(candidate);
         AcquireVerdict verdict = switch (status) {
             case RUNNING -> AcquireVerdict.WAIT;
@@ -123,7 +134,16 @@ final class RunAdmission {
             case PAUSED, READY, ABANDONED, PARKED, COMPLETED, FAILED -> AcquireVerdict.ACQUIRED;
         };
         if (verdict != AcquireVerdict.ACQUIRED) {
-            return new RunAcquisition(verdict, table.views().describe(candidate, status), null, null, null);
+            awaited = StoredRun.leaseKey(table.change().call(), candidate.worker());
+            return verdict(verdict, candidate, status);
+        }
+        // A redelivered message must not run next to the turn that has followed it.
+        if (!candidate.isUnfinished() && takesTurns(id)) {
+            Optional<StoredRun> running = table.views().turns().running(RunSelection.of(spec));
+            if (running.isPresent()) {
+                awaited = indexKey(running.get());
+                return verdict(AcquireVerdict.WAIT, running.get(), RunStatus.RUNNING);
+            }
         }
         if (status == RunStatus.COMPLETED && candidate.isDeclared() && spec.request() != null) {
             candidate.markRedelivered();
@@ -147,19 +167,122 @@ final class RunAdmission {
             table.change().discard();
             return new RunAcquisition(AcquireVerdict.SKIPPED, null, null, null, null);
         }
+        if (run.isQueued()) {
+            return dequeue(run, false);
+        }
         table.serve(run, owner);
         Attempts.note(table.change(), run, false);
         return owned(run);
+    }
+
+    /** Decides {@code runs.acquire} with {@code is_waiting}. */
+    RunAcquisition awaitTurn(String id) {
+        StoredRun run = table.find(id);
+        if (run == null) {
+            throw RunFences.lost(id, null);
+        }
+        if (run.status() == RunStatus.CANCELLED) {
+            return verdict(AcquireVerdict.CANCELLED, run, RunStatus.CANCELLED);
+        }
+        if (run.status() == RunStatus.SUPERSEDED) {
+            return verdict(AcquireVerdict.SUPERSEDED, run, RunStatus.SUPERSEDED);
+        }
+        if (run.isOwnedBy(owner.invocation())) {
+            return owned(run);
+        }
+        if (!isQueuedHere(run)) {
+            return new RunAcquisition(AcquireVerdict.SKIPPED, null, null, null, null);
+        }
+        awaited = table.views().turns().obstacle(run, owner.worker()).orElse(null);
+        return awaited == null ? dequeue(run, true) : queued(run);
+    }
+
+    /** Returns a key whose removal may end the wait of the last verdict. */
+    @Nullable
+    Key awaited() {
+        return awaited;
     }
 
     /** Returns the verdict that this attempt has already received, or null if it owns no run. */
     @Nullable
     RunAcquisition alreadyOwned() {
         return table.unfinished().stream()
-                .filter(run -> run.isOwnedBy(owner.invocation()))
+                .filter(run -> run.isOwnedBy(owner.invocation()) || isQueuedHere(run))
                 .findAny()
-                .map(this::owned)
+                .map(run -> run.isQueued() ? queued(run) : owned(run))
                 .orElse(null);
+    }
+
+    private boolean isQueuedHere(StoredRun run) {
+        return run.isQueued() && !run.isHandedBack() && run.invocation().equals(owner.invocation());
+    }
+
+    private RunAcquisition queued(StoredRun run) {
+        return verdict(AcquireVerdict.QUEUED, run, RunStatus.PAUSED);
+    }
+
+    private RunAcquisition verdict(AcquireVerdict verdict, StoredRun run, RunStatus status) {
+        return new RunAcquisition(verdict, table.views().describe(run, status), null, null, null);
+    }
+
+    private Key indexKey(StoredRun run) {
+        return UnfinishedRuns.indexKey(table.change().call(), table.change().sessionId(), run.hash());
+    }
+
+    /** A repeated message takes the place of a caller that has gone. */
+    private RunAcquisition acquireQueued(StoredRun run, AcquireMode mode) {
+        if (table.views().status(run) == RunStatus.READY) {
+            return dequeue(run, mode == AcquireMode.NEW);
+        }
+        if (mode == AcquireMode.NEW
+                && spec.onRunning() != null
+                && !table.views().isAwaited(run)) {
+            table.enqueue(run, spec, owner);
+            return queued(run);
+        }
+        awaited = indexKey(run);
+        return verdict(AcquireVerdict.WAIT, run, RunStatus.PAUSED);
+    }
+
+    private RunAcquisition dequeue(StoredRun run, boolean hasInput) {
+        supersede(RunSelection.ofQueued(run), run.order());
+        table.dequeue(run, owner, hasInput);
+        return owned(run);
+    }
+
+    private boolean takesTurns(String id) {
+        return spec.onRunning() != null && !StoredRun.isBackground(id);
+    }
+
+    private boolean mustWait(String id) {
+        return takesTurns(id)
+                && (table.views().turns().ahead(spec, owner.worker()).isPresent()
+                        || table.views().turns().stopping(RunSelection.of(spec)).isPresent());
+    }
+
+    /** Even a refusing message waits for a stopped run, since the user may write right after pressing Stop. */
+    private RunAcquisition enqueue(String id) {
+        TurnOrder turns = table.views().turns();
+        Optional<StoredRun> ahead = turns.ahead(spec, owner.worker());
+        if (spec.onRunning() == OnRunning.INTERRUPT) {
+            table.stop(
+                    table.unfinished().stream().filter(RunSelection.of(spec)::contains),
+                    DocumentBuilder.empty().with("reason", "a new message interrupted it"));
+            sweep.removeAfterCommit();
+        } else if (spec.onRunning() == OnRunning.REFUSE && ahead.isPresent()) {
+            throw busy("is busy with run " + ahead.get().id());
+        } else if (turns.length() >= RunLifecycleContract.QUEUED_MAX) {
+            throw busy("has " + turns.length() + " queued messages, which is the limit");
+        }
+        StoredRun run = table.create(id, spec);
+        table.enqueue(run, spec, owner);
+        return queued(run);
+    }
+
+    private ServiceException busy(String fact) {
+        return MethodCall.ruleBroken(
+                "session " + table.change().sessionId() + " " + fact + "; send the message later, or stop the session",
+                "session_busy");
     }
 
     private RunAcquisition owned(StoredRun run) {
@@ -190,6 +313,9 @@ final class RunAdmission {
             if (refusal != null) {
                 return refusal;
             }
+            if (mustWait(id)) {
+                return enqueue(id);
+            }
             supersede(id);
         }
         StoredRun run = table.start(id, spec, owner);
@@ -210,7 +336,7 @@ final class RunAdmission {
         }
         RunViews views = table.views();
         StoredRun paused = table.unfinished().stream()
-                .filter(run -> run.status() == RunStatus.PAUSED)
+                .filter(run -> run.status() == RunStatus.PAUSED && !run.isQueued())
                 .filter(run -> !run.isHandedBack()
                         || views.status(run) == RunStatus.PAUSED
                         || views.pausesOf(run).findAny().isPresent())
@@ -227,12 +353,16 @@ final class RunAdmission {
     }
 
     private void supersede(String id) {
-        if (StoredRun.isBackground(id)) {
-            return;
+        if (!StoredRun.isBackground(id)) {
+            supersede(RunSelection.of(spec), 0);
         }
-        RunSelection scope = RunSelection.of(spec);
+    }
+
+    /** @param order the place in the queue from which runs stay queued */
+    private void supersede(RunSelection scope, long order) {
         List<StoredRun> superseded = table.unfinished().stream()
                 .filter(run -> scope.contains(run) && !candidates.isRunningHere(run))
+                .filter(run -> !run.isQueued() || run.order() < order)
                 .filter(run -> table.views().status(run) != RunStatus.RUNNING)
                 .sorted(Comparator.comparingLong(StoredRun::order))
                 .limit(SUPERSEDED_MAX)

@@ -43,9 +43,12 @@ final class RunCandidates {
         Predicate<StoredRun> mayContinue = isEligible.and(this::mayContinue);
         return switch (mode) {
             case NEW -> best(isEligible.and(this::isSameMessage)).orElse(null);
-            case CONTINUE -> best(mayContinue).or(() -> cancelled(mayContinue)).orElse(null);
+            case CONTINUE ->
+                best(mayContinue.and(run -> !run.isQueued()))
+                        .or(() -> cancelled(mayContinue))
+                        .orElse(null);
             case RESUME ->
-                best(mayContinue)
+                best(mayContinue.and(run -> !run.isQueued() || table.views().status(run) == RunStatus.READY))
                         .or(() -> recentlyEnded(isEligible))
                         .or(() -> cancelled(mayContinue))
                         .orElse(null);
@@ -58,9 +61,9 @@ final class RunCandidates {
         return user == null || user.equals(run.user());
     }
 
-    /** Returns whether the calling worker is itself running the run, whatever the state of its lease. */
+    /** Returns whether the calling worker is itself running or awaiting the run, whatever the state of its lease. */
     boolean isRunningHere(StoredRun run) {
-        return run.status() == RunStatus.RUNNING
+        return (run.status() == RunStatus.RUNNING || (run.isQueued() && !run.isHandedBack()))
                 && run.worker().equals(owner.worker())
                 && run.isOn(table.change().call());
     }
@@ -85,7 +88,9 @@ final class RunCandidates {
 
     /** A run that is declared before its first model request has no input, and is recognized by its request. */
     private boolean isSameMessage(StoredRun run) {
-        boolean isSame = (spec.input() != null && run.input() != null)
+        boolean isSame = (spec.input() != null
+                        && run.input() != null
+                        && !(run.wasQueued() && run.request() != null && spec.request() != null))
                 ? spec.input().equals(run.input())
                 : spec.request() != null && spec.request().equals(run.request());
         return isSame
@@ -99,7 +104,10 @@ final class RunCandidates {
     private boolean mayContinue(StoredRun run) {
         return RunSelection.of(spec).contains(run)
                 && isOfSameUser(run)
-                && (spec.input() == null || run.input() == null || spec.input().equals(run.input()));
+                && (spec.input() == null
+                        || run.input() == null
+                        || run.wasQueued()
+                        || spec.input().equals(run.input()));
     }
 
     private Optional<StoredRun> cancelled(Predicate<StoredRun> matches) {

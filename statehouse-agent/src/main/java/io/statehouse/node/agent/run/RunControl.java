@@ -17,17 +17,20 @@ import io.statehouse.proto.agent.RunControlContract.CancelledRun;
 import io.statehouse.proto.agent.RunControlContract.ReleaseRestored;
 import io.statehouse.proto.agent.RunControlContract.ReleasedRestored;
 import io.statehouse.proto.agent.RunControlContract.RetryRun;
+import io.statehouse.proto.agent.RunControlContract.StopRuns;
+import io.statehouse.proto.agent.RunControlContract.StoppedRuns;
 import io.statehouse.proto.agent.RunLifecycleContract.RunInfo;
 import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.Key;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Cancels, retries and releases runs on behalf of someone who does not own them. */
+/** Cancels, stops, retries and releases runs on behalf of someone who does not own them. */
 public final class RunControl {
     private final RunCommits commits;
 
@@ -38,6 +41,7 @@ public final class RunControl {
     public Map<String, Method> all() {
         return Map.ofEntries(
                 Method.of(RunControlContract.CANCEL, this::cancel),
+                Method.of(RunControlContract.STOP, this::stop),
                 Method.of(RunControlContract.RETRY, this::retry),
                 Method.of(RunControlContract.RELEASE_RESTORED, RunControl::releaseRestored));
     }
@@ -63,6 +67,36 @@ public final class RunControl {
         Key key = EventKeys.of(call, sessionId).run(EventKeys.hash(request.id()));
         CommitTs at = call.read(view -> require(view.find(key), request.id()).commitTs());
         return new CancelledRun(info, at.value(), CallsInFlight.ofRun(call, at, sessionId, request.id()));
+    }
+
+    private StoppedRuns stop(MethodCall call, StopRuns request) {
+        DocumentBuilder note = StopNotes.of(call, request.by(), request.reason());
+        List<RunInfo> some = stopSome(call, request.sessionId(), note);
+        List<RunInfo> all = new ArrayList<>(some);
+        while (some.size() == RunTable.STOPPED_MAX) {
+            some = stopSome(call.withNewId(), request.sessionId(), note);
+            all.addAll(some);
+        }
+        new PauseSweep(call, request.sessionId()).removeAllStale();
+        return new StoppedRuns(all);
+    }
+
+    /** A retry reports the runs of its first commit, and spares those that have begun since. */
+    private List<RunInfo> stopSome(MethodCall call, String sessionId, DocumentBuilder note) {
+        var decision = new SessionDecision(call, sessionId, null);
+        Function<SessionChange, List<RunInfo>> decide = change -> {
+            var table = new RunTable(change);
+            return table.stop(table.unfinished().stream(), note).stream()
+                    .map(run -> describe(table, run.id()))
+                    .toList();
+        };
+        return commits.inTurn(
+                        call,
+                        sessionId,
+                        () -> decision.commit(
+                                decide,
+                                (done, present) -> RunListing.endedAt(call, present, sessionId, done.commitTs())))
+                .answer();
     }
 
     private RunInfo retry(MethodCall call, RetryRun request) {

@@ -33,6 +33,14 @@ public final class RunFences {
         return run;
     }
 
+    /** Like {@link #require}, but also admits the attempt that a stop has ended. */
+    static StoredRun requireOwnedOrStopped(SessionChange change, RunFence fence) {
+        StoredRun run = StoredRun.find(change.view(), change.keys(), fence.id());
+        return run != null && run.isStopped() && run.invocation().equals(fence.invocation())
+                ? run
+                : require(change, fence);
+    }
+
     /** Notes that a hold has stopped the attempt that owns a run, so that the run is ready once it is lifted. */
     public static void markHeld(SessionChange change, StoredRun run, String scope) {
         Key key = change.keys().run(run.hash());
@@ -55,8 +63,10 @@ public final class RunFences {
         if (run != null && run.status() == RunStatus.CANCELLED) {
             return new ServiceException(
                     ErrorKind.FENCED,
-                    "run " + id + " was cancelled; nothing was applied",
-                    Map.of("reason", "run_lost", "cause", "cancelled", "resource", id));
+                    "run " + id + (run.isStopped() ? " was stopped" : " was cancelled") + "; nothing was applied",
+                    run.isStopped()
+                            ? Map.of("reason", "run_lost", "cause", "cancelled", "resource", id, "is_stop", "true")
+                            : Map.of("reason", "run_lost", "cause", "cancelled", "resource", id));
         }
         return new ServiceException(
                 ErrorKind.FENCED,

@@ -15,6 +15,7 @@ import io.statehouse.proto.agent.RunLifecycleContract.RunInfo;
 import io.statehouse.proto.agent.RunLifecycleContract.RunPage;
 import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
 import io.statehouse.statemachine.Agent;
+import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.json.JsonWriter;
 import io.statehouse.statemachine.view.ListPage;
 import io.statehouse.statemachine.view.NamedEntry;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and lists runs. A page examines a bounded number of them, so it may be empty before the end. */
@@ -54,6 +56,21 @@ public final class RunListing {
                 .findFirst()
                 .map(name -> StoredRun.byHash(view, keys, name.substring(name.lastIndexOf('/') + 1)))
                 .orElse(null);
+    }
+
+    /** Describes those of a session's latest runs that a commit has ended, oldest first. */
+    static List<RunInfo> endedAt(MethodCall call, StateView view, String sessionId, CommitTs at) {
+        EventKeys keys = EventKeys.of(call, sessionId);
+        var views = new RunViews(call, view, sessionId);
+        var last = new PageRequest(RunTable.ORDER, null, EXAMINED_MAX, Long.MAX_VALUE, PageRequest.Order.LAST_NAME);
+        return view.keys(keys.agent(), last).items().reversed().stream()
+                .map(name -> StoredRun.byHash(view, keys, name.substring(name.lastIndexOf('/') + 1)))
+                .filter(Objects::nonNull)
+                .filter(run -> Objects.requireNonNull(view.find(keys.run(run.hash())))
+                        .commitTs()
+                        .equals(at))
+                .map(run -> views.describe(run, run.status()))
+                .toList();
     }
 
     private static RunInfo get(MethodCall call, GetRun request) {

@@ -21,11 +21,13 @@ import io.statehouse.proto.agent.RunLifecycleContract.RenewWorker;
 import io.statehouse.proto.agent.RunLifecycleContract.RunAcquisition;
 import io.statehouse.proto.agent.RunLifecycleContract.RunRelease;
 import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
+import io.statehouse.statemachine.Key;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -64,25 +66,32 @@ public final class RunMethods {
             throw Refusals.invalid("answer", "needs is_named and the mode continue");
         }
         long end = call.endOfWait(Defaults.or(request.waitMs(), 0));
-        RunAcquisition acquisition = tryAcquire(call, request);
-        while (acquisition.verdict() == AcquireVerdict.WAIT && System.nanoTime() - end < 0) {
-            String worker = Objects.requireNonNull(
-                    Objects.requireNonNull(acquisition.run()).owner());
+        var latest = new AtomicReference<RunAdmission>();
+        while (true) {
+            RunAcquisition acquisition = tryAcquire(call, request, latest);
+            Key awaited = Objects.requireNonNull(latest.get()).awaited();
+            boolean isWaiting =
+                    acquisition.verdict() == AcquireVerdict.WAIT || acquisition.verdict() == AcquireVerdict.QUEUED;
             long now = System.nanoTime();
-            call.awaitRemoval(StoredRun.leaseKey(call, worker), now + Math.min(end - now, POLL.toNanos()));
-            acquisition = tryAcquire(call, request);
+            if (!isWaiting || awaited == null || now - end >= 0) {
+                return acquisition;
+            }
+            call.awaitRemoval(awaited, now + Math.min(end - now, POLL.toNanos()));
         }
-        return acquisition;
     }
 
-    private RunAcquisition tryAcquire(MethodCall call, AcquireRun request) {
+    /** @param latest receives the admission that has decided */
+    private RunAcquisition tryAcquire(MethodCall call, AcquireRun request, AtomicReference<RunAdmission> latest) {
         String sessionId = request.sessionId();
         var owner = new RunOwner(request.worker(), request.invocation(), request.leaseMs());
         var sweep = new PauseSweep(call, sessionId);
         var decision = new SessionDecision(
                 call, sessionId, new RecordEvents(sessionId, null, null, request.create(), null, null, null, null));
-        Function<SessionChange, RunAdmission> admission =
-                change -> new RunAdmission(new RunTable(change), sweep, request.spec(), owner);
+        Function<SessionChange, RunAdmission> admission = change -> {
+            var next = new RunAdmission(new RunTable(change), sweep, request.spec(), owner);
+            latest.set(next);
+            return next;
+        };
         SessionDecision.Result<RunAcquisition> result = commits.inTurn(
                 call,
                 sessionId,
@@ -100,6 +109,9 @@ public final class RunMethods {
     }
 
     private static RunAcquisition decide(RunAdmission admission, SessionChange change, AcquireRun request) {
+        if (Defaults.isTrue(request.isWaiting())) {
+            return admission.awaitTurn(request.id());
+        }
         if (request.answer() != null) {
             return new DeliveredAnswer(change, request).acquire(admission, request.answer());
         }
@@ -129,6 +141,14 @@ public final class RunMethods {
     private static boolean release(RunTable table, PauseSweep sweep, ReleaseRun request) {
         sweep.reset();
         StoredRun run = table.find(request.id());
+        if (run != null && run.invocation().equals(request.invocation())) {
+            if (run.isQueued()) {
+                // The message was accepted, so it stays queued however its caller has ended.
+                table.handBack(run);
+            } else if (run.status() == RunStatus.CANCELLED) {
+                table.change().delete(StopNotices.key(table.change().call(), run));
+            }
+        }
         if (run == null || !run.isOwnedBy(request.invocation())) {
             return isReleased(run, request);
         }

@@ -164,7 +164,8 @@ public final class RunPolling {
         StoredRun run = found.run();
         var views = new RunViews(call, view, found.sessionId());
         RunStatus status = views.status(run);
-        if (status == RunStatus.PAUSED || status == RunStatus.PARKED || run.awaitsRelease(view)) {
+        // No single key makes a queued run ready, so it stays in the list like a running one.
+        if ((status == RunStatus.PAUSED && !run.isQueued()) || status == RunStatus.PARKED || run.awaitsRelease(view)) {
             List<Key> awaited = run.hold(call, view) == null
                     ? views.pausesOf(run).map(views::awaitedKey).toList()
                     : List.of(HoldScopes.gate(call));

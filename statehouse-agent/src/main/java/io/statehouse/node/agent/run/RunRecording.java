@@ -102,7 +102,10 @@ public final class RunRecording {
         StoredRun stored;
         boolean isForced = start != null && Defaults.isTrue(start.force());
         if (start == null) {
-            stored = RunFences.require(change, new RunFence(run.id(), run.invocation()));
+            var fence = new RunFence(run.id(), run.invocation());
+            stored = Defaults.isTrue(run.isInGuardedCall())
+                    ? RunFences.requireOwnedOrStopped(change, fence)
+                    : RunFences.require(change, fence);
         } else {
             var owner = new RunOwner(start.worker(), run.invocation(), start.leaseMs());
             stored = new RunAdmission(

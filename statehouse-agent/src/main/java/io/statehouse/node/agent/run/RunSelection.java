@@ -22,6 +22,10 @@ record RunSelection(@Nullable String agent) {
         return new RunSelection(run.agent().isEmpty() ? null : run.agent());
     }
 
+    static RunSelection ofQueued(StoredRun run) {
+        return run.waitsForAllAgents() ? new RunSelection(null) : of(run);
+    }
+
     boolean contains(StoredRun run) {
         return agent == null || run.agent().isEmpty() || agent.equals(run.agent());
     }

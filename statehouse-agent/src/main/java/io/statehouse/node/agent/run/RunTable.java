@@ -10,6 +10,7 @@ import io.statehouse.node.agent.session.SessionChange;
 import io.statehouse.node.agent.session.StoredRun;
 import io.statehouse.node.agent.session.UnfinishedRuns;
 import io.statehouse.node.reserved.LayerKeys;
+import io.statehouse.proto.agent.RunLifecycleContract;
 import io.statehouse.proto.agent.RunLifecycleContract.RunSpec;
 import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
 import io.statehouse.statemachine.Key;
@@ -18,13 +19,16 @@ import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.json.JsonNode.JsonString;
 import io.statehouse.statemachine.json.JsonWriter;
 import io.statehouse.statemachine.state.RestoreMark;
+import io.statehouse.statemachine.view.StateView;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +45,9 @@ final class RunTable {
     static final String CANCELLED = "cancelled";
 
     static final String ENDED = "ended";
+
+    /** The most runs that one commit stops: a full queue, and the runs ahead of it. */
+    static final int STOPPED_MAX = RunLifecycleContract.QUEUED_MAX + 8;
 
     /** The length of each list. */
     private static final int LISTED_MAX = 8;
@@ -120,6 +127,14 @@ final class RunTable {
         return cancelled.stream().flatMap(hash -> load(hash).stream()).toList();
     }
 
+    /** Like {@link #cancelled}, outside a decision. */
+    static Stream<StoredRun> storedCancelled(StateView view, EventKeys keys) {
+        return Stream.ofNullable(Keys.document(view, keys.runTable()))
+                .flatMap(stored -> hashes(stored, CANCELLED).stream())
+                .map(hash -> StoredRun.byHash(view, keys, hash))
+                .filter(Objects::nonNull);
+    }
+
     /** Returns the runs that ended last, newest first. */
     List<StoredRun> ended() {
         return ended.stream().flatMap(hash -> load(hash).stream()).toList();
@@ -131,6 +146,26 @@ final class RunTable {
     }
 
     StoredRun start(String id, RunSpec spec, RunOwner owner) {
+        StoredRun run = create(id, spec);
+        beginAttempt(run, owner, null);
+        return run;
+    }
+
+    /** Makes a caller wait for a run that {@link #create} has returned, or that is queued. */
+    void enqueue(StoredRun run, RunSpec spec, RunOwner caller) {
+        run.enqueue(change.call(), spec, caller.worker(), caller.invocation(), nowMillis);
+        caller.ensureLease(change);
+        save(run);
+        saveLists();
+    }
+
+    /** Starts a queued run. To a worker without the input, it looks like one that was abandoned before its first step. */
+    void dequeue(StoredRun run, RunOwner owner, boolean hasInput) {
+        run.leaveQueue(Keys.version(change.view(), change.keys().events()), hasSupersededRestored);
+        beginAttempt(run, owner, hasInput ? null : RunStatus.ABANDONED);
+    }
+
+    StoredRun create(String id, RunSpec spec) {
         // A time, unlike a count, also orders the runs that a merge brings from another timeline.
         lastOrder = Math.max(lastOrder + 1, nowMillis);
         EventKeys keys = change.keys();
@@ -153,7 +188,6 @@ final class RunTable {
         if (spec.settings() != null) {
             change.put(RunViews.settingsKey(keys, run), ContractCodec.node(spec.settings()));
         }
-        beginAttempt(run, owner, null);
         return run;
     }
 
@@ -204,10 +238,28 @@ final class RunTable {
         saveLists();
     }
 
+    /** Stops the given runs, and returns them oldest first. The running ones end last, so that they stay listed. */
+    List<StoredRun> stop(Stream<StoredRun> runs, DocumentBuilder note) {
+        List<StoredRun> stopped = runs.sorted(Comparator.comparingLong(StoredRun::order))
+                .limit(STOPPED_MAX)
+                .toList();
+        stopped.stream()
+                .sorted(Comparator.comparing(run -> run.status() == RunStatus.RUNNING))
+                .forEach(run -> {
+                    run.setCancellation(note.with("is_stop", true));
+                    cancel(run);
+                });
+        return stopped;
+    }
+
     void cancel(StoredRun run) {
         stopClockIfAbandoned(run);
-        if (isContinuable(run)) {
+        if (isContinuable(run) && !run.isQueued()) {
             prepend(cancelled, run);
+        }
+        StoredRun stored = StoredRun.byHash(change.view(), change.keys(), run.hash());
+        if (stored != null && stored.status() == RunStatus.RUNNING && stored.isOn(change.call())) {
+            StopNotices.post(change, run);
         }
         hasEverCancelled = true;
         run.setCrashes(views.crashes(run));
@@ -224,8 +276,10 @@ final class RunTable {
     }
 
     void end(StoredRun run, RunStatus status, @Nullable String error) {
+        if (!run.isQueued()) {
+            prepend(ended, run);
+        }
         run.setStatus(status, error, nowMillis);
-        prepend(ended, run);
         if (status == RunStatus.FAILED) {
             prepend(failed, run);
         }
@@ -260,7 +314,7 @@ final class RunTable {
         List<String> ended = hashes(stored, "ended");
         List<String> failed = hashes(stored, "failed");
         List<String> cancelled = hashes(stored, CANCELLED);
-        if (failed.remove(run.hash()) || run.isUnfinished()) {
+        if (failed.remove(run.hash()) || (run.isUnfinished() && !run.isQueued())) {
             prepend(cancelled, run);
         }
         ended.remove(run.hash());

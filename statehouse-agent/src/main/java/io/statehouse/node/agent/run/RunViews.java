@@ -37,6 +37,7 @@ final class RunViews {
     private final String sessionId;
     private final EventKeys keys;
     private @Nullable List<Pauses.Open> pauses;
+    private @Nullable TurnOrder turns;
 
     RunViews(Keyspace call, StateView view, String sessionId) {
         this.call = call;
@@ -68,7 +69,26 @@ final class RunViews {
         return PauseListing.describe(call, view, open).ready();
     }
 
+    TurnOrder turns() {
+        if (turns == null) {
+            turns = new TurnOrder(call, view, sessionId, this);
+        }
+        return turns;
+    }
+
+    /** Returns whether a live caller waits for a queued run. */
+    boolean isAwaited(StoredRun run) {
+        return !run.isHandedBack()
+                && (run.hasLease(call, view) || LapsedLease.of(call, view, run).isInGrace());
+    }
+
     RunStatus status(StoredRun run) {
+        if (run.isQueued()) {
+            boolean isReady = !isAwaited(run)
+                    && run.hold(call, view) == null
+                    && turns().obstacle(run, null).isEmpty();
+            return isReady ? RunStatus.READY : RunStatus.PAUSED;
+        }
         if (run.isAbandoned(call, view)) {
             return hasCrashed(run) && run.crashes() + 1 >= CRASHES_MAX ? RunStatus.PARKED : RunStatus.ABANDONED;
         }
@@ -124,6 +144,12 @@ final class RunViews {
         long changed = changedMillis(keys.run(run.hash()));
         if (run.status() == RunStatus.RUNNING) {
             return Math.max(changed, LapsedLease.of(call, view, run).noticedMillis());
+        }
+        if (run.isQueued()) {
+            long left = run.isHandedBack()
+                    ? changed
+                    : LapsedLease.of(call, view, run).noticedMillis();
+            changed = Math.max(left, changedMillis(keys.runTable()));
         }
         long decided = pausesOf(run)
                 .filter(this::isReady)

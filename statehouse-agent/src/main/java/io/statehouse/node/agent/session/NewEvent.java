@@ -132,6 +132,11 @@ record NewEvent(String type, JsonNode payload, @Nullable JsonBytes large, Docume
         }
     }
 
+    /** Returns whether a stored event is an error, other than that of a model call that a stop has aborted. */
+    static boolean isFailure(DocumentBuilder stored) {
+        return stored.text("type").equals(ERROR) && !stored.object("payload").flag(CountedCall.STOPPED);
+    }
+
     private JsonNode amounts() {
         DocumentBuilder amounts = DocumentBuilder.empty().with("events", 1);
         if (LLM.contains(type) || isBilledFailure()) {
@@ -140,7 +145,7 @@ record NewEvent(String type, JsonNode payload, @Nullable JsonBytes large, Docume
         if (type.equals("tool_called")) {
             amounts.with("tool_calls", 1);
         }
-        if (type.equals(ERROR)) {
+        if (isFailure(toDoc())) {
             amounts.with("errors", 1);
         }
         if (metadata.number("duration_ms") != 0) {

@@ -165,7 +165,7 @@ public final class SessionDocuments {
         DocumentBuilder last = lastEvent(view, keys);
         String lastType = last == null ? null : last.text("type");
         int pauses = Pauses.count(view, keys);
-        SessionStatus ended = NewEvent.ERROR.equals(lastType) ? SessionStatus.FAILED : SessionStatus.OK;
+        SessionStatus ended = last != null && NewEvent.isFailure(last) ? SessionStatus.FAILED : SessionStatus.OK;
         String id = keys.agent().id().substring(ReservedKeys.SESSION.length());
         List<StoredRun> runs = UnfinishedRuns.of(call, view, id);
         boolean isHeld = runs.stream().anyMatch(run -> run.hold(call, view) != null);

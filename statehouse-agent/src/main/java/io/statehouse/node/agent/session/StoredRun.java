@@ -11,10 +11,12 @@ import io.statehouse.proto.agent.HoldContract.HoldInfo;
 import io.statehouse.proto.agent.RawJson;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.proto.agent.RunLifecycleContract;
+import io.statehouse.proto.agent.RunLifecycleContract.OnMessage;
 import io.statehouse.proto.agent.RunLifecycleContract.RunCancellation;
 import io.statehouse.proto.agent.RunLifecycleContract.RunInfo;
 import io.statehouse.proto.agent.RunLifecycleContract.RunSpec;
 import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
+import io.statehouse.proto.agent.RunLifecycleContract.SupersedeScope;
 import io.statehouse.proto.agent.Word;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.json.JsonNode;
@@ -47,6 +49,7 @@ public final class StoredRun {
     private static final String HANDED_BACK = "handed_back";
     private static final String HELD_BY = "held_by";
     private static final String RESTORES = "restores";
+    private static final String QUEUE = "queue";
     private static final String SERVED = "served";
     private static final String ACTIVE = "active_ms";
     private static final String ACTIVE_SINCE = "active_since_ms";
@@ -271,7 +274,52 @@ public final class StoredRun {
 
     /** Returns whether the run is running without a lease. A copy that a fork or a merge made has no worker. */
     public boolean isAbandoned(Keyspace call, StateView view) {
-        return status() == RunStatus.RUNNING && !(isOn(call) && Keys.hasValue(view, leaseKey(call, worker())));
+        return status() == RunStatus.RUNNING && !hasLease(call, view);
+    }
+
+    /** Returns whether the worker that owned or awaited the run last is alive. */
+    public boolean hasLease(Keyspace call, StateView view) {
+        return isOn(call) && Keys.hasValue(view, leaseKey(call, worker()));
+    }
+
+    /** Returns whether the run waits for its first attempt. */
+    public boolean isQueued() {
+        return status() == RunStatus.PAUSED && attempt() == 0;
+    }
+
+    /** Returns whether the run was described before its predecessor had ended, so that its digests may be outdated. */
+    public boolean wasQueued() {
+        return document.has(QUEUE);
+    }
+
+    /** Returns whether a queued run waits for paused and parked runs, instead of superseding them. */
+    public boolean waitsForPauses() {
+        return document.object(QUEUE).flag("waits_for_pauses");
+    }
+
+    public boolean waitsForAllAgents() {
+        return document.object(QUEUE).flag("waits_for_all_agents");
+    }
+
+    /** Queues the run, or gives a queued one to another caller. */
+    public void enqueue(MethodCall call, RunSpec spec, String worker, String invocation, long nowMillis) {
+        DocumentBuilder rule = DocumentBuilder.empty()
+                .with("waits_for_pauses", spec.onMessage() == OnMessage.QUEUE || spec.onMessage() == OnMessage.REFUSE)
+                .with("waits_for_all_agents", spec.supersede() == SupersedeScope.SESSION);
+        document.with(QUEUE, rule)
+                .with("worker", worker)
+                .with("invocation", invocation)
+                .with("timeline", call.timeline().id())
+                .with(HANDED_BACK, DocumentBuilder.NULL);
+        setStatus(RunStatus.PAUSED, null, nowMillis);
+    }
+
+    /** Notes where a queued run's events begin, and whether it takes over the turn of a restored run. */
+    public void leaveQueue(long eventsBefore, boolean followsRestored) {
+        document.with("events_before", eventsBefore);
+        if (followsRestored) {
+            document.with(RESTORES, DocumentBuilder.NULL);
+        }
     }
 
     /** Returns the hold that keeps the run waiting, or null if there is none. */
@@ -300,6 +348,11 @@ public final class StoredRun {
     /** Returns the {@code by} and the {@code reason} of a cancellation. */
     public DocumentBuilder cancellation() {
         return document.object("cancellation");
+    }
+
+    /** Returns whether its cancellation is a stop. */
+    public boolean isStopped() {
+        return cancellation().flag("is_stop");
     }
 
     /** Returns whether the latest attempt began on the timeline of the call. */
@@ -422,10 +475,14 @@ public final class StoredRun {
                 crashes,
                 hold,
                 status == RunStatus.CANCELLED
-                        ? new RunCancellation(cancellation.optionalText("by"), cancellation.optionalText("reason"))
+                        ? new RunCancellation(
+                                cancellation.optionalText("by"),
+                                cancellation.optionalText("reason"),
+                                isStopped() ? true : null)
                         : null,
                 entry(),
                 details.settings(),
-                details.unusedApprovals());
+                details.unusedApprovals(),
+                isQueued() && status == RunStatus.PAUSED ? true : null);
     }
 }

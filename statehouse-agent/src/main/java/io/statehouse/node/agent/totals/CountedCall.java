@@ -33,6 +33,9 @@ public record CountedCall(
     /** The type of the event that has the usage of a call whose own event lost to another worker's. */
     public static final String DUPLICATE = "llm_duplicate";
 
+    /** The status of a model call that a stop has aborted, and the flag of its error event. */
+    public static final String STOPPED = "stopped";
+
     private static final String ERROR = "error";
     private static final String UNKNOWN = "unknown";
 
@@ -100,7 +103,7 @@ public record CountedCall(
 
     private static String status(String type, DocumentBuilder payload) {
         if (type.equals(ERROR)) {
-            return ERROR;
+            return payload.flag(STOPPED) ? STOPPED : ERROR;
         }
         return type.equals(DUPLICATE) || payload.flag("duplicate")
                 ? "duplicate"
