@@ -9,7 +9,7 @@ from langgraph.checkpoint.memory import InMemorySaver
 from langgraph_checkpoint_statehouse import StatehouseSaver
 
 pytest.register_assert_rewrite("rerun_contract", "run_differential")
-pytest_plugins = ["common", "providers", "run_contract", "run_conversations", "run_recovery"]
+pytest_plugins = ["common", "providers", "run_contract", "run_conversations", "run_recovery", "run_turns"]
 
 
 @pytest.fixture

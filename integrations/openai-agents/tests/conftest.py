@@ -7,7 +7,7 @@ from statehouse import AsyncClient
 
 from statehouse_openai_agents import StatehouseSession
 
-pytest.register_assert_rewrite("rerun_contract", "run_differential", "run_conversations", "run_recovery")
+pytest.register_assert_rewrite("rerun_contract", "run_differential", "run_conversations", "run_recovery", "run_turns")
 pytest_plugins = ["adapters", "providers", "run_contract"]
 
 agents.set_tracing_disabled(True)

@@ -92,7 +92,8 @@ class RecordedModel(Model):
                 stream = aiter(self.inner.stream_response(*args, **kwargs))
             while True:
                 with metering.active():
-                    event = await anext(stream, None)
+                    async with metering.abort.applying():
+                        event = await anext(stream, None)
                 if event is None:
                     break
                 if isinstance(event, ResponseCompletedEvent) and not is_finished:

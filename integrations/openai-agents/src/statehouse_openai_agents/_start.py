@@ -59,16 +59,19 @@ class Starter:
     session: Session | None
     options: dict[str, Any]
     uses_states: bool
-    is_attached: bool
+    is_eager: bool
 
     async def with_input(self, input: Any) -> Start:
         """Starts a turn, unless the input repeats that of a run that can be continued."""
         items, given = await self._items(_TAIL_ITEMS), items_of(input)
         is_at_rest = (not items or is_answered(items)) and not unanswered(given)
         # After an ordinary turn, the run starts in the commit of its first request.
-        if is_at_rest and not self.is_attached and "run_id" not in self.scope.options and not await self._has_state():
+        if is_at_rest and not self.is_eager and "run_id" not in self.scope.options and not await self._has_state():
             return Start(self.agent, input, self.session)
         items = await self._items()
+        if not is_at_rest and getattr(self.session, "_single_writer", False):
+            # Two runs would make each other's writes fail.
+            self.scope.take_turns({"input": input})
         await self._acquire(neutral(split_last_turn(items)[0] if _holds(items, given) else [*items, *given]))
         if self.scope.previous:
             return await self._continue(input)

@@ -157,13 +157,13 @@ class _Invocation:
         session_id = _id_of(session, session_id)
         self._active = ActiveRun(session_id, agent.name, check_setup(self.agent, runner))
         entry = runner._entry_name(original_of(agent))
-        self._is_attached = entry is not None
+        self._is_eager = entry is not None or runner.on_message != "supersede"
         self._scope = RunScope(
             session_id,
             runner,
             mode="resume" if input is None else "continue" if isinstance(input, RunState) else None,
             options=run_options,
-            declared=_declaration(entry, agent, input),
+            declared=_declaration(runner, entry, agent, input),
         )
         self._scope.origin.update(origin_of(runner._db, session, options))
         self._scope.note_context(options.get("context"))
@@ -198,7 +198,7 @@ class _Invocation:
         if current_rerun() and input is not None:
             return await without_dangling_calls(runner, self._scope.session_id, Start(self.agent, input, session))
         starter = Starter(
-            runner, self._scope, self._slot, self.agent, session, self._options, self._uses_states, self._is_attached
+            runner, self._scope, self._slot, self.agent, session, self._options, self._uses_states, self._is_eager
         )
         if input is None:
             return await starter.without_input()
@@ -228,12 +228,18 @@ class _Invocation:
         return options | {"run_config": dataclasses.replace(config, model=model, model_provider=provider)}
 
 
-def _declaration(entry: str | None, agent: Agent[Any], input: Any) -> Declaration:
+def _declaration(runner: Recorder, entry: str | None, agent: Agent[Any], input: Any) -> Declaration:
     """Binds the run to the last user message, since the history before it grows between deliveries."""
     messages = [] if input is None or isinstance(input, RunState) else neutral(items_of(input)[-1:])
     message = messages[-1] if messages and messages[-1]["role"] == "user" else None
-    settings = {"input": input} if entry and message else {}
-    return Declaration(entry or agent.name, is_inferred=entry is None, input=message, settings=settings)
+    settings = {"input": input} if (entry or runner.on_message != "supersede") and message else {}
+    return Declaration(
+        entry or agent.name,
+        is_inferred=entry is None,
+        input=message,
+        settings=settings,
+        takes_turns=True if entry else None,
+    )
 
 
 def _id_of(session: Session | None, session_id: str) -> str:

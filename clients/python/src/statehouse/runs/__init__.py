@@ -46,7 +46,9 @@ from .info import (
     RunNotRestorable,
     RunOptions,
     RunStatus,
+    RunStopped,
     RunSuperseded,
+    SessionBusy,
 )
 from .masking import mask_secrets
 from .prices import Usage, list_price
@@ -94,8 +96,10 @@ __all__ = [
     "RunPaused",
     "RunProgress",
     "RunStatus",
+    "RunStopped",
     "RunSuperseded",
     "ServeOptions",
+    "SessionBusy",
     "Source",
     "SpendingLimitReached",
     "Transcript",

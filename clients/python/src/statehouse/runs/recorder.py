@@ -8,13 +8,13 @@ from contextvars import copy_context
 from dataclasses import dataclass
 from decimal import Decimal, InvalidOperation
 from functools import partial
-from typing import Any, Literal, TypedDict, overload
+from typing import Any, Literal, TypedDict, get_args, overload
 
 from ..aio.client import AsyncClient
 from ..exceptions import NotFound
 from ..sync.client import Client
 from ._common.clients import blocking_client
-from ._common.info import RunInfo, RunStatus, checked_labels
+from ._common.info import OnMessage, RunInfo, RunStatus, checked_labels
 from ._common.masker import Masker
 from ._common.masking import mask_secrets
 from ._common.messages import Json, ModelRequest
@@ -52,7 +52,7 @@ class RecorderOptions(TypedDict, total=False):
     mask: Callable[[Any], Any]
     on_error: Literal["log", "raise"]
     lease: float
-    on_message: Literal["supersede", "refuse"]
+    on_message: OnMessage
     version: str | None
 
 
@@ -86,8 +86,9 @@ class Recorder(Declaring, RunControl):
         mask: Removes secrets from a JSON value before it is stored.
         on_error: With "log", a run continues if its events cannot be stored. Guards and budgets always raise.
         lease: Seconds after its last heartbeat at which a worker loses its runs to one that resumes them.
-        on_message: What a new message does to a paused run. "supersede" ends the run and withdraws its approvals;
-            "refuse" makes the new invocation raise `RunPaused`.
+        on_message: The treatment of a message during an unfinished run. "queue" waits for that run, "interrupt" stops
+            it, and "refuse" raises `RunPaused` or `SessionBusy`. "supersede" ends a paused run; an entry point's message
+            also waits for a running one.
         version: The application's release, which is stored with each run.
     """
 
@@ -104,7 +105,7 @@ class Recorder(Declaring, RunControl):
         mask: Callable[[Any], Any] = mask_secrets,
         on_error: Literal["log", "raise"] = "log",
         lease: float = 15.0,
-        on_message: Literal["supersede", "refuse"] = "supersede",
+        on_message: OnMessage = "supersede",
         version: str | None = None,
     ) -> None:
         if not isinstance(agent, str) or not agent:
@@ -116,14 +117,14 @@ class Recorder(Declaring, RunControl):
         for name, guard in guards.items():
             if not isinstance(name, str) or not isinstance(guard, Guard):
                 raise GuardError(f"guards has {name!r}: {guard!r}; it must map tool names to Guard instances")
-        if on_message not in ("supersede", "refuse"):
-            raise ValueError(f"on_message is {on_message!r}; it must be 'supersede' or 'refuse'")
+        if on_message not in get_args(OnMessage):
+            raise ValueError(f"on_message is {on_message!r}; it must be one of {get_args(OnMessage)}")
         if not (isinstance(lease, int | float) and 0 < lease < math.inf):
             raise ValueError(f"lease is {lease!r}; it must be a positive number of seconds")
         if not isinstance(version, str | None):
             raise TypeError(f"version is {version!r}; it must be a string")
         labels = checked_labels(labels)
-        self.on_message: Literal["supersede", "refuse"] = on_message
+        self.on_message: OnMessage = on_message
         self.agent: str = agent
         self.guards: Mapping[str, Guard] = dict(guards)
         self._db = blocking_client(db)
@@ -161,7 +162,8 @@ class Recorder(Declaring, RunControl):
     def runs(self, session_id: str | None = None, status: RunStatus | None = None) -> list[RunInfo]:
         """Returns all runs of a session, oldest first, or else this agent's unfinished runs. This call blocks."""
         request: Json = {"session_id": session_id} if session_id else {"agent": self.agent}
-        return list_runs(self._db, request | ({"status": status} if status else {}))
+        runs = list_runs(self._db, request | ({"status": "paused" if status == "queued" else status} if status else {}))
+        return [run for run in runs if status in (None, run.status)]
 
     def explain(self, session_id: str, call_id: str) -> list[Source]:
         """Returns what the conversation had read when it planned a tool call, and what the tool read; newest first."""

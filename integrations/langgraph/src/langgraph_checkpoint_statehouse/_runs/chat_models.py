@@ -4,6 +4,7 @@ A callback could charge such a call, but not replay it. So `install` wraps the m
 `invoke`, `batch` and `stream` pass. Outside recorded runs, they call the originals.
 """
 
+import copy
 from collections.abc import AsyncIterator, Iterator
 from contextlib import aclosing
 from functools import partial, wraps
@@ -127,9 +128,23 @@ def _generate(original: Any) -> Any:
             return original(model, messages, *rest, **options)
         with bubbling():
             request = _Request(model, messages, options)
-            return request.call().run(partial(original, model, request.input, *rest, **options), _result)
+            return request.call().run(lambda: original(model, request.input, *rest, **_abortable(options)), _result)
 
     return generate
+
+
+def _abortable(options: Json) -> Json:
+    """Makes a blocking call that streams to its callbacks end at the first token after a stop."""
+    if (manager := options.get("run_manager")) is None:
+        return options
+    abort, checking = current_metering().abort, copy.copy(manager)
+
+    def on_token(*arguments: Any, **named: Any) -> None:
+        abort.check()
+        manager.on_llm_new_token(*arguments, **named)
+
+    checking.on_llm_new_token = on_token
+    return options | {"run_manager": checking}
 
 
 def _agenerate(original: Any) -> Any:

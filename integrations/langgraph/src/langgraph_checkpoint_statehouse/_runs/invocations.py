@@ -174,6 +174,7 @@ class Invocation:
             settings=self._settings(),
             answer=answer,
             is_self_contained=self._is_declared,
+            takes_turns=False if self._merged.get("checkpoint_id") else self._is_declared or None,
         )
         scope = self._scope = RunScope(
             self._session_id,
@@ -205,7 +206,7 @@ class Invocation:
             own = self._run_options.get("context") if isinstance(self._run_options, Mapping) else None
             # Without `attach`, the application chooses what is stored, by making it the run's context.
             settings[CONTEXT] = context if self._is_declared or (type(context) is dict and context == own) else object()
-        if self._entry and self._is_declared and self._mode == "new":
+        if self._entry and (self._is_declared or self._has_turn_rule) and self._mode == "new":
             settings |= storable_input(self.input, self._entry.recorder._settings.mask)
         return settings
 
@@ -228,8 +229,11 @@ class Invocation:
     @property
     def _must_own_first(self) -> bool:
         """Whether the verdict on the run decides if the graph may change its thread."""
-        is_refusing = self._entry is not None and self._entry.recorder.on_message == "refuse"
-        return self._mode == "continue" or self._is_named or is_refusing
+        return self._mode == "continue" or self._is_named or self._has_turn_rule
+
+    @property
+    def _has_turn_rule(self) -> bool:
+        return self._entry is not None and self._entry.recorder.on_message != "supersede"
 
     def _take_run(self) -> Plan[None]:
         scope, self._is_admitted = self.scope, True
@@ -378,6 +382,10 @@ class Invocation:
 
     def _admit(self, recorder: Recorder | None) -> Plan[None]:
         scope = self.scope
+        if self._entry is None and recorder and recorder.on_message in ("queue", "interrupt"):
+            raise GuardError(
+                f"the graph read its thread before {recorder.agent} was found, so on_message cannot apply; {ATTACH}"
+            )
         if self._entry and recorder is None and self._mode == "new":
             yield Call(scope.acquire, scope.aacquire, self._messages)
         elif self._entry is None and recorder and self._is_named and self._mode and not current_rerun():

@@ -16,6 +16,10 @@ class RunCancelled(runs.RunCancelled, GraphBubbleUp):
     """A cancellation inside a graph."""
 
 
+class RunStopped(runs.RunStopped, RunCancelled):
+    """A stop inside a graph."""
+
+
 class RunPaused(runs.RunPaused, GraphBubbleUp):
     """A held model request inside a graph."""
 
@@ -27,6 +31,8 @@ def bubbling() -> Iterator[None]:
         yield
     except GraphBubbleUp:
         raise
+    except runs.RunStopped as stop:
+        raise RunStopped(str(stop), stop.code, stop.details) from None
     except (runs.RunHandedBack, runs.RunCancelled) as stop:
         kind = RunHandedBack if isinstance(stop, runs.RunHandedBack) else RunCancelled
         raise kind(str(stop), stop.code, stop.details) from None

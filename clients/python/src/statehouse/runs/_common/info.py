@@ -9,8 +9,9 @@ from ...exceptions import Fenced, StatehouseError
 from .messages import Json
 
 RunStatus = Literal[
-    "running", "paused", "ready", "abandoned", "completed", "failed", "superseded", "parked", "cancelled"
+    "running", "paused", "ready", "abandoned", "completed", "failed", "superseded", "parked", "cancelled", "queued"
 ]
+OnMessage = Literal["supersede", "queue", "refuse", "interrupt"]
 
 
 class RunOptions(TypedDict, total=False):
@@ -40,6 +41,8 @@ class Cancellation:
 
     by: str | None
     reason: str | None
+    is_stop: bool = False
+    """Whether `stop` or an interrupting message has ended the run."""
 
 
 @dataclass(frozen=True)
@@ -71,7 +74,7 @@ class RunLost(Fenced):
     """This worker no longer owns the run, so it can start no further step. Another worker may be continuing it."""
 
 
-class _RunStopped(RunLost):
+class _AttemptEnded(RunLost):
     @property
     def session_id(self) -> str:
         """The session of the run."""
@@ -83,12 +86,20 @@ class _RunStopped(RunLost):
         return self.details["run_id"]
 
 
-class RunHandedBack(_RunStopped):
-    """This process is shutting down, and another worker will continue the run. `follow` gives its result."""
+class RunHandedBack(_AttemptEnded):
+    """Another worker will continue the run, usually because this process is shutting down. `follow` gives its result."""
 
 
-class RunCancelled(_RunStopped):
+class RunCancelled(_AttemptEnded):
     """The run was cancelled and cannot be resumed. A new message starts another."""
+
+
+class RunStopped(RunCancelled):
+    """The run was ended by `stop` or by an interrupting message. This is not a failure."""
+
+
+class SessionBusy(StatehouseError):
+    """A message was refused, because its session has a running run or a full queue. Nothing was stored."""
 
 
 class RunNotRestorable(StatehouseError):
@@ -111,7 +122,10 @@ def info_of(stored: Json) -> RunInfo:
     if "hold" in fields:
         fields["hold"] = hold_of(fields["hold"])
     if "cancellation" in fields:
-        fields["cancellation"] = Cancellation(fields["cancellation"].get("by"), fields["cancellation"].get("reason"))
+        note = fields["cancellation"]
+        fields["cancellation"] = Cancellation(note.get("by"), note.get("reason"), bool(note.get("is_stop")))
+    if stored.get("is_queued"):
+        fields["status"] = "queued"
     return RunInfo(**fields)
 
 

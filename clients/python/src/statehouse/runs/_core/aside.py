@@ -29,6 +29,7 @@ class AsideCall(ModelCall):
         if self._rerun:
             return self._rerun._aside(self._lane, self._whole(setup))
         run = self._run = self._membership.enclosing()
+        self.meter.abort = run.abort(self._outer)
         with journal.lock:
             self._names = [name for name, _ in journal.seen.digests(self._request.messages, self._settings.mask)]
             self._digest = digest([*self._lane, digest(setup), self._names])

@@ -1,4 +1,4 @@
-"""Cancels, retries, holds and follows runs from any process."""
+"""Cancels, stops, retries, holds and follows runs from any process."""
 
 from collections.abc import AsyncIterator, Iterator, Sequence
 from dataclasses import dataclass
@@ -67,7 +67,7 @@ class RunProgress:
 
 
 class RunControl:
-    """The operations of a recorder on runs that any process may own. All but `afollow` block."""
+    """The operations of a recorder on runs that any process may own. All but `astop` and `afollow` block."""
 
     _db: Client
 
@@ -75,6 +75,18 @@ class RunControl:
         """Ends a run and withdraws its approvals. Its next model call or guarded call raises `RunCancelled`."""
         answer = self._db.execute("runs.cancel", {"session_id": session_id, "id": run_id, "reason": reason, "by": by})
         return CancelledRun(info_of(answer["run"]), answer["commit_ts"], _in_flight(answer))
+
+    def stop(self, session_id: str, *, reason: str | None = None, by: str | None = None) -> list[RunInfo]:
+        """Ends a session's unfinished and queued runs, and returns them. Their callers get `RunStopped`.
+
+        Their model calls are aborted on whichever worker has them, and their guarded calls in flight finish.
+        """
+        answer = self._db.execute("runs.stop", {"session_id": session_id, "reason": reason, "by": by})
+        return [*map(info_of, answer["runs"])]
+
+    async def astop(self, session_id: str, *, reason: str | None = None, by: str | None = None) -> list[RunInfo]:
+        """Async version of `stop`."""
+        return await in_thread(partial(self.stop, session_id, reason=reason, by=by))
 
     def retry(self, session_id: str, run_id: str) -> RunInfo:
         """Makes a parked, abandoned or failed run ready for `serve`."""

@@ -38,6 +38,8 @@ class Declaration:
     """Makes the run id identify this answer, unless it names a run."""
     is_self_contained: bool = False
     """Whether the settings suffice to continue the run, so that it can be handed back before its first model request."""
+    takes_turns: bool | None = None
+    """True queues it behind a running run by default, and False exempts it, as for a fork. None follows `on_message`."""
 
 
 @dataclass(frozen=True)
@@ -60,6 +62,16 @@ def members_of(declared: Declaration, mask: Masker) -> Json:
         stored = storable(declared.settings, mask)
         members["settings"] = {"values": stored.values, "lost": stored.lost}
     return members
+
+
+def turn_rule(on_message: str, declared: Declaration) -> Json:
+    """Returns the members that tell the server what a new message does to a paused run and to a running one."""
+    if declared.takes_turns is False or (on_message == "supersede" and not declared.takes_turns):
+        return {"on_message": "refuse" if on_message == "refuse" else "supersede"}
+    return {
+        "on_message": "supersede" if on_message == "interrupt" else on_message,
+        "on_running": "queue" if on_message == "supersede" else on_message,
+    }
 
 
 def storable(settings: Mapping[str, Any], mask: Masker) -> StoredSettings:

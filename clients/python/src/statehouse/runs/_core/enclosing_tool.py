@@ -24,3 +24,8 @@ def outward(tool: _Tool | None) -> Iterator[_Tool]:
     while tool:
         yield tool
         tool = tool.outer
+
+
+def is_in_guarded(tool: EnclosingTool | None) -> bool:
+    """Whether a tool, or one that encloses it, is guarded."""
+    return any(one.is_guarded for one in outward(tool))

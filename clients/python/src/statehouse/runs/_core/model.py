@@ -23,6 +23,7 @@ from .._events.journal import READS_PER_COMMIT, Write
 from .._events.log import RunEvent, delta, new_event, user_input
 from .._guards.guard import Pause, RunPaused
 from .active_rerun import active_rerun_of
+from .enclosing_tool import is_in_guarded
 from .path import repeats_runless_turn
 from .run import End, Mode, Run
 from .running_tool import current_lane, running_tool
@@ -71,7 +72,8 @@ class ModelCall:
             return restore(native)
         try:
             with Metering(self.meter).active():
-                response = await invoke()
+                async with self.meter.abort.applying():
+                    response = await invoke()
         except BaseException as error:
             await self.afail(error)
             raise
@@ -98,6 +100,7 @@ class ModelCall:
             return self._rerun._model(self._lane, self._whole(setup), self._settings.mask)
         is_new_turn = ends_with_user(request.messages)
         run = self._run = self._membership.join(is_new_turn)
+        self.meter.abort = run.abort(self._outer)
         try:
             with journal.lock:
                 digests = journal.seen.digests(request.messages, self._settings.mask)
@@ -290,6 +293,8 @@ class ModelCall:
         """Records the request, and reserves for its first provider call."""
         reservation = None
         write.run = write.run and write.run | {"agent": self._lane[0]}
+        if write.run and is_in_guarded(self._outer):
+            write.run["is_in_guarded_call"] = True
         with self._pausing_if_held(write):
             if self._settings.reserve:
                 try:
@@ -404,6 +409,7 @@ class ModelCall:
 
     def _error(self, text: str) -> RunEvent:
         key, fields = self._journal.log.error_key(self._key), {"error": self._settings.masked(text)}
+        fields |= {"stopped": True} if self.meter.abort.signal.is_set else {}
         return self._event("error", key, fields, {"model": self._request.model}, self._key)
 
 

@@ -89,7 +89,8 @@ class ProviderCall:
             return restore(native)
         try:
             with self.active():
-                response = await invoke()
+                async with self._metering.abort.applying():
+                    response = await invoke()
         except BaseException as error:
             await self.aend(None, error)
             raise
@@ -107,6 +108,7 @@ class ProviderCall:
         try:
             with closing(chunks):
                 while True:
+                    self._metering.abort.check()
                     with self.active():
                         seen.append(next(chunks))
                     yield seen[-1]
@@ -131,7 +133,8 @@ class ProviderCall:
         try:
             while True:
                 with self.active():
-                    seen.append(await anext(chunks))
+                    async with self._metering.abort.applying():
+                        seen.append(await anext(chunks))
                 if is_last(seen[-1]):
                     await self.aend(seen)
                 yield seen[-1]

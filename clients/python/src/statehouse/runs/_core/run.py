@@ -8,6 +8,7 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from functools import partial
 from itertools import pairwise
 from typing import Literal
 from weakref import WeakSet
@@ -15,6 +16,7 @@ from weakref import WeakSet
 from ..._ids import new_id
 from ...exceptions import OutcomeUnknown, Refused, StatehouseError
 from ...sync.client import Client
+from .._common.abort import Abort, StopSignal
 from .._common.digest import digest, to_json
 from .._common.info import (
     RunCancelled,
@@ -25,7 +27,9 @@ from .._common.info import (
     RunNotRestorable,
     RunOptions,
     RunStatus,
+    RunStopped,
     RunSuperseded,
+    SessionBusy,
     info_of,
 )
 from .._common.messages import Json, error_text
@@ -34,8 +38,8 @@ from .._events.journal import UNREACHABLE, WAIT_SECONDS, Journal, Write
 from .._events.log import Track
 from .._guards.guard import Pause, RunPaused
 from .control import list_runs
-from .declaration import Declaration, StoredSettings, members_of
-from .enclosing_tool import EnclosingTool, outward
+from .declaration import Declaration, StoredSettings, members_of, turn_rule
+from .enclosing_tool import EnclosingTool, is_in_guarded, outward
 from .path import RunPath
 from .settings import Settings
 
@@ -90,6 +94,7 @@ class Run:
         """The settings with which an earlier attempt began the run."""
         self.answered: str | None = None
         """The question of the first delivery, if this attempt repeats an answer."""
+        self.was_queued: bool = False
         self.is_served: bool = False
         self.previous: RunStatus | None = None
         self.path: RunPath = RunPath(self.info.id)
@@ -115,9 +120,10 @@ class Run:
         self._invocation = secrets.token_hex(12)
         self._worker = settings.workers.get(self.db, settings.lease)
         self._identity: Json = {}
-        self._declared = members_of(declared, settings.mask) if declared else {}
+        self.declare(declared or Declaration())
         self._answer = declared.answer if declared and self.is_named else None
         self._is_self_contained = bool(declared and declared.is_self_contained)
+        self._stop_signal = StopSignal()
         self._released = threading.Event()
         self._may_own = False
         self._lock = threading.RLock()
@@ -144,6 +150,9 @@ class Run:
         own = {} if settings is self.settings else settings.labels
         given = {name: value for name, value in self.info.labels.items() if name in self._options.get("labels", {})}
         return {**settings.labels, **self.info.labels, **own, **given, "agent": settings.journals.agent}
+
+    def declare(self, declared: Declaration) -> None:
+        self._declared: Json = members_of(declared, self.settings.mask) | turn_rule(self.settings.on_message, declared)
 
     def identify(self, messages: Sequence[Json], digests: Sequence[str], instructions: str | None = None) -> None:
         """Notes the first request, by which the server recognizes a run. `digests` are those of the unmasked messages."""
@@ -222,7 +231,7 @@ class Run:
 
     def pass_boundary(self, outer: EnclosingTool | None) -> None:
         """Raises before a step if the attempt must stop. A guarded tool may finish, or its outcome would be unknown."""
-        if any(one.is_guarded for one in outward(outer)):
+        if is_in_guarded(outer):
             return
         if self.settings.is_draining and self.is_resumable and self.previous != "completed":
             self.hand_back()
@@ -233,6 +242,21 @@ class Run:
         self.stop = self.stop or _stopped(RunHandedBack, self.info, "was handed back for another worker to continue")
         return self.stop
 
+    def stop_if_among(self, invocations: list[str]) -> None:
+        if self._invocation in invocations and not self._stop_signal.is_set:
+            self.stop = _cancelled(self.info, is_stop=True)
+            self._stop_signal.set()
+
+    def abort(self, outer: EnclosingTool | None) -> Abort:
+        """Returns the abort for a model call. One inside a guarded tool finishes, like that tool."""
+        if is_in_guarded(outer):
+            return Abort()
+        return Abort(
+            self._stop_signal,
+            partial(self.lost, outer=outer),
+            partial(self.await_siblings, outer.key if outer else None),
+        )
+
     async def await_siblings(self, parent: str | None) -> None:
         """Delays a stop until parallel tool calls have ended, since a framework cancels them when one step raises."""
         while self.stop and parent in self.calls.copy().values():
@@ -240,7 +264,7 @@ class Run:
 
     def lost(self, refusal: Refused | None = None, outer: EnclosingTool | None = None) -> RunLost:
         if refusal and refusal.details.get("cause") == "cancelled":
-            self.stop = _stopped(RunCancelled, self.info, "was cancelled")
+            self.stop = _cancelled(self.info, "is_stop" in refusal.details)
         if self.stop:
             self.stopped_calls.update(one.key for one in outward(outer))
             return self.stop
@@ -266,7 +290,7 @@ class Run:
         with self._lock:
             if self.end:
                 return
-            if end == "ready" or isinstance(self.stop, RunHandedBack):
+            if end == "ready" or isinstance(self.stop, RunHandedBack) or (self.was_queued and not self.is_started):
                 end, error = "ready", None
             elif self.pauses:
                 end, error = "paused", None
@@ -294,7 +318,7 @@ class Run:
         }
         return (
             {"agent": info.agent, "labels": info.labels, "supersede": self._supersede}
-            | {"on_message": self.settings.on_message, **self._identity, **self._declared, **self._worker.lease_request}
+            | {**self._identity, **self._declared, **self._worker.lease_request}
             | {name: value for name, value in optional.items() if value is not None}
         )
 
@@ -313,8 +337,17 @@ class Run:
         answer = self._request(mode, 0.0)
         if answer["verdict"] == "wait":
             answer = self._await_owner(mode, answer["run"]["id"])
+        if answer["verdict"] == "queued":
+            answer = self._await_turn(answer)
+        if answer["verdict"] == "skipped":
+            # Another worker took the queued run while this one had no lease.
+            self._worker.disown(self)
+            if not self.is_named:
+                raise self.hand_back()
+            self.was_queued = self._may_own = False
+            return self._ask(mode)
         if answer["verdict"] == "cancelled":
-            raise _stopped(RunCancelled, info_of(answer["run"]), "was cancelled")
+            raise _cancelled(info_of(answer["run"]))
         if answer["verdict"] == "paused":
             if not answer.get("pause") and (hold := answer.get("run", {}).get("hold")):
                 raise RunPaused(Pause("hold", hold["scope"], self.info.session_id, "", None))
@@ -340,6 +373,32 @@ class Run:
                 if answer["verdict"] != "wait":
                     return answer
 
+    def _await_turn(self, answer: Json) -> Json:
+        """Returns the verdict that ends a wait in the queue. A caller that leaves hands its message over to `serve`."""
+        self.info = replace(self.info, id=answer["run"]["id"])
+        with self._lock:
+            self.was_queued, self._may_own = True, not self.end
+            self._worker.own(self)
+        if not self._may_own:
+            self._send_release("ready")
+        request: Json = {
+            "session_id": self.info.session_id,
+            "agent": self.info.agent,
+            "mode": "new",
+            "is_waiting": True,
+        }
+        request |= self.fence | self._worker.lease_request
+        while answer["verdict"] == "queued":
+            self.require_open()
+            if self.settings.is_draining:
+                raise self.hand_back()
+            try:
+                with long_wait(WAIT_SECONDS) as seconds:
+                    answer = self._journal().call("runs.acquire", request, seconds)
+            except UNREACHABLE as error:
+                raise self.hand_back() from error
+        return answer
+
     def _request(self, mode: Mode, wait: float) -> Json:
         self.require_open()
         request = self._acquisition(mode)
@@ -350,6 +409,10 @@ class Run:
         except Refused as refusal:
             if refusal.details.get("reason") in ("other_input", "other_entry"):
                 raise RunConflict(f"in session {self.info.session_id}, {refusal}") from refusal
+            if refusal.details.get("reason") == "session_busy":
+                raise SessionBusy(str(refusal)) from refusal
+            if refusal.details.get("cause") == "cancelled":
+                raise self.lost(refusal) from None
             raise
 
     def _pause_of(self, stored: Mapping[str, str] | None) -> Pause:
@@ -418,7 +481,7 @@ class Run:
         stored = self.db.query("runs.get", {"session_id": self.info.session_id, "id": self.info.id})
         now = info_of(stored)
         if now.status == "cancelled":
-            self.stop = _stopped(RunCancelled, self.info, "was cancelled")
+            self.stop = _cancelled(now)
         if self.stop or now.status == "superseded" or now.attempt > self.info.attempt:
             raise self.lost()
         if unused := stored.get("unused_approvals"):
@@ -454,6 +517,12 @@ class Run:
 def _stopped(kind: type[RunLost], run: RunInfo, fate: str) -> RunLost:
     details = {"reason": "run_lost", "session_id": run.session_id, "run_id": run.id}
     return kind(f"run {run.id} of session {run.session_id} {fate}", "FENCED", details)
+
+
+def _cancelled(run: RunInfo, is_stop: bool = False) -> RunLost:
+    if is_stop or (run.cancellation and run.cancellation.is_stop):
+        return _stopped(RunStopped, run, "was stopped")
+    return _stopped(RunCancelled, run, "was cancelled")
 
 
 def _is_outage(error: BaseException | None) -> bool:

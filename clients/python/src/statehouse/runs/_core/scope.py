@@ -7,7 +7,7 @@ import weakref
 from collections.abc import AsyncIterator, Callable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, asynccontextmanager, contextmanager, suppress
 from contextvars import ContextVar
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any, ClassVar, Literal
 
@@ -116,6 +116,12 @@ class RunScope:
         return run.previous if run else None
 
     @property
+    def was_queued(self) -> bool:
+        """Whether `acquire` has waited for an earlier turn, which a history that was loaded before it lacks."""
+        run = self._main()
+        return bool(run and run.was_queued)
+
+    @property
     def answered(self) -> str | None:
         """After `acquire`, the question for which the declared answer was first delivered; None if this is that delivery."""
         run = self._main()
@@ -181,7 +187,8 @@ class RunScope:
     def acquire(self, messages: Sequence[Json] = ()) -> None:
         """Owns the run now. Call it before loading state that another worker could still change.
 
-        It waits while a live worker owns the run, and raises `RunPaused` or `RunSuperseded` if the run may not start.
+        It waits for the run's turn, and while a live worker owns the run. It raises `RunPaused`, `SessionBusy` or
+        `RunSuperseded` if the run may not start.
         `messages` identify the run by its input; they must end with the user messages of its first model request.
         """
         run = self._main() if self.is_outermost and not self._is_rerun else None
@@ -193,6 +200,11 @@ class RunScope:
     async def aacquire(self, messages: Sequence[Json] = ()) -> None:
         """Async version of `acquire`."""
         await offload(partial(self.acquire, messages))
+
+    def take_turns(self, settings: Mapping[str, Any]) -> None:
+        """Makes `acquire` queue behind a running run by default. `settings` must suffice for `serve` to start the run."""
+        if run := self._main():
+            run.declare(replace(self._declared or Declaration(), takes_turns=True, settings=settings))
 
     def include(self, recorder: StepRecorder) -> None:
         """Applies a recorder's guards to the whole run, also before that recorder's first step."""

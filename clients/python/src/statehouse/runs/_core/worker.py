@@ -12,8 +12,13 @@ from weakref import WeakValueDictionary, ref
 from ...exceptions import StatehouseError
 from ...sync.client import Client
 from ...sync.leases import SIGNS
+from .._common.clients import long_poll
 
 _log = logging.getLogger("statehouse.runs")
+
+_STOP_WAIT_SECONDS = 2.0
+_STOP_DELAY_SECONDS = 0.1
+"""The pause before each wait for stops, which spares short runs that request."""
 
 
 class Owned(Protocol):
@@ -24,9 +29,11 @@ class Owned(Protocol):
 
     def release_if_dropped(self) -> None: ...
 
+    def stop_if_among(self, invocations: list[str]) -> None: ...
+
 
 class Worker:
-    """Renews one lease from a thread, for as long as it owns runs."""
+    """Renews one lease and waits for stops, each in a thread, for as long as it owns runs."""
 
     def __init__(self, lease: float) -> None:
         self.id: str = f"{socket.gethostname()[:64]}:{os.getpid()}:{secrets.token_hex(6)}"
@@ -34,7 +41,8 @@ class Worker:
         self.is_retired: bool = False
         """Whether it may own a run that it cannot release. It then takes no more, so that its lease expires."""
         self._runs: set[Owned] = set()
-        self._is_renewing = False
+        self._is_renewing = self._is_watching = False
+        self._stopped: list[str] = []
         self._lock = threading.Lock()
 
     @property
@@ -47,6 +55,10 @@ class Worker:
             if not self._is_renewing:
                 self._is_renewing = True
                 threading.Thread(target=self._renew, name="statehouse-runs-lease", daemon=True).start()
+            if not self._is_watching:
+                self._is_watching = True
+                threading.Thread(target=self._watch, name="statehouse-runs-stops", daemon=True).start()
+        run.stop_if_among(self._stopped)
 
     def disown(self, run: Owned) -> None:
         self._runs.discard(run)
@@ -62,6 +74,27 @@ class Worker:
             self._heartbeat(runs)
             for run in runs:
                 run.release_if_dropped()
+
+    def _watch(self) -> None:
+        while True:
+            time.sleep(_STOP_DELAY_SECONDS)
+            with self._lock:
+                db = next((run.db for run in self._runs.copy() if not run.db._calls.connections.is_closed), None)
+                if db is None:
+                    self._is_watching = False
+                    return
+            self._await_stops(db)
+
+    def _await_stops(self, db: Client) -> None:
+        request = {"worker": self.id, "known": self._stopped}
+        try:
+            self._stopped = long_poll(db, "runs.await_stops", request, _STOP_WAIT_SECONDS)["invocations"]
+        except (StatehouseError, RuntimeError, ValueError) as error:
+            # The fence still ends a stopped run at its next step.
+            _log.debug("worker %s could not wait for stops: %s", self.id, error)
+            time.sleep(_STOP_WAIT_SECONDS)
+        for run in self._runs.copy():
+            run.stop_if_among(self._stopped)
 
     def _heartbeat(self, runs: set[Owned]) -> None:
         """Uses the first client that works, since the application may have closed some."""

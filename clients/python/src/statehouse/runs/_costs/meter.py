@@ -7,6 +7,7 @@ from contextvars import ContextVar
 from dataclasses import dataclass
 
 from ..._ambient import STEP
+from .._common.abort import Abort
 from .._common.usage import Bill
 from .bills import NotSent, bill_in
 from .charges import Charge
@@ -20,6 +21,8 @@ class Meter:
         """The charge that was reserved with the request, until a provider call takes it."""
         self.sees_all: bool = False
         """Whether the binding intercepts this model, so that an error before any provider call was not billed."""
+        self.abort: Abort = Abort()
+        """Ends the provider calls if the run is stopped."""
         self._reserve, self._record, self._tool = reserve, record, STEP.get()
         self._charges: list[Charge] = []
         self._is_closed = False
@@ -38,6 +41,7 @@ class Meter:
 
     def add(self, model: str) -> Charge:
         """Settles the calls that have ended, and reserves for another. Blocks, and raises `QuotaExceeded`."""
+        self.abort.check()
         with self._lock:
             ended = [one for one in self._charges if one.is_ended]
             self._charges = [one for one in self._charges if one not in ended]
@@ -87,6 +91,11 @@ class Metering:
 
     meter: Meter | None = None
     charge: Charge | None = None
+
+    @property
+    def abort(self) -> Abort:
+        """The stop of the model call that the calling code serves."""
+        return self.meter.abort if self.meter else Abort()
 
     @contextmanager
     def active(self) -> Iterator[None]:

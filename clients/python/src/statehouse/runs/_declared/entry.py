@@ -61,6 +61,7 @@ class EntryFunction:
             input=arguments.describe()["given"],
             settings=function.settings(bound),
             is_self_contained=True,
+            takes_turns=True,
         )
         return RunScope(session_id, self._recorder, mode="new", options=options, declared=declared)
 

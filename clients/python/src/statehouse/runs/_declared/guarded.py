@@ -119,7 +119,11 @@ class GuardedFunction:
             )
         options = {"run_id": self._run_id(runs[-1]) if runs else "1", "labels": labels}
         return RunScope(
-            session_id, self._recorder, mode="new", options=options, declared=Declaration(self.entry, settings=settings)
+            session_id,
+            self._recorder,
+            mode="new",
+            options=options,
+            declared=Declaration(self.entry, settings=settings, takes_turns=False),
         )
 
     def _run_id(self, last: RunInfo) -> str:

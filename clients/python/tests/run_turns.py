@@ -1,0 +1,166 @@
+"""Second messages and stops, through a binding and a provider's real SDK. A binding's tests subclass `Turns`."""
+
+import asyncio
+import json
+import queue
+import threading
+import uuid
+from concurrent.futures import ThreadPoolExecutor
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+
+import pytest
+from run_conversations import eventually
+
+from statehouse.runs import Recorder, RunStopped, SessionBusy
+
+WAIT = 60
+
+
+class Provider(BaseHTTPRequestHandler):
+    """Chat Completions. "pay X" calls the tool, "ramble" never ends, and anything else gets the history as its answer."""
+
+    def do_POST(self):
+        request = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        said = [one["content"] for one in request["messages"] if one["role"] in ("user", "tool")]
+        self.is_stream = request.get("stream")
+        self.send_response(200)
+        self.send_header("Content-Type", "text/event-stream" if self.is_stream else "application/json")
+        self.end_headers()
+        if said[-1] == "ramble":
+            self.ramble()
+        elif said[-1].startswith("pay "):
+            function = {"name": "pay", "arguments": json.dumps({"order": said[-1][4:]})}
+            self.emit(
+                {"tool_calls": [{"index": 0, "id": uuid.uuid4().hex, "type": "function", "function": function}]},
+                "tool_calls",
+            )
+        else:
+            self.emit({"content": ", ".join(said)}, "stop")
+
+    def ramble(self):
+        desk = self.server.desk
+        desk.busy.set()
+        try:
+            while not desk.proceed.wait(0.05):
+                self.emit({"content": "and "}, None) if self.is_stream else self.wfile.write(b" ")
+        except OSError:
+            desk.hung_up.set()
+
+    def emit(self, message, reason):
+        choice = {
+            "index": 0,
+            "delta" if self.is_stream else "message": {"role": "assistant", **message},
+            "finish_reason": reason,
+        }
+        kind = "chat.completion.chunk" if self.is_stream else "chat.completion"
+        body = json.dumps({"id": uuid.uuid4().hex, "object": kind, "created": 1, "model": "m", "choices": [choice]})
+        self.wfile.write((f"data: {body}\n\n" if self.is_stream else body).encode())
+
+    def log_message(self, *arguments):
+        pass
+
+
+class Desk:
+    """The provider, the bank and the callers of one test. A payment lasts until `proceed`."""
+
+    def __init__(self, db, url, pool):
+        self.db, self.url, self.pool, self.paid = db, url, pool, []
+        self.busy, self.proceed, self.hung_up = threading.Event(), threading.Event(), threading.Event()
+        self.operator = Recorder(db, "operator")
+
+    def tool(self, house):
+        @house.guard(key=lambda arguments: arguments["order"])
+        def pay(order: str) -> str:
+            """Pays an order."""
+            self.paid.append(order)
+            self.busy.set()
+            assert self.proceed.wait(WAIT)
+            return f"paid {order}"
+
+        return pay
+
+    def send(self, agent, text):
+        """Returns the future of a message's answer, once the server has accepted the message and a run is busy."""
+        count = len(self.statuses())
+        answer = self.pool.submit(asyncio.run, agent.say(text))
+        eventually(lambda: (answer.done() and answer.result()) or (len(self.statuses()) > count and self.busy.is_set()))
+        return answer
+
+    def statuses(self):
+        return [run.status for run in self.operator.runs("s")]
+
+
+class Turns:
+    """`agent(desk, **options)` has `house`, `served`, `async say(text)` for the session "s", and `text_of(result)`."""
+
+    @pytest.fixture
+    def desk(self, statehouse_client):
+        with ThreadingHTTPServer(("127.0.0.1", 0), Provider) as server, ThreadPoolExecutor(8) as pool:
+            desk = server.desk = Desk(statehouse_client, f"http://127.0.0.1:{server.server_port}/v1", pool)
+            pool.submit(server.serve_forever, 0.05)
+            yield desk
+            desk.proceed.set()
+            desk.operator.stop("s")
+            server.shutdown()
+
+    def test_burst_is_answered_in_order_with_the_earlier_turns(self, desk):
+        one, other = self.agent(desk), self.agent(desk)
+        answers = [desk.send(one, "pay A"), desk.send(other, "pay B"), desk.send(one, "thanks")]
+        assert desk.statuses() == ["running", "queued", "queued"]
+        assert [len(one.house.runs("s", status)) for status in ("queued", "paused")] == [2, 0]
+        desk.proceed.set()
+        assert [answer.result(WAIT) for answer in answers] == [
+            "pay A, paid A",
+            "pay A, paid A, pay B, paid B",
+            "pay A, paid A, pay B, paid B, thanks",
+        ]
+
+    def test_refused_message_leaves_no_trace(self, desk):
+        agent = self.agent(desk, on_message="refuse")
+        first = desk.send(agent, "pay A")
+        with pytest.raises(SessionBusy):
+            asyncio.run(agent.say("pay B"))
+        desk.proceed.set()
+        first.result(WAIT)
+        assert asyncio.run(agent.say("thanks")) == "pay A, paid A, thanks"
+
+    def test_stop_aborts_the_model_call_and_the_queue_without_an_error(self, desk):
+        agent = self.agent(desk)
+        answers = [desk.send(agent, "ramble"), desk.send(agent, "pay A")]
+        assert [run.cancellation.is_stop for run in desk.operator.stop("s")] == [True, True]
+        for answer in answers:
+            with pytest.raises(RunStopped):
+                answer.result(WAIT)
+        assert desk.hung_up.wait(WAIT)
+        assert [one.payload.get("stopped") for one in desk.db.sessions.events("s", types=["error"])] == [True]
+        assert desk.db.sessions.state("s").errors == 0
+        assert (asyncio.run(agent.say("hello")), desk.paid) == ("ramble, hello", [])
+
+    def test_interrupting_message_sees_the_payment_that_was_in_flight(self, desk):
+        agent = self.agent(desk, on_message="interrupt")
+        first, second = desk.send(agent, "pay A"), desk.send(agent, "wait")
+        assert desk.statuses() == ["cancelled", "queued"]
+        desk.proceed.set()
+        with pytest.raises(RunStopped):
+            first.result(WAIT)
+        assert (second.result(WAIT), desk.paid) == ("pay A, paid A, wait", ["A"])
+
+    def test_queued_message_is_served_after_its_caller_has_gone(self, desk):
+        agent, ends = self.agent(desk, on_message="queue"), queue.Queue()
+        first = desk.send(agent, "pay A")
+
+        async def leave_and_serve():
+            caller = asyncio.create_task(agent.say("pay B"))
+            await asyncio.to_thread(eventually, lambda: desk.statuses() == ["running", "queued"])
+            caller.cancel()
+            await asyncio.wait([caller])
+            desk.proceed.set()
+            async with agent.house.serving(
+                agent.served,
+                on_result=lambda run, result: ends.put(agent.text_of(result)),
+                on_error=lambda run, error: ends.put(error),
+            ):
+                return await asyncio.to_thread(ends.get, timeout=WAIT)
+
+        assert asyncio.run(leave_and_serve()) == "pay A, paid A, pay B, paid B"
+        assert (first.result(WAIT), desk.statuses()) == ("pay A, paid A", ["completed", "completed"])

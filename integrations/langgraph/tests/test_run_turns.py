@@ -1,0 +1,69 @@
+"""Second messages and stops in graphs."""
+
+import asyncio
+
+from langchain.agents import create_agent
+from langchain_openai import ChatOpenAI
+from run_turns import WAIT, Turns
+
+from langgraph_checkpoint_statehouse import StatehouseSaver
+from langgraph_checkpoint_statehouse.middleware import StatehouseMiddleware
+
+CONFIG = {"configurable": {"thread_id": "s"}}
+
+
+class Attached:
+    def __init__(self, desk, **options):
+        self.house = StatehouseMiddleware(desk.db, "support", **options)
+        model = ChatOpenAI(model="m", base_url=desk.url, api_key="none", default_headers={"Connection": "close"})
+        saver = StatehouseSaver(desk.db, namespace=desk.db.options.namespace)
+        self.served = self.build(model, [desk.tool(self.house)], checkpointer=saver)
+
+    def build(self, *parts, **options):
+        return self.house.attach(create_agent(*parts, **options))
+
+    async def say(self, text):
+        return self.text_of(await self.served.ainvoke({"messages": text}, CONFIG))
+
+    def text_of(self, state):
+        return state["messages"][-1].text
+
+
+class StreamedWithMiddleware(Attached):
+    def __init__(self, desk, on_message="queue"):
+        super().__init__(desk, on_message=on_message)
+
+    def build(self, *parts, **options):
+        return create_agent(*parts, middleware=[self.house], **options)
+
+    async def say(self, text):
+        chunks = self.served.astream({"messages": text}, CONFIG, stream_mode=["messages", "values"])
+        return self.text_of([data async for _, data in chunks][-1])
+
+
+class Blocking(Attached):
+    async def say(self, text):
+        chunks = self.served.stream({"messages": text}, CONFIG, stream_mode=["messages", "values"])
+        return self.text_of((await asyncio.to_thread(list, chunks))[-1][1])
+
+
+class TestAttached(Turns):
+    agent = Attached
+
+    def test_fork_does_not_wait(self, desk):
+        agent = Attached(desk)
+        asyncio.run(agent.say("hello"))
+        earlier = agent.served.get_state(CONFIG).config
+        desk.send(agent, "ramble")
+        fork = desk.pool.submit(agent.served.invoke, {"messages": "instead"}, earlier)
+        assert agent.text_of(fork.result(WAIT)) == "hello, instead"
+
+
+class TestStreamedWithMiddleware(Turns):
+    agent = StreamedWithMiddleware
+
+
+class TestBlocking(Turns):
+    agent = Blocking
+    # A thread cannot be canceled.
+    test_queued_message_is_served_after_its_caller_has_gone = None
