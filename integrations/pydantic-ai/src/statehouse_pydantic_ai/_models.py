@@ -1,13 +1,21 @@
 """Sees every request of a model inside a recorded run: each fallback, and those of subagents, tools and summarizers."""
 
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Callable
 from contextlib import AsyncExitStack, asynccontextmanager
 from functools import partial
 from typing import Any
 
 from pydantic_ai.messages import ModelResponse
 from pydantic_ai.models import CompletedStreamedResponse, Model, ModelRequestContext
-from statehouse.runs.binding import Bill, Json, ProviderCall, extend_subclasses, is_intercepting
+from statehouse.runs.binding import (
+    Abort,
+    Bill,
+    Json,
+    ProviderCall,
+    current_metering,
+    extend_subclasses,
+    is_intercepting,
+)
 
 from ._conversion import bill_of, reply_of, request_of, response_of
 
@@ -52,12 +60,30 @@ async def _stream(context: ModelRequestContext, start: Any) -> AsyncIterator[Any
     try:
         async with AsyncExitStack() as opened:
             with call.active():
-                stream = await opened.enter_async_context(start())
+                abort = current_metering().abort
+                async with abort.applying():
+                    stream = await opened.enter_async_context(start())
+            stream._get_event_iterator = partial(_abortable, stream._get_event_iterator, abort)
             yield stream
     except BaseException as error:
         await call.aend(stream and stream.get(), error)
         raise
     await call.aend(stream.get())
+
+
+async def _abortable(start: Callable[[], AsyncIterator[Any]], abort: Abort) -> AsyncIterator[Any]:
+    """Applies a stop to a provider's events, which the application's own task may be reading."""
+    events = start()
+    try:
+        while True:
+            async with abort.applying():
+                event = await anext(events, None)
+            if event is None:
+                return
+            yield event
+    finally:
+        if close := getattr(events, "aclose", None):
+            await close()
 
 
 def _context(model: Model, args: tuple[Any, ...], kwargs: Json) -> ModelRequestContext:

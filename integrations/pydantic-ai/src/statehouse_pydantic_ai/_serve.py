@@ -14,6 +14,7 @@ from statehouse.runs.binding import Json, ServedRun, location_of, media_uri
 from ._conversion import neutral, response_of
 from ._locations import store_of
 from ._start import ends_with_prompt, paused_run, saved_answer
+from ._turns import saving_if_cancelled
 from .store import StatehouseConversationStore
 
 _URLS: dict[str, Any] = {"image": ai.ImageUrl, "audio": ai.AudioUrl, "video": ai.VideoUrl, "document": ai.DocumentUrl}
@@ -66,7 +67,8 @@ async def resume_served(
                 replace(conversation, messages=[*conversation.messages, *earlier]) if earlier else conversation
             )
             options["user_prompt"] = last.parts[0].content
-        result = await resume(agent, conversation, **options)
+        async with saving_if_cancelled(store, conversation):
+            result = await resume(agent, conversation, **options)
         if store and not (is_saved and neutral(result.all_messages()) == neutral(conversation.messages)):
             await _save(store, result, served)
         return result

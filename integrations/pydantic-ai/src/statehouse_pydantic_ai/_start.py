@@ -6,7 +6,7 @@ from typing import Any
 
 from pydantic_ai import DeferredToolResults, ToolReturn, UserPromptNode
 from pydantic_ai.messages import ModelMessage, ModelRequest, ModelResponse, ToolCallPart, ToolReturnPart, UserPromptPart
-from statehouse.runs import Recorder, RunInfo
+from statehouse.runs import GuardError, Recorder, RunInfo
 from statehouse.runs.binding import UNKNOWN_OUTCOME, Json, RunScope, current_rerun
 
 from ._conversion import neutral, response_of
@@ -58,7 +58,7 @@ class Starter:
     recorder: Recorder
     scope: RunScope
     is_resume: bool
-    is_attached: bool
+    is_eager: bool
 
     async def prepare(self, node: UserPromptNode[Any, Any], history: list[ModelMessage]) -> ModelResponse | None:
         """Returns the run's last response if the run has ended and `history` has that response."""
@@ -66,12 +66,19 @@ class Starter:
         calls, prompt = open_calls(history), _neutral_prompt(node)
         is_repeated = bool(calls and prompt) and _through_last_prompt(history)[-1:] == prompt
         # Any other run starts, or is acquired, at its first model request.
-        if not (calls or self.is_attached or "run_id" in self.scope.options or (self.is_resume and not has_prompt)):
+        if not (calls or self.is_eager or "run_id" in self.scope.options or (self.is_resume and not has_prompt)):
             return None
+        had_waited = self.scope.was_queued
         if has_prompt and not (self.is_resume or node.deferred_tool_results):
             await self.scope.aacquire(_through_last_prompt(history) if is_repeated else neutral(history) + prompt)
         else:
             await self.scope.aacquire()
+        if self.scope.was_queued and not had_waited and "history" in self.scope.origin:
+            # The run would act without the earlier turn, and then fail to save.
+            raise GuardError(
+                f"conversation {self.scope.session_id} was loaded before its earlier turn had ended; "
+                "use house.run(agent, prompt, store=..., conversation_id=...)"
+            )
         if answer := self._answer_in(history):
             return answer
         if not (has_prompt or calls) and self.is_resume:

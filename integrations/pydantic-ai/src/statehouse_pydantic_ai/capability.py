@@ -1,8 +1,9 @@
 """Records, guards, explains and reruns agents built with Pydantic AI."""
 
 from collections.abc import Iterable, Mapping
+from contextlib import nullcontext
 from contextvars import ContextVar
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any, TypeVar, Unpack
 
@@ -25,6 +26,7 @@ from pydantic_ai.capabilities import (
     WrapNodeRunHandler,
     WrapRunHandler,
 )
+from pydantic_ai.conversation_store import ConversationStore
 from pydantic_ai.exceptions import UserError
 from pydantic_ai.messages import ModelMessage, ModelResponse, _clean_message_history
 from pydantic_ai.models import ModelRequestContext
@@ -51,10 +53,13 @@ from statehouse.runs.binding import (
 
 from ._attached import AttachedAgent, capabilities_of, given_name, innermost, note_name
 from ._conversion import reply_of, request_of, response_of
+from ._locations import note_read
 from ._models import intercept_models
 from ._serve import origin_of, resume_served
 from ._start import Starter, input_of, not_paused, open_calls, paused_run, stamp, with_late_results
 from ._tools import MARK, RECORDED_RUN, call_tool, guard_nested_agents, require_nested_guards
+from ._turns import run_turn, take_opened_scope
+from .store import StatehouseConversationStore
 
 _Deps = TypeVar("_Deps")
 _Output = TypeVar("_Output")
@@ -67,6 +72,8 @@ class _Invocation:
     scope: RunScope
     is_resume: bool
     is_attached: bool
+    is_eager: bool
+    """Whether the run is acquired before its first step."""
     unchanged: list[ModelMessage] | None = None
     """The conversation, if the run only repeats an answer that is already in it."""
     call: ModelCall | None = None
@@ -118,6 +125,31 @@ class StatehouseCapability(Recorder, AbstractCapability[Any]):
         self._register(EntryPoint(self, name, self._resumer(attached)), target)
         return attached
 
+    async def run(
+        self,
+        agent: AbstractAgent[Any, Any],
+        prompt: Any,
+        *,
+        store: ConversationStore,
+        conversation_id: str,
+        **options: Any,
+    ) -> AgentRunResult[Any]:
+        """Waits for the message's turn, loads the conversation, runs the agent and saves the result.
+
+        A stopped run is saved too. `options` are passed to `agent.run`.
+        """
+        declared = replace(
+            self._declaration(innermost(agent), prompt, []), settings={"user_prompt": prompt}, takes_turns=True
+        )
+        run_options = (options.get("metadata") or {}).get("statehouse")
+        scope = RunScope(conversation_id, self, mode="new", options=run_options, declared=declared)
+        scope.origin["had_history"] = True
+        if isinstance(store, StatehouseConversationStore):
+            note_read(conversation_id, store._db.options)
+            scope.origin.update(origin_of(self, conversation_id, []))
+        scope.note_context(options.get("deps"))
+        return await run_turn(scope, AttachedAgent(agent, self), prompt, store, options)
+
     async def resume(
         self, agent: AbstractAgent[Any, Any], conversation: Conversation, **options: Any
     ) -> AgentRunResult[Any]:
@@ -164,23 +196,15 @@ class StatehouseCapability(Recorder, AbstractCapability[Any]):
     async def wrap_run(self, ctx: RunContext[Any], *, handler: WrapRunHandler) -> AgentRunResult[Any]:
         """Makes the invocation one run, and attributes the reads of instructions and hooks to the conversation."""
         require_nested_guards(self)
-        options = (ctx.metadata or {}).get("statehouse")
-        if ctx.prompt is None and (run_id := paused_run(ctx.messages)):
-            options = {**(options or {}), "run_id": run_id}
-        entry = self._entry_name(ctx.agent)
-        declared = Declaration(
-            entry or given_name(ctx.agent, self),
-            is_inferred=entry is None,
-            input=None if _resumed.get() == _session(ctx) else input_of(ctx.prompt, ctx.messages),
-            settings={"user_prompt": ctx.prompt} if entry and ctx.prompt is not None else {},
+        opened = take_opened_scope()
+        scope = opened or self._scope_for(ctx)
+        is_eager = self._entry_name(ctx.agent) is not None or self.on_message != "supersede" or opened is not None
+        invocation = _Invocation(
+            scope, _resumed.get() == scope.session_id, self._entry_name(ctx.agent) is not None, is_eager
         )
-        scope = RunScope(_session(ctx), self, options=options, declared=declared)
-        scope.origin.update(origin_of(self, scope.session_id, ctx.messages))
-        scope.note_context(ctx.deps)
-        invocation = _Invocation(scope, is_resume=_resumed.get() == scope.session_id, is_attached=entry is not None)
         tokens = _invocation.set(invocation), RECORDED_RUN.set(ctx.run_id)
         try:
-            async with scope:
+            async with nullcontext() if opened else scope:
                 # The task that consumes a stream opens it, so the run's tasks share one object.
                 with Metering().active():
                     result = await handler()
@@ -208,7 +232,7 @@ class StatehouseCapability(Recorder, AbstractCapability[Any]):
         """Acquires the run before it continues a paused conversation, and answers the calls of a run that it supersedes."""
         invocation = _invocation.get()
         if isinstance(node, UserPromptNode) and invocation and invocation.scope.is_outermost:
-            starter = Starter(self, invocation.scope, invocation.is_resume, invocation.is_attached)
+            starter = Starter(self, invocation.scope, invocation.is_resume, invocation.is_eager)
             if answer := await starter.prepare(node, ctx.messages):
                 invocation.unchanged = _clean_message_history(ctx.messages)
                 # The graph cannot skip its first node, but that node calls neither a model nor a tool.
@@ -243,6 +267,31 @@ class StatehouseCapability(Recorder, AbstractCapability[Any]):
         if (invocation := _invocation.get()) and invocation.call:
             current_metering().meter = invocation.call.meter
         return request_context
+
+    def _scope_for(self, ctx: RunContext[Any]) -> RunScope:
+        options = (ctx.metadata or {}).get("statehouse")
+        if ctx.prompt is None and (run_id := paused_run(ctx.messages)):
+            options = {**(options or {}), "run_id": run_id}
+        declared = self._declaration(ctx.agent, ctx.prompt, ctx.messages)
+        if _resumed.get() == _session(ctx):
+            declared = replace(declared, input=None)
+        scope = RunScope(_session(ctx), self, options=options, declared=declared)
+        scope.origin.update(origin_of(self, scope.session_id, ctx.messages))
+        scope.note_context(ctx.deps)
+        return scope
+
+    def _declaration(
+        self, agent: AbstractAgent[Any, Any] | None, prompt: Any, history: list[ModelMessage]
+    ) -> Declaration:
+        entry = self._entry_name(agent)
+        is_stored = prompt is not None and (entry or self.on_message != "supersede")
+        return Declaration(
+            entry or given_name(agent, self),
+            is_inferred=entry is None,
+            input=input_of(prompt, history),
+            settings={"user_prompt": prompt} if is_stored else {},
+            takes_turns=True if entry else None,
+        )
 
     def _entry_points(self, agent: AbstractAgent[Any, Any]) -> list[EntryPoint]:
         target, resume = innermost(agent), self._resumer(agent)

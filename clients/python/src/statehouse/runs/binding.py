@@ -10,6 +10,7 @@ from collections.abc import Callable
 from typing import Any, cast
 
 from .._ambient import locate_session_with
+from ._common.abort import Abort
 from ._common.clients import location_of
 from ._common.digest import to_json
 from ._common.exports import publish
@@ -56,6 +57,7 @@ from .recorder import Recorder, RecorderOptions
 
 __all__ = [
     "UNKNOWN_OUTCOME",
+    "Abort",
     "Answer",
     "Bill",
     "Declaration",

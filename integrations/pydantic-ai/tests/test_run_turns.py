@@ -1,0 +1,64 @@
+"""Second messages and stops."""
+
+from types import SimpleNamespace
+
+import pytest
+from openai import AsyncOpenAI
+from pydantic_ai import Agent
+from pydantic_ai.models.openai import OpenAIChatModel
+from pydantic_ai.providers.openai import OpenAIProvider
+from run_turns import WAIT, Turns
+from statehouse.runs import GuardError, RunStopped
+
+from statehouse_pydantic_ai import StatehouseCapability, StatehouseConversationStore
+
+
+class Stored:
+    handler = None
+
+    def __init__(self, desk, **options):
+        self.db, self.house = desk.db, StatehouseCapability(desk.db, "support", **options)
+        provider = OpenAIProvider(openai_client=AsyncOpenAI(base_url=desk.url, api_key="none"))
+        self.served = self.house.attach(Agent(OpenAIChatModel("m", provider=provider), tools=[desk.tool(self.house)]))
+
+    async def say(self, text):
+        async with StatehouseConversationStore(self.db, namespace=self.db.options.namespace) as store:
+            options = {"store": store, "conversation_id": "s", "event_stream_handler": self.handler}
+            return self.text_of(await self.house.run(self.served, text, **options))
+
+    def text_of(self, result):
+        return result.output
+
+
+class Streamed(Stored):
+    async def handler(self, ctx, events):
+        async for _ in events:
+            pass
+
+
+class TestStored(Turns):
+    agent = Stored
+
+    def test_conversation_that_was_loaded_too_early_pays_nothing(self, desk):
+        agent = Stored(desk)
+        desk.send(agent, "pay A")
+        second = desk.send(SimpleNamespace(say=lambda text: agent.served.run(text, conversation_id="s")), "pay B")
+        desk.proceed.set()
+        with pytest.raises(GuardError, match=r"house\.run"):
+            second.result(WAIT)
+        assert desk.paid == ["A"]
+
+    def test_stop_ends_a_stream_that_the_caller_reads(self, desk):
+        async def say(text):
+            async with Stored(desk).served.run_stream(text, conversation_id="s") as result:
+                return [part async for part in result.stream_text()]
+
+        answer = desk.send(SimpleNamespace(say=say), "ramble")
+        desk.operator.stop("s")
+        with pytest.raises(RunStopped):
+            answer.result(WAIT)
+        assert desk.hung_up.wait(WAIT)
+
+
+class TestStreamed(Turns):
+    agent = Streamed
