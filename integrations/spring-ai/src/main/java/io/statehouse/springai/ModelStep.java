@@ -71,7 +71,7 @@ final class ModelStep {
         }
         ChatClientResponse response;
         try {
-            response = CurrentRequest.within(null, () -> model.apply(request));
+            response = CurrentRequest.within(null, () -> call.unlessStopped(() -> model.apply(request)));
         } catch (Throwable failure) {
             call.fail(failure);
             throw failure;
@@ -90,6 +90,7 @@ final class ModelStep {
             return Flux.empty();
         }
         Flux<ChatClientResponse> chunks = Flux.defer(() -> model.apply(request))
+                .takeUntilOther(Mono.fromFuture(call::stopped).flatMap(Mono::error))
                 .contextWrite(context -> context.put(ModelStep.class, true))
                 .doOnNext(chunk -> observe(chunk.chatResponse()));
         return new ChatClientMessageAggregator()

@@ -4,9 +4,12 @@ import io.statehouse.client.runs.GuardException;
 import io.statehouse.client.runs.Recorder;
 import io.statehouse.client.runs.RunLostException;
 import io.statehouse.client.runs.RunPausedException;
+import io.statehouse.client.runs.SessionBusyException;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.springframework.ai.chat.client.ChatClientRequest;
 import org.springframework.ai.chat.client.ChatClientResponse;
@@ -23,6 +26,7 @@ import org.springframework.ai.tool.ToolCallback;
 import org.springframework.core.Ordered;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /** Runs outside the tool loop: starts and ends a request's {@link Turn}, and replaces its tools with {@link RecordedTool}s. */
 final class ToolWrappingAdvisor implements CallAdvisor, StreamAdvisor {
@@ -41,6 +45,7 @@ final class ToolWrappingAdvisor implements CallAdvisor, StreamAdvisor {
         }
         ChatClientResponse response;
         try {
+            awaitTurn(turn, request);
             response = unwrap(
                     turn,
                     CurrentRequest.within(turn, () -> chain.nextCall(wrap(turn, request, chain.getCallAdvisors()))));
@@ -62,14 +67,34 @@ final class ToolWrappingAdvisor implements CallAdvisor, StreamAdvisor {
             }
             return Flux.usingWhen(
                     Mono.just(turn.run),
-                    run -> CurrentRequest.preparing(
-                                    turn, chain.nextStream(wrap(turn, request, chain.getStreamAdvisors())))
+                    run -> admission(turn, request)
+                            .thenMany(Flux.defer(() -> CurrentRequest.preparing(
+                                    turn, chain.nextStream(wrap(turn, request, chain.getStreamAdvisors())))))
                             .map(response -> unwrap(turn, response))
                             .onErrorMap(ToolWrappingAdvisor::ownCause),
                     run -> ModelStep.blocking(run::complete),
                     (run, failure) -> ModelStep.blocking(() -> run.fail(failure)),
                     run -> ModelStep.blocking(() -> run.fail(new CancellationException("the stream was canceled"))));
         });
+    }
+
+    /** Precedes the memory advisors, so that they load the earlier turn. */
+    private static void awaitTurn(Turn turn, ChatClientRequest request) {
+        if (turn.run.takesTurns()) {
+            turn.run.awaitTurn(RunMessages.request(request));
+        }
+    }
+
+    /** Passes a failure as a value, because Reactor logs an error whose subscriber has left the queue. */
+    private static Mono<Void> admission(Turn turn, ChatClientRequest request) {
+        if (!turn.run.takesTurns()) {
+            return Mono.empty();
+        }
+        CompletableFuture<Optional<Throwable>> failure = CompletableFuture.runAsync(
+                        () -> awaitTurn(turn, request), Schedulers.boundedElastic()::schedule)
+                .handle((done, thrown) -> Optional.ofNullable(thrown).map(Throwable::getCause));
+        return Mono.fromFuture(failure, true)
+                .flatMap(cause -> cause.isEmpty() ? Mono.empty() : Mono.error(cause.get()));
     }
 
     private @Nullable Turn start(ChatClientRequest request, List<? extends Advisor> advisors) {
@@ -116,7 +141,11 @@ final class ToolWrappingAdvisor implements CallAdvisor, StreamAdvisor {
         while (cause instanceof IllegalStateException && cause.getCause() != null) {
             cause = cause.getCause();
         }
-        return cause instanceof RunPausedException || cause instanceof RunLostException ? cause : failure;
+        return cause instanceof RunPausedException
+                        || cause instanceof RunLostException
+                        || cause instanceof SessionBusyException
+                ? cause
+                : failure;
     }
 
     private static ChatClientResponse unwrap(Turn turn, ChatClientResponse response) {

@@ -8,7 +8,9 @@ import io.statehouse.client.StatehouseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +82,23 @@ public final class ModelCall {
         }
         run.endStep(recorded.callDigests().isEmpty(), null);
         return recorded.nativeForm();
+    }
+
+    /**
+     * Calls the model on this thread, and interrupts it if the run is stopped.
+     *
+     * @param <T> the type of the response
+     * @param model makes the call
+     * @return the response
+     * @throws RunCancelledException if a stop has ended the call; report it to {@link #fail}
+     */
+    public <T> T unlessStopped(Supplier<T> model) {
+        return run.stop().interrupting(model);
+    }
+
+    /** {@return a future of the exception with which a streamed call must end if the run is stopped} */
+    public CompletableFuture<RunCancelledException> stopped() {
+        return run.stop().future();
     }
 
     /**
@@ -381,7 +400,8 @@ public final class ModelCall {
     }
 
     private JsonObject requester() {
-        return Trees.object("agent", run.lane.agent(), "held_by", heldBy);
+        JsonObject members = Trees.object("agent", run.lane.agent(), "held_by", heldBy);
+        return run.isInGuardedCall() ? Trees.with(members, "is_in_guarded_call", true) : members;
     }
 
     private JsonObject responseFields(ModelReply reply) {
@@ -398,6 +418,9 @@ public final class ModelCall {
 
     private RunEvent errorEvent(Throwable error) {
         JsonObject fields = Trees.object("error", settings.maskedText(RunEvent.errorText(error)));
+        if (run.stop().isSet()) {
+            fields.addProperty("stopped", true);
+        }
         return run.event("error", journal.log().errorKey(key), fields)
                 .describedBy(Trees.object("model", request.model()))
                 .after(key);

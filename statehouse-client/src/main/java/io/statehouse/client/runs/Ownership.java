@@ -33,6 +33,10 @@ final class Ownership {
     final RunOptions options;
     final RunPath path;
     final OpenPauses pauses = new OpenPauses();
+    final StopSignal stop = new StopSignal();
+
+    /** The prompt with which an acquired run was queued. */
+    volatile @Nullable JsonObject queuedPrompt;
 
     /** The sessions of the reruns whose threads may have started this attempt. */
     final Set<String> reruns = Rerun.suspects();
@@ -59,6 +63,7 @@ final class Ownership {
     private volatile boolean hasRecordedInput;
 
     private volatile boolean isServed;
+    private volatile boolean wasQueued;
 
     Ownership(Settings settings, Journal journal, RunOptions options) {
         this.settings = settings;
@@ -114,6 +119,12 @@ final class Ownership {
     RunHandedBackException handBack() {
         isHandedBack = true;
         return new RunHandedBackException(info.id(), journal.sessionId);
+    }
+
+    void stopIfAmong(List<String> invocations) {
+        if (invocations.contains(invocation)) {
+            stop.set(new RunCancelledException(info.id(), journal.sessionId, true));
+        }
     }
 
     void identifyBy(JsonObject digests) {
@@ -178,6 +189,9 @@ final class Ownership {
             journal.owner.defer(journal, 0);
             restart();
         } catch (Refused refusal) {
+            if (hasReason(refusal, "session_busy")) {
+                throw new SessionBusyException(refusal);
+            }
             // Only a refusal that concerns the run itself has a reason. Others, such as a revoked token, fail open.
             if (!mayBuffer || refusal.details().containsKey("reason")) {
                 throw refusal;
@@ -270,6 +284,9 @@ final class Ownership {
             }
             requireOpen();
             JsonObject response = settings.calls().execute("runs.acquire", request);
+            if (Trees.text(response, "verdict").equals("queued")) {
+                return awaitTurn(response);
+            }
             if (!Trees.text(response, "verdict").equals("wait")) {
                 return response;
             }
@@ -278,6 +295,40 @@ final class Ownership {
                         "the recorder was closed while another worker owned the run of session " + journal.sessionId);
             }
         }
+    }
+
+    /** Returns the verdict that ends a wait in the queue. A caller that leaves hands its message over to the servers. */
+    private JsonObject awaitTurn(JsonObject queued) {
+        JsonObject run = queued.getAsJsonObject("run");
+        if (!Trees.text(run, "id").equals(info.id())) {
+            info = RunInfo.of(run);
+        }
+        wasQueued = true;
+        worker.own(this);
+        JsonObject request =
+                Trees.with(fence(), "session_id", journal.sessionId, "agent", settings.agent(), "mode", "new");
+        Trees.merge(Trees.with(request, "is_waiting", true, "wait_ms", WAIT_MILLIS), worker.fields());
+        JsonObject response = queued;
+        try {
+            while (Trees.text(response, "verdict").equals("queued")
+                    && !isReleased
+                    && !isDraining()
+                    && !journal.owner.isClosed()) {
+                response = settings.calls().execute("runs.acquire", request);
+            }
+        } catch (Unavailable | OutcomeUnknown failure) {
+            Journals.LOG.log(System.Logger.Level.DEBUG, "a queued run is left to the servers", failure);
+        } finally {
+            if (!Trees.text(response, "verdict").equals("started")) {
+                synchronized (journal) {
+                    sendRelease("ready", null);
+                }
+            }
+        }
+        if (Set.of("queued", "skipped").contains(Trees.text(response, "verdict"))) {
+            throw handBack();
+        }
+        return response;
     }
 
     private void accept(String mode, JsonObject response) {
@@ -297,17 +348,22 @@ final class Ownership {
             throw new RunSupersededException(Trees.text(run, "id"), journal.sessionId);
         }
         if (verdict.equals("cancelled")) {
-            throw new RunCancelledException(Trees.text(run, "id"), journal.sessionId);
+            throw RunCancelledException.of(run);
         }
         boolean isAcquired = verdict.equals("acquired");
         synchronized (journal) {
-            if (isAcquired || !Trees.text(run, "id").equals(info.id())) {
+            if (isAcquired
+                    || info.status() == RunInfo.Status.QUEUED
+                    || !Trees.text(run, "id").equals(info.id())) {
                 info = RunInfo.of(run);
+                queuedPrompt = QueuedPrompt.of(run);
             }
             own();
             if (isReleased) {
                 // The caller was canceled while it waited.
-                sendRelease(STATUS_BEFORE.getOrDefault(Trees.text(response, "previous"), "failed"), null);
+                sendRelease(
+                        STATUS_BEFORE.getOrDefault(Trees.text(response, "previous"), wasQueued ? "ready" : "failed"),
+                        null);
                 requireOpen();
             }
             if (isAcquired || !mode.equals("new")) {
@@ -381,7 +437,8 @@ final class Ownership {
                 throw refusal;
             }
             throw "cancelled".equals(refusal.details().get("cause"))
-                    ? new RunCancelledException(info.id(), journal.sessionId)
+                    ? new RunCancelledException(
+                            info.id(), journal.sessionId, refusal.details().containsKey("is_stop"))
                     : new RunLostException(info.id(), journal.sessionId, refusal);
         }
     }
@@ -413,11 +470,21 @@ final class Ownership {
 
     private JsonObject spec() {
         JsonObject spec = Trees.object("agent", settings.agent(), "labels", info.labels(), "version", info.version());
-        Trees.with(spec, "context", settings.masked(info.context()), "on_message", settings.onMessage());
+        Trees.with(spec, "context", settings.masked(info.context()));
+        Trees.merge(spec, turnRule());
         if (options.runId != null && !options.isResuming && !prompt.isEmpty() && !hasRecordedInput) {
             spec.addProperty("request", Digests.of(promptMessage()));
         }
         return Trees.merge(Trees.merge(spec, input), worker.fields());
+    }
+
+    /** The call of a guarded function, which names an entry point, is not a turn of a conversation. */
+    private JsonObject turnRule() {
+        String policy = settings.onMessage();
+        if (policy.equals("supersede") || input.has("entry")) {
+            return Trees.object("on_message", policy.equals("refuse") ? policy : "supersede");
+        }
+        return Trees.object("on_message", policy.equals("interrupt") ? "supersede" : policy, "on_running", policy);
     }
 
     private void own() {

@@ -31,12 +31,16 @@ public final class Recorder implements AutoCloseable {
     private final Journals journals;
     private final InferredRuns inferredRuns;
 
-    /** The effect of a new message on its session's paused run. */
+    /** The effect of a new message on its session's unfinished run. */
     public enum OnMessage {
         /** The new run ends the paused one and withdraws its unused approvals. */
         SUPERSEDE,
-        /** The new request throws {@link RunPausedException}. */
-        REFUSE
+        /** The new request throws {@link RunPausedException}, or {@link SessionBusyException} if the run is running. */
+        REFUSE,
+        /** The new request waits until the earlier runs have ended. */
+        QUEUE,
+        /** The new request stops the earlier runs. */
+        INTERRUPT
     }
 
     /** Computes the cost of model calls. */
@@ -120,7 +124,9 @@ public final class Recorder implements AutoCloseable {
      * @param status the status, such as {@link RunInfo.Status#ABANDONED}
      */
     public List<RunInfo> runs(RunInfo.Status status) {
-        return list(Trees.object("agent", settings.agent(), "status", status.wireName()));
+        return list(Trees.object("agent", settings.agent(), "status", status.wireName())).stream()
+                .filter(run -> run.status() == status)
+                .toList();
     }
 
     /**
@@ -148,6 +154,18 @@ public final class Recorder implements AutoCloseable {
     public Stopped cancel(String sessionId, String runId, String reason) {
         return Stopped.of(settings.calls()
                 .execute("runs.cancel", Trees.object("session_id", sessionId, "id", runId, "reason", reason)));
+    }
+
+    /**
+     * Ends a session's unfinished and queued runs. Their model calls are aborted on whichever worker has them, their guarded
+     * calls in flight finish, and their callers get a {@link RunCancelledException} that {@link RunCancelledException#isStop}.
+     *
+     * @param sessionId the session
+     * @return the runs that were stopped
+     */
+    public List<RunInfo> stop(String sessionId) {
+        JsonObject response = settings.calls().execute("runs.stop", Trees.object("session_id", sessionId));
+        return Trees.objects(response, "runs").stream().map(RunInfo::of).toList();
     }
 
     /**
@@ -440,7 +458,7 @@ public final class Recorder implements AutoCloseable {
         }
 
         /**
-         * Sets what a new message does to a paused run.
+         * Sets what a new message does to an unfinished run.
          *
          * @param policy {@link OnMessage#SUPERSEDE} by default
          * @return this builder

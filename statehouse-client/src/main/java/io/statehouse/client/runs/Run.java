@@ -146,6 +146,29 @@ public final class Run {
         }
     }
 
+    /** {@return whether {@link #awaitTurn} may block} */
+    public boolean takesTurns() {
+        return ownership != null
+                && lane.parent() == null
+                && rerun == null
+                && !ownership.options.isResuming
+                && Set.of("queue", "interrupt").contains(settings.onMessage());
+    }
+
+    /**
+     * Waits for the session's earlier runs, if the recorder queues messages or interrupts. Call it before loading the history.
+     *
+     * @param prompt the request as the application made it, from which a server starts the run if this caller leaves
+     * @throws SessionBusyException if the queue is full
+     * @throws RunLostException if the run was stopped or left to a server meanwhile
+     */
+    public void awaitTurn(ModelRequest prompt) {
+        if (takesTurns() && MaskedRequest.endsWithUser(prompt)) {
+            ownership().identifyBy(QueuedPrompt.describe(ownership(), prompt));
+            ownership().acquire("new", null, true);
+        }
+    }
+
     /**
      * {@return a view for the steps of one of several conversations that the agent holds in this run at once} A branch gets
      * no other branch's response unless its request is identical.
@@ -321,6 +344,15 @@ public final class Run {
     /** Returns the outermost request of this one's run. */
     Run outermost() {
         return new Run(this, "", inferred, new Lane(ownership().settings.agent(), null), false);
+    }
+
+    boolean isInGuardedCall() {
+        return RunningTool.outward(enclosing).stream().anyMatch(RunningTool::isClaiming);
+    }
+
+    /** Returns the stop that applies to the next step. The steps inside a guarded call finish, like that call. */
+    StopSignal stop() {
+        return isInGuardedCall() ? new StopSignal() : ownership().stop;
     }
 
     Ownership ownership() {

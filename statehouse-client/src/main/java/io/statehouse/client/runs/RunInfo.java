@@ -56,11 +56,13 @@ public record RunInfo(
         SUPERSEDED,
         /** It was abandoned three times, and waits for {@link Recorder#retry}. */
         PARKED,
-        /** It was cancelled. */
-        CANCELLED;
+        /** It was cancelled or stopped. */
+        CANCELLED,
+        /** It waits for the earlier runs of its session. */
+        QUEUED;
 
         String wireName() {
-            return name().toLowerCase(Locale.ROOT);
+            return (this == QUEUED ? PAUSED : this).name().toLowerCase(Locale.ROOT);
         }
     }
 
@@ -85,7 +87,9 @@ public record RunInfo(
                 Trees.text(stored, "id"),
                 Trees.text(stored, "session_id"),
                 Trees.text(stored, "agent"),
-                Status.valueOf(Trees.text(stored, "status").toUpperCase(Locale.ROOT)),
+                Trees.has(stored, "is_queued")
+                        ? Status.QUEUED
+                        : Status.valueOf(Trees.text(stored, "status").toUpperCase(Locale.ROOT)),
                 labels,
                 Trees.has(stored, "context") ? Trees.json(stored.get("context")) : Json.NULL,
                 Trees.textOrNull(stored, "version"),

@@ -117,6 +117,7 @@ public final class RunServer implements AutoCloseable {
                 .limit(POLL_RUNS_MAX)
                 .toList();
         JsonObject request = Trees.object("agent", settings.agent(), "exclude", busy, "limit", options.concurrency);
+        request.add("entries", Trees.of(List.of(Trees.object("agent", settings.agent()))));
         request.addProperty("version", options.isSameVersion ? settings.version() : null);
         request.addProperty("wait_ms", busy.isEmpty() ? Ownership.WAIT_MILLIS : BUSY_WAIT_MILLIS);
         return Trees.objects(settings.calls().query("runs.poll", request), "runs").stream()

@@ -32,9 +32,13 @@ public final class ServedRun {
                     .filter(event ->
                             info().id().equals(event.run()) && event.lane().equals(run.lane))
                     .findFirst()
-                    .orElseThrow(this::withoutInput);
-            this.request = log.request(first);
-            this.maskedSections = Trees.texts(first.payload, "masked_in");
+                    .orElse(null);
+            JsonObject known = first == null ? ownership.queuedPrompt : log.request(first);
+            if (known == null) {
+                throw withoutInput();
+            }
+            this.request = known;
+            this.maskedSections = first == null ? List.of() : Trees.texts(first.payload, "masked_in");
             List<JsonObject> messages = Trees.objects(request, "messages");
             int position = messages.stream()
                     .map(message -> Trees.text(message, "role"))
@@ -43,7 +47,7 @@ public final class ServedRun {
             if (position < 0) {
                 throw withoutInput();
             }
-            RunEvent sent = log.get(first.key() + "/user/" + position);
+            RunEvent sent = first == null ? null : log.get(first.key() + "/user/" + position);
             this.input = sent == null ? RunEvent.textOf(messages.get(position)) : sent.input();
         }
     }
@@ -85,10 +89,11 @@ public final class ServedRun {
     public void requireOwned() {
         ownership.requireOpen();
         RunInfo own = info();
-        RunInfo now = RunInfo.of(
-                run.settings.calls().query("runs.get", Trees.object("session_id", own.sessionId(), "id", own.id())));
+        JsonObject stored =
+                run.settings.calls().query("runs.get", Trees.object("session_id", own.sessionId(), "id", own.id()));
+        RunInfo now = RunInfo.of(stored);
         if (now.status() == RunInfo.Status.CANCELLED) {
-            throw new RunCancelledException(own.id(), own.sessionId());
+            throw RunCancelledException.of(stored);
         }
         if (now.attempt() != own.attempt() || now.status() == RunInfo.Status.SUPERSEDED) {
             throw new RunLostException(own.id(), own.sessionId(), null);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param labels the labels of new sessions, including {@code agent}
  * @param isStrict whether a run fails if its events cannot be stored
- * @param onMessage what a new message does to a paused run, as the server names it
+ * @param onMessage what a new message does to an unfinished run, as the server names it
  */
 record Settings(
         AgentCalls calls,

@@ -86,6 +86,7 @@ final class ToolCall {
         if (recorded != null) {
             return recorded;
         }
+        run.stop().check();
         if (run.mustHandBack()) {
             throw ownership.handBack();
         }

@@ -12,10 +12,16 @@ import java.util.UUID;
 import java.util.WeakHashMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
-/** The lease under which one client owns runs. A background thread renews it while there are any. */
+/** The lease under which one client owns runs. While there are any, background threads renew it and wait for stops. */
 final class Worker {
     private static final int BEATS_PER_LEASE = 3;
+    private static final long STOP_WAIT_MILLIS = 2_000;
+
+    /** The pause before each wait for stops, which spares short runs that request. */
+    private static final long STOP_DELAY_MILLIS = 100;
+
     private static final Map<StatehouseClient, Map<Duration, Worker>> BY_CLIENT = new WeakHashMap<>();
 
     final String id = ProcessHandle.current().pid() + "-" + UUID.randomUUID();
@@ -23,6 +29,8 @@ final class Worker {
     private final Duration lease;
     private final Set<Ownership> owned = new HashSet<>();
     private boolean isBeating;
+    private boolean isWatching;
+    private List<String> stopped = List.of();
     private volatile boolean isRetired;
 
     private Worker(Duration lease) {
@@ -47,10 +55,13 @@ final class Worker {
         ownership.journal.owner.runs.add(ownership);
         if (!isBeating) {
             isBeating = true;
-            var thread = new Thread(this::beat, "statehouse-runs-lease");
-            thread.setDaemon(true);
-            thread.start();
+            startThread("statehouse-runs-lease", this::beat);
         }
+        if (!isWatching) {
+            isWatching = true;
+            startThread("statehouse-runs-stops", this::watch);
+        }
+        ownership.stopIfAmong(stopped);
     }
 
     synchronized void disown(Ownership ownership) {
@@ -61,6 +72,41 @@ final class Worker {
     /** Gives later runs another worker, so that a run which this one may own without knowing it is eventually abandoned. */
     void retire() {
         isRetired = true;
+    }
+
+    private static void startThread(String name, Runnable work) {
+        var thread = new Thread(work, name);
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void watch() {
+        long pauseMillis = STOP_DELAY_MILLIS;
+        while (true) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pauseMillis));
+            AgentCalls calls;
+            synchronized (this) {
+                isWatching = !owned.isEmpty();
+                if (!isWatching) {
+                    return;
+                }
+                calls = owned.iterator().next().settings.calls();
+            }
+            try {
+                JsonObject request = Trees.object("worker", id, "known", stopped, "wait_ms", STOP_WAIT_MILLIS);
+                stop(Trees.texts(calls.query("runs.await_stops", request), "invocations"));
+                pauseMillis = STOP_DELAY_MILLIS;
+            } catch (RuntimeException failure) {
+                Journals.LOG.log(
+                        System.Logger.Level.DEBUG, "a wait for stops failed; the fence still applies", failure);
+                pauseMillis = STOP_WAIT_MILLIS;
+            }
+        }
+    }
+
+    private synchronized void stop(List<String> invocations) {
+        stopped = invocations;
+        owned.forEach(ownership -> ownership.stopIfAmong(invocations));
     }
 
     private void beat() {
@@ -99,11 +145,9 @@ final class Worker {
             if (ownership.isDropped()) {
                 disown(ownership);
                 // Releasing waits for the session's journal, which must not delay the next heartbeat.
-                var thread = new Thread(
-                        () -> ownership.releaseQuietly(new CancellationException("the run was dropped")),
-                        "statehouse-runs-release");
-                thread.setDaemon(true);
-                thread.start();
+                startThread(
+                        "statehouse-runs-release",
+                        () -> ownership.releaseQuietly(new CancellationException("the run was dropped")));
             }
         }
     }
