@@ -191,3 +191,9 @@ def test_duplicates_of_slow_runs_are_all_answered(db, monkeypatch, threads_max, 
 
     assert asyncio.run(send_all()) == [*range(runs)] * (copies + 1)
     assert sorted(paid) == [*range(runs)]
+
+
+def test_example_of_the_conversations_guide(db, capsys):
+    (example,) = EXAMPLE.findall((PACKAGE.parents[1] / "docs/conversations.md").read_text())
+    exec(example, {"db": db})
+    assert capsys.readouterr().out == "We have received: Where is my order?\n"
