@@ -131,14 +131,7 @@ def sending(ask):
     return task
 
 
-class LiveReruns:
-    """A subclass sets `binding`, `released` and `build(world, prompt, options, is_stream, is_stored)`.
-
-    `build` returns `async ask(session, text, run_options)`. Without `options`, its agent has no recorder.
-    `async ask_hosted(world, session)` runs an agent with the hosted MCP server "bank", which `live` knows as `hosted`.
-    `unrecorded` is a program that defines `ask(text)` from `refund`, without importing the binding.
-    """
-
+class WithWorld:
     @pytest.fixture
     def world(self, statehouse_client):
         with ThreadingHTTPServer(("127.0.0.1", 0), Model) as server:
@@ -147,6 +140,15 @@ class LiveReruns:
             threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
             yield server.world
             server.shutdown()
+
+
+class LiveReruns(WithWorld):
+    """A subclass sets `binding`, `released` and `build(world, prompt, options, is_stream, is_stored)`.
+
+    `build` returns `async ask(session, text, run_options)`. Without `options`, its agent has no recorder.
+    `async ask_hosted(world, session)` runs an agent with the hosted MCP server "bank", which `live` knows as `hosted`.
+    `unrecorded` is a program that defines `ask(text)` from `refund`, without importing the binding.
+    """
 
     @pytest.mark.parametrize("is_stream", [False, pytest.param(True, marks=pytest.mark.long)])
     @pytest.mark.parametrize("case", CONVERSATIONS, ids=lambda case: case["name"])

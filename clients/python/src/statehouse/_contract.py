@@ -1284,7 +1284,7 @@ class FollowRun(TypedDict):
     wait_ms: NotRequired[int | None]
 
 class RunProgress(TypedDict):
-    """A run's next events, and the `after` of the next request. `run` is null until it starts. The last page is `done`, and has the final model response of a completed run as its `result`."""
+    """A run's next events, and the `after` of the next request. `run` is null until it starts. The last page is `done`, and has the event with a completed run's answer as its `result`."""
     run: RunInfo | None
     events: list[EventInfo]
     after: int

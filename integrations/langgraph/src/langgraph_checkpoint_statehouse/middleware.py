@@ -12,7 +12,7 @@ from typing import Any, TypeVar, Unpack
 from langchain.agents.middleware import AgentMiddleware, ModelRequest, ModelResponse
 from langchain_core.language_models import BaseChatModel, LanguageModelInput
 from langchain_core.messages import AIMessage
-from langchain_core.runnables import Runnable, RunnableConfig, RunnableLambda
+from langchain_core.runnables import Runnable, RunnableConfig
 from langchain_core.tools import BaseTool
 from langgraph.prebuilt import ToolNode
 from langgraph.prebuilt.tool_node import ToolCallRequest
@@ -28,6 +28,7 @@ from ._runs.conversion import decode, definition, output_definition, reply_of
 from ._runs.discovery import reachable
 from ._runs.entries import Entry, Graph, own_name
 from ._runs.prompts import Prompt, as_messages
+from ._runs.recorded_model import RecordedModel
 from ._runs.serve import Resumer, entry_points
 from ._runs.steps import attached_call
 from ._runs.stops import bubbling
@@ -148,7 +149,7 @@ class StatehouseMiddleware(Recorder, AgentMiddleware[Any, Any, Any]):
             with bubbling():
                 return await call.arun(partial(bound.ainvoke, prompt.completed or input, config), describe, restore)
 
-        return RunnableLambda(invoke, ainvoke, name=self.agent)
+        return RecordedModel(invoke, ainvoke, name=self.agent).stream_from(llm, bound, begin, self._settings.mask)
 
     def tool_node(self, tools: Sequence[BaseTool | Callable[..., Any]], **options: Any) -> ToolNode:
         """Replaces `ToolNode(tools, **options)` in a plain graph."""

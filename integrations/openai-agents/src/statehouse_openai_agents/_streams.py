@@ -29,14 +29,16 @@ def error_of(raised: BaseException) -> BaseException:
 def deferred_stream(agent: Agent[Any], invoke: Callable[[Follow], Coroutine[Any, Any, Any]]) -> RunResultStreaming:
     """Runs `invoke` in a task. The returned object shares the state of the SDK's result once that exists."""
     result = _placeholder(agent)
-    begun: asyncio.Future[RunResultStreaming | None] = asyncio.get_running_loop().create_future()
+    # A rerun that answers an approval continues in another result. None follows the last.
+    begun: asyncio.Queue[RunResultStreaming | None] = asyncio.Queue()
+    current: RunResultStreaming | None = None
 
     async def follow(real: RunResultStreaming) -> RunResultStreaming:
         if result._cancel_mode == "after_turn":
             real.cancel("after_turn")
         result.__dict__ = vars(real)
         vars(result)["stream_events"] = stream_events
-        begun.set_result(real)
+        begun.put_nowait(real)
         loop = cast("asyncio.Task[Any]", real.run_loop_task)
         await asyncio.wait([loop])
         if not loop.cancelled() and (error := loop.exception()):
@@ -46,13 +48,16 @@ def deferred_stream(agent: Agent[Any], invoke: Callable[[Follow], Coroutine[Any,
         return real
 
     async def stream_events() -> AsyncIterator[Any]:
+        nonlocal current
         is_canceled = False
         try:
-            if (real := await asyncio.shield(begun)) is not None:
+            while current := current or await begun.get():
                 with unwrapping():
-                    async with aclosing(cast(Any, RunResultStreaming.stream_events(real))) as events:
+                    async with aclosing(cast(Any, RunResultStreaming.stream_events(current))) as events:
                         async for event in events:
                             yield event
+                current = None
+            begun.put_nowait(None)
         except asyncio.CancelledError:
             is_canceled = True
             result.cancel()
@@ -68,9 +73,9 @@ def deferred_stream(agent: Agent[Any], invoke: Callable[[Follow], Coroutine[Any,
         _running.discard(task)
         if not task.cancelled():
             task.exception()
-        if not begun.done():
+        if result.run_loop_task is task:
             result.is_complete = True
-            begun.set_result(None)
+        begun.put_nowait(None)
 
     task = result.run_loop_task = asyncio.create_task(invoke(follow))
     _running.add(task)

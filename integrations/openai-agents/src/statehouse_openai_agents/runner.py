@@ -22,6 +22,7 @@ from ._active import ACTIVE, ActiveRun, unwrapping
 from ._agents import Copies, check_setup, is_wrapped, original_of, starting_agents
 from ._conversion import items_of, neutral
 from ._fence import Fence
+from ._interrupts import answered_state, question_of, replies_in
 from ._models import RecordedProvider, recorded_model
 from ._providers import intercept_models
 from ._serve import origin_of, reopened
@@ -167,6 +168,7 @@ class _Invocation:
         )
         self._scope.origin.update(origin_of(runner._db, session, options))
         self._scope.note_context(options.get("context"))
+        self._scope.dialog.replies = [*replies_in(input)] if isinstance(input, RunState) else []
         fence = Fence(runner, self._scope)
         if session is not None and self._scope.is_outermost and not current_rerun():
             self._session = fence.protect(session)
@@ -183,6 +185,8 @@ class _Invocation:
                         self._active.answer = start.answer
                         options = self._configured(start.options | self._options)
                         result = await run_agent(start.agent, start.input, session=start.session, **options)
+                        while state := answered_state(self._scope, result):
+                            result = await run_agent(start.agent, state, session=start.session, **options)
                 except Exception as error:
                     await self._store_open_calls(isinstance(error_of(error), RunPaused))
                     raise
@@ -213,6 +217,8 @@ class _Invocation:
     async def _store_state(self, result: RunResult | RunResultStreaming) -> None:
         if not self._scope.is_outermost or current_rerun():
             return
+        self._scope.dialog.questions = [*map(question_of, result.interruptions)]
+        self._scope.dialog.result = result.final_output
         if not result.interruptions:
             await self._slot.clear()
             return

@@ -10,7 +10,7 @@ from statehouse.runs import GuardError, Recorder, RunInfo
 from statehouse.runs.binding import UNKNOWN_OUTCOME, Json, RunScope, current_rerun
 
 from ._conversion import neutral, response_of
-from ._tools import MARK
+from ._interrupts import MARK
 
 _RUN = "statehouse_run"
 """The key of the metadata that names the run of a response with tool calls."""

@@ -41,10 +41,9 @@ from statehouse.runs.binding import (
 )
 
 from ._conversion import arguments_of, output_of, result_of
+from ._interrupts import MARK, RecordedReplies
 from ._mcp import sent_once
 
-MARK = "statehouse"
-"""The key of the metadata that tells a guard's pause from the application's own approvals."""
 _EXTENDED = "_statehouse_extended"
 
 RECORDED_RUN: ContextVar[str | None] = ContextVar("statehouse_pydantic_run", default=None)
@@ -100,6 +99,8 @@ async def call_tool(
         raise error.__cause__ or error from None
     except RunPaused as paused:
         output = paused.pause
+    if isinstance(output, Pause) and output.kind == "interrupt" and current_rerun():
+        raise CallDeferred
     if isinstance(output, Pause):
         raise ApprovalRequired({MARK: asdict(output)})
     if isinstance(output, ModelRetry | ToolFailed):
@@ -121,6 +122,8 @@ def guard_nested_agents() -> None:
         _IS_EXTENDED.set(True)
         if (check := lost_context_check()) or guarded_session() or current_rerun():
             options["capabilities"] = [*(options.get("capabilities") or ()), _Nested(check)]
+        if current_rerun() and not enclosing_session():
+            options["capabilities"].append(RecordedReplies())
         return iterate(agent, *args, **options)
 
     setattr(extended, _EXTENDED, True)

@@ -42,6 +42,7 @@ from statehouse.runs.binding import (
     Resume,
     RunScope,
     ServedRun,
+    arecord_replies,
     current_metering,
     current_scope,
     enclosing_session,
@@ -53,11 +54,12 @@ from statehouse.runs.binding import (
 
 from ._attached import AttachedAgent, capabilities_of, given_name, innermost, note_name
 from ._conversion import reply_of, request_of, response_of
+from ._interrupts import MARK, questions_in, replies_in
 from ._locations import note_read
 from ._models import intercept_models
 from ._serve import origin_of, resume_served
 from ._start import Starter, input_of, not_paused, open_calls, paused_run, stamp, with_late_results
-from ._tools import MARK, RECORDED_RUN, call_tool, guard_nested_agents, require_nested_guards
+from ._tools import RECORDED_RUN, call_tool, guard_nested_agents, require_nested_guards
 from ._turns import run_turn, take_opened_scope
 from .store import StatehouseConversationStore
 
@@ -210,6 +212,9 @@ class StatehouseCapability(Recorder, AbstractCapability[Any]):
                     result = await handler()
                 if isinstance(result.output, DeferredToolRequests):
                     scope.interrupt()
+                    scope.dialog.questions = questions_in(result.output)
+                else:
+                    scope.dialog.result = result.output
                 if invocation.unchanged is not None:
                     result.all_messages()[:] = invocation.unchanged
                 return result
@@ -232,6 +237,8 @@ class StatehouseCapability(Recorder, AbstractCapability[Any]):
         """Acquires the run before it continues a paused conversation, and answers the calls of a run that it supersedes."""
         invocation = _invocation.get()
         if isinstance(node, UserPromptNode) and invocation and invocation.scope.is_outermost:
+            if node.deferred_tool_results:
+                await arecord_replies(invocation.scope, [*replies_in(node.deferred_tool_results)])
             starter = Starter(self, invocation.scope, invocation.is_resume, invocation.is_eager)
             if answer := await starter.prepare(node, ctx.messages):
                 invocation.unchanged = _clean_message_history(ctx.messages)

@@ -32,7 +32,9 @@ from ._common.usage import Bill
 from ._core.declaration import Answer, Declaration, StoredSettings
 from ._core.lost_context import ToolCheck, lost_context_check
 from ._core.model import ModelCall, described
+from ._core.model_stream import ModelStream
 from ._core.provider import ProviderCall, extend_subclasses, is_intercepting
+from ._core.replies import arecord_replies, record_replies, recorded_replies
 from ._core.running_tool import note_tool_error, running_tool, starting_tool
 from ._core.scope import (
     RecordedResponse,
@@ -50,6 +52,7 @@ from ._core.tool import ToolCall
 from ._costs.bills import hosted_tool_units, member, openai_bill
 from ._costs.meter import Metering, current_metering
 from ._events.dangling import UNKNOWN_OUTCOME, MissingResult
+from ._events.interrupts import Question, Reply
 from ._guards.guard import signaled_pause
 from ._reruns.rerun import current_rerun
 from ._serving.loop import ServeLoop
@@ -68,10 +71,13 @@ __all__ = [
     "ModelCall",
     "ModelReply",
     "ModelRequest",
+    "ModelStream",
     "NotStarted",
     "ProviderCall",
+    "Question",
     "RecordedResponse",
     "RecorderOptions",
+    "Reply",
     "Resume",
     "RunScope",
     "ServedRun",
@@ -79,6 +85,7 @@ __all__ = [
     "ToolCall",
     "ToolCheck",
     "ToolResult",
+    "arecord_replies",
     "call_part",
     "current_metering",
     "current_rerun",
@@ -104,6 +111,8 @@ __all__ = [
     "openai_bill",
     "or_placeholder",
     "placeholder",
+    "record_replies",
+    "recorded_replies",
     "refuse_in_rerun",
     "require_live",
     "resuming",

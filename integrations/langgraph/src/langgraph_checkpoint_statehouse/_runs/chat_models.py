@@ -116,10 +116,10 @@ class _Request:
         return {name: value for name, value in self._options.items() if not name.startswith(_UNRECORDED)}
 
     def _describe(self, response: Any) -> ModelReply:
-        return reply_of(_messages(response), None, self._mask)
+        return reply_of(messages_of(response), None, self._mask)
 
     def _bill(self, response: Any) -> Bill | None:
-        return bill_of(_messages(response)[0], self._model) if response else None
+        return bill_of(messages_of(response)[0], self._model) if response else None
 
 
 def _generate(original: Any) -> Any:
@@ -166,7 +166,7 @@ def _stream(original: Any) -> Any:
             return
         with bubbling():
             request = _Request(model, input, options)
-            yield from request.call().stream(original(model, request.input, *rest, **options), _chunks)
+            yield from request.call().stream(original(model, request.input, *rest, **options), chunks_of)
 
     return stream
 
@@ -177,7 +177,7 @@ def _astream(original: Any) -> Any:
             if is_intercepting():
                 request = _Request(model, input, options)
                 call = await request.acall()
-                chunks = call.astream(original(model, request.input, *rest, **options), _chunks)
+                chunks = call.astream(original(model, request.input, *rest, **options), chunks_of)
             else:
                 chunks = original(model, input, *rest, **options)
             async with aclosing(chunks):
@@ -187,7 +187,7 @@ def _astream(original: Any) -> Any:
     return stream
 
 
-def _messages(response: ChatResult | list[Any]) -> list[BaseMessage]:
+def messages_of(response: ChatResult | list[Any]) -> list[BaseMessage]:
     if isinstance(response, ChatResult):
         return [one.message for one in response.generations]
     first, *rest = response
@@ -198,6 +198,6 @@ def _result(native: Any) -> ChatResult:
     return ChatResult(generations=[ChatGeneration(message=one) for one in decode(native)["messages"]])
 
 
-def _chunks(native: Any) -> list[Any]:
+def chunks_of(native: Any) -> list[Any]:
     fields = {name: value for name, value in decode(native)["messages"][0] if name != "type"}
     return [AIMessageChunk(**fields, chunk_position="last")]

@@ -9,6 +9,7 @@ from langchain_core.callbacks import BaseCallbackHandler
 from langchain_core.messages import AIMessage, AIMessageChunk, BaseMessage, convert_to_messages
 from langchain_core.outputs import LLMResult
 from langgraph.prebuilt import ToolNode
+from langgraph.types import Interrupt
 
 from .conversion import finish_reason
 from .entries import Graph
@@ -19,11 +20,11 @@ class _ChunkFormat:
 
     def __init__(self, graph: Graph, options: Mapping[str, Any]) -> None:
         self.modes: str | Sequence[str] = options.get("stream_mode") or graph.stream_mode
-        self._is_typed, self._has_path = options.get("version") == "v2", bool(options.get("subgraphs"))
+        self.is_typed, self._has_path = options.get("version") == "v2", bool(options.get("subgraphs"))
 
     def parse(self, chunk: Any) -> tuple[Sequence[str], str, Any]:
         """Returns a chunk's namespace, mode and data."""
-        if self._is_typed:
+        if self.is_typed:
             return chunk["ns"], chunk["type"], chunk["data"]
         if isinstance(self.modes, list):
             return (chunk[0] if self._has_path else ()), chunk[-2], chunk[-1]
@@ -52,15 +53,25 @@ class Delivery:
             self._note(*self._format.parse(chunk))
         return chunk
 
+    def interrupts_in(self, chunk: Any) -> Sequence[Interrupt] | None:
+        """Returns the interrupts that a chunk reports, which are empty at a breakpoint, or None for any other chunk."""
+        with suppress(AttributeError, LookupError, TypeError):
+            _, mode, data = self._format.parse(chunk)
+            if self._format.is_typed and chunk.get("interrupts"):
+                return tuple(chunk["interrupts"])
+            if mode in ("values", "updates") and isinstance(data, dict) and "__interrupt__" in data:
+                return tuple(data["__interrupt__"])
+        return None
+
     def _note(self, path: Sequence[str], mode: str, data: Any) -> None:
         self.has_state = not path and mode in ("values", "updates")
         if mode == "messages":
             self.note_message(data[0], data[1].get("langgraph_checkpoint_ns", "").split("|"))
         elif mode == "updates" and isinstance(data, dict):
             for node, update in data.items():
-                self.note_message(_last_message(update), [*path, node])
+                self.note_message(last_message(update), [*path, node])
         elif mode == "values":
-            last = _last_message(data)
+            last = last_message(data)
             self._history = self._history or [last]
             if last != self._history[0]:
                 self.note_message(last, path)
@@ -104,7 +115,7 @@ class EventDelivery(BaseCallbackHandler):
             self._delivery.note_message(getattr(generation, "message", None), path)
 
 
-def _last_message(state: Any) -> BaseMessage | None:
+def last_message(state: Any) -> BaseMessage | None:
     given = state.get("messages") if isinstance(state, dict) else getattr(state, "messages", None)
     last = given[-1] if isinstance(given, list) and given else given
     return convert_to_messages([last])[0] if last else None

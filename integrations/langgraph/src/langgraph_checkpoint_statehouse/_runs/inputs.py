@@ -39,8 +39,14 @@ def bound_input(input: Any) -> Any:
     spoken = [one for one in messages_in(input) if one["role"] != "system"]
     if not spoken:
         return _without_ids(input)
-    latest = list(takewhile(lambda one: one["role"] == "user", reversed(spoken)))[::-1] or spoken[-1:]
+    latest = latest_messages(input) or spoken[-1:]
     return _without_ids({**input, "messages": latest})
+
+
+def latest_messages(input: Any) -> list[Json]:
+    """Returns the user messages with which an input ends."""
+    spoken = (one for one in reversed(messages_in(input)) if one["role"] != "system")
+    return list(takewhile(lambda one: one["role"] == "user", spoken))[::-1]
 
 
 def settings_of(configurable: Mapping[str, Any]) -> dict[str, Any]:

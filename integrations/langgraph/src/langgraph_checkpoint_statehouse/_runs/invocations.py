@@ -8,21 +8,28 @@ from contextlib import contextmanager, suppress
 from dataclasses import replace
 from hashlib import sha256
 from typing import Any, Literal
-from uuid import UUID
 from weakref import ref
 
 from langchain_core.messages import HumanMessage
 from langchain_core.runnables import RunnableConfig
 from langgraph._internal._config import ensure_config, merge_configs
 from langgraph._internal._constants import CONFIG_KEY_CHECKPOINTER, CONFIG_KEY_DURABILITY, TASKS
-from langgraph.callbacks import GraphCallbackHandler, GraphInterruptEvent
 from langgraph.checkpoint.base import BaseCheckpointSaver
 from langgraph.errors import EmptyInputError
 from langgraph.runtime import RunControl
-from langgraph.types import Command, StateSnapshot
+from langgraph.types import Command, Interrupt, StateSnapshot
 
 from statehouse.runs import GuardError, Recorder, RunNotRestorable, RunSuperseded
-from statehouse.runs.binding import Answer, Declaration, Json, RunScope, current_rerun
+from statehouse.runs.binding import (
+    Answer,
+    Declaration,
+    Json,
+    RunScope,
+    arecord_replies,
+    current_rerun,
+    record_replies,
+    recorded_replies,
+)
 
 from .._common.fence import FENCE, Fence
 from ..saver import StatehouseSaver
@@ -37,11 +44,13 @@ from .inputs import (
     INPUT,
     bound_input,
     identifying_messages,
+    latest_messages,
     lost_input,
     messages_in,
     settings_of,
     storable_input,
 )
+from .interrupts import Ending, continuations, replies_of
 from .plans import Call, Plan, Thread, arun, run
 from .steps import FRAME, INVOCATION, AttachedCall, Frame
 from .tool_calls import backstop, raise_interrupt
@@ -50,23 +59,6 @@ _RUN = "statehouse_run"
 """The checkpoint metadata that names the run, if that was known before the graph started."""
 
 _INTERRUPT_ID = re.compile("[0-9a-f]{32}")
-
-
-class _Interrupts(GraphCallbackHandler):
-    """Tells a scope that its own graph has stopped at an interrupt."""
-
-    run_inline = True
-
-    def __init__(self, scope: RunScope) -> None:
-        self._scope = scope
-        self._root: UUID | None = None
-
-    def on_chain_start(self, serialized: Any, inputs: Any, *, run_id: UUID, **details: Any) -> None:
-        self._root = self._root or run_id
-
-    def on_interrupt(self, event: GraphInterruptEvent) -> None:
-        if event.run_id == self._root:
-            self._scope.interrupt()
 
 
 class Invocation:
@@ -103,6 +95,11 @@ class Invocation:
         self._stored: Future[BaseException | None] | None = None
         self._is_admitted = self._has_events = False
         self._scope: RunScope | None = None
+        self.is_continued = False
+        """Whether a rerun has answered the graph's interrupts, so that it must be called again with `input`."""
+        self.withheld: list[Any] = []
+        """The chunks with interrupts that a rerun may still answer."""
+        self._reported: list[Interrupt] | None = None
 
     @property
     def scope(self) -> RunScope:
@@ -119,8 +116,8 @@ class Invocation:
             yield from self._repeat()
         elif self.input is None and "checkpoint_id" not in self._merged:
             yield from self._restore_input()
-        if isinstance(self.input, Command) and self.input.resume is not None:
-            yield from self._address_answer(self.input)
+        if self._mode != "new" and not self.is_at_breakpoint:
+            yield from self._take_answer()
         self._watch_input()
 
     @contextmanager
@@ -145,6 +142,31 @@ class Invocation:
         if not self._is_admitted:
             await arun(self._admit(recorder))
 
+    def delivers(self, chunk: Any) -> bool:
+        """Notes a chunk of the graph, and returns whether the consumer gets it now."""
+        self.delivery.note(chunk)
+        if (interrupts := self.delivery.interrupts_in(chunk)) is None:
+            return True
+        if current_rerun():
+            self.withheld.append(chunk)
+            return False
+        self._reported = [*(self._reported or ()), *interrupts]
+        return True
+
+    def note_interrupts(self) -> Plan[None]:
+        """Makes the interrupts at which the graph has stopped part of its run. A rerun answers them as recorded."""
+        scope, self.is_continued, self._reported = self.scope, False, None
+        if not (self._entry or self._is_admitted or current_rerun()):
+            return
+        scope.dialog.questions = questions = yield from self._ending.questions(self._thread)
+        if not questions:
+            return
+        scope.dialog.input = latest_messages(self._given)
+        if not self._is_admitted:
+            yield from self._admit(None)
+        for input in continuations(recorded_replies(scope, questions)) if self._thread else ():
+            self.input, self.is_continued, self.withheld = input, True, []
+
     def check_end(self) -> Plan[None]:
         """Raises if a graph has found nothing to continue although a call was approved, as after a node was renamed."""
         if self._mode == "continue" and not self.scope.served and self.scope.previous in ("ready", "failed"):
@@ -155,7 +177,12 @@ class Invocation:
         if self._scope is None:
             return
         try:
-            if is_dropped and (self._has_events or isinstance(error, GeneratorExit)):
+            if is_dropped and self._reported is not None:
+                # The consumer has left at the interrupt, before the graph could report it.
+                self._ending.note(self._reported)
+                with suppress(Exception):
+                    yield from self.note_interrupts()
+            elif is_dropped and (self._has_events or isinstance(error, GeneratorExit)):
                 with suppress(Exception):
                     error = None if self.delivery.is_answered or (yield from self._has_no_step_left()) else error
         finally:
@@ -214,7 +241,8 @@ class Invocation:
         given: Any = ensure_config(self._graph.config, self.config).get("callbacks")
         self._has_events = any(hasattr(one, "tap_output_aiter") for one in getattr(given, "handlers", given) or ())
         events = [EventDelivery(self.delivery)] if self._has_events else []
-        self.config = merge_configs(self.config, {"callbacks": [_Interrupts(self.scope), *events]})
+        self._ending = Ending(self.scope)
+        self.config = merge_configs(self.config, {"callbacks": [self._ending, *events]})
 
     @property
     def _is_eager(self) -> bool:
@@ -308,17 +336,25 @@ class Invocation:
         places = [state.config["configurable"].get("checkpoint_id"), *sorted(one.id for one in state.interrupts)]
         return sha256(repr(places).encode()).hexdigest()[:32] if state.next else ""
 
-    def _address_answer(self, command: Command[Any]) -> Plan[None]:
-        """Names the interrupt that an answer is for.
+    def _take_answer(self) -> Plan[None]:
+        """Records an answer, and names the interrupt that it is for.
 
         LangGraph keeps an unaddressed answer with the checkpoint, and gives it to the task's next interrupt as soon as the
         thread is continued without input.
         """
-        if self._entry is None or self._thread is None or "checkpoint_id" in self._merged or _is_map(command.resume):
+        command, state = self.input if isinstance(self.input, Command) else None, None
+        if self._thread is None or not (command or (self.input is None and self._has_breakpoints)):
             return
-        interrupts = (yield from self._thread.state()).interrupts
-        if len(interrupts) == 1:
-            self.input = replace(command, resume={interrupts[0].id: command.resume})
+        if self._entry and "checkpoint_id" not in self._merged:
+            state = yield from self._thread.state()
+        answer: Any = command.resume if command else None
+        answers = {} if answer is None else answer if _is_map(answer) else {None: answer}
+        if command and state and None in answers and len(state.interrupts) == 1:
+            answers = {state.interrupts[0].id: answer}
+            self.input = replace(command, resume=answers)
+        # An unknown mask could not see into encoded objects, so they are then recorded in their plain form.
+        mask = self._entry.recorder._settings.mask if self._entry else lambda _: None
+        yield Call(record_replies, arecord_replies, self.scope, replies_of(answers, command, state, mask))
 
     def _restore_input(self) -> Plan[None]:
         """Sends the run's input again if the thread is still where the previous run left it."""

@@ -74,14 +74,22 @@ def _stream(original: Any, graph: Graph, input: Any, config: RunnableConfig | No
         check = lost_context_check()
         with enter():
             graph = with_enclosing_guards(graph, check)
-        with closing(original(graph, input, config, **options)) as chunks:
-            while True:
-                with enter():
-                    chunk = next(chunks, chunks)
-                if chunk is chunks:
-                    break
-                yield own.delivery.note(chunk) if own else chunk
+        while True:
+            with closing(original(graph, input, config, **options)) as chunks:
+                while True:
+                    with enter():
+                        chunk = next(chunks, chunks)
+                    if chunk is chunks:
+                        break
+                    if own is None or own.delivers(chunk):
+                        yield chunk
+            if own:
+                run(own.note_interrupts())
+            if not (own and own.is_continued):
+                break
+            input = own.input
         if own:
+            yield from own.withheld
             run(own.check_end())
     except BaseException as error:
         if not (own and own.is_at_breakpoint and isinstance(error, GraphDrained)):
@@ -104,14 +112,23 @@ async def _astream(
         check = lost_context_check()
         with enter():
             graph = with_enclosing_guards(graph, check)
-        async with aclosing(original(graph, input, config, **options)) as chunks:
-            while True:
-                with enter():
-                    chunk = await anext(chunks, chunks)
-                if chunk is chunks:
-                    break
-                yield own.delivery.note(chunk) if own else chunk
+        while True:
+            async with aclosing(original(graph, input, config, **options)) as chunks:
+                while True:
+                    with enter():
+                        chunk = await anext(chunks, chunks)
+                    if chunk is chunks:
+                        break
+                    if own is None or own.delivers(chunk):
+                        yield chunk
+            if own:
+                await arun(own.note_interrupts())
+            if not (own and own.is_continued):
+                break
+            input = own.input
         if own:
+            for chunk in own.withheld:
+                yield chunk
             await arun(own.check_end())
     except BaseException as error:
         if not (own and own.is_at_breakpoint and isinstance(error, GraphDrained)):

@@ -59,6 +59,11 @@ def text_part(content: str) -> Json:
     return {"type": "text", "content": content}
 
 
+def text_of(message: Json) -> str:
+    """Returns the text parts of a message, joined."""
+    return "".join(part["content"] for part in message["parts"] if part["type"] == "text")
+
+
 def call_part(call_id: str, name: str, arguments: Any) -> Json:
     """Returns a part with which a model calls a tool."""
     return {"type": "tool_call", "id": call_id, "name": name, "arguments": arguments}

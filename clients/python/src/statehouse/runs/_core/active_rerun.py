@@ -5,7 +5,7 @@ Its members are private because the public classes `Rerun` and `LiveRerun` imple
 
 import threading
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
 from typing import Any
@@ -13,6 +13,7 @@ from typing import Any
 from ... import _ambient
 from .._common.masker import Masker
 from .._common.messages import Json, ModelRequest, ToolResult
+from .._events.interrupts import Question, Reply
 from .._events.log import Lane, Log, RunEvent
 from .._guards.guard import GuardError, Pause
 from .settings import Settings
@@ -68,6 +69,10 @@ class ActiveRerun(ABC):
     @abstractmethod
     def _tool(self, digest: str, call: Json, is_guarded: bool, is_check: bool = False) -> tuple[str, Recorded]:
         """Returns the key of a call and its recorded outcome, or None instead of the outcome if it runs live."""
+
+    @abstractmethod
+    def _replies(self, questions: Sequence[Question], invocation: object) -> dict[str, Reply]:
+        """Returns the recorded replies by question id. `invocation` is given if it began with a user message."""
 
     @abstractmethod
     def _compare(self, key: str, name: str, content: Any, mask: Masker) -> None:

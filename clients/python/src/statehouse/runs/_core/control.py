@@ -12,7 +12,7 @@ from ...sync.sessions import _event
 from ...values import SessionEvent
 from .._common.clients import long_poll
 from .._common.info import Hold, RunInfo, hold_of, info_of, time_of
-from .._common.messages import Json
+from .._common.messages import Json, text_of
 from .._common.threads import in_thread
 
 _WAIT_SECONDS = 5.0
@@ -56,14 +56,12 @@ class RunProgress:
     after: int
     done: bool
     result: Json | None
-    """The last model message of a completed run, as the mask left it."""
+    """The answer of a completed run, as the mask left it."""
 
     @property
     def text(self) -> str | None:
         """The text of `result`."""
-        if self.result is None:
-            return None
-        return "".join(part["content"] for part in self.result["parts"] if part["type"] == "text")
+        return None if self.result is None else text_of(self.result)
 
 
 class RunControl:

@@ -39,6 +39,7 @@ from .._events.log import Track
 from .._guards.guard import Pause, RunPaused
 from .control import list_runs
 from .declaration import Declaration, StoredSettings, members_of, turn_rule
+from .dialog import Dialog
 from .enclosing_tool import EnclosingTool, is_in_guarded, outward
 from .path import RunPath
 from .settings import Settings
@@ -108,6 +109,7 @@ class Run:
         self.pauses: dict[str, _OpenPause] = {}
         self.origin: Json = {}
         """Recorded with the first request, for the worker that continues the run."""
+        self.dialog: Dialog = Dialog()
         self.has_request: bool = False
         self.follows_unfinished: bool = False
         self.stop: RunLost | None = None
@@ -224,6 +226,9 @@ class Run:
         """Makes a subagent's journal, or one that was evicted, show what earlier attempts recorded."""
         if journal.count < self.path.horizon:
             journal.catch_up(is_required=True)
+
+    def record_replies(self) -> None:
+        self.dialog.record_replies(self._journal(), self.info, self.settings.mask, self.previous)
 
     def require_open(self) -> None:
         if self.end:
@@ -452,6 +457,7 @@ class Run:
             runs = pairwise(list_runs(self.db, {"session_id": self.info.session_id}))
             self.follows_unfinished = any(one.id == self.info.id and last.status != "completed" for last, one in runs)
         self.is_started = True
+        self.record_replies()
 
     def _load_path(self, journal: Journal) -> None:
         with journal.lock:
@@ -503,7 +509,9 @@ class Run:
                 request["error"] = str(self.settings.masked(error))[:_ERROR_CHARACTERS_MAX]
             journal = self._journal()
             with journal.lock:
-                journal.append(Write((), "runs.release", request), is_urgent=False)
+                ending = self.info, self.settings.mask, end, {one.tool for one in pauses}
+                events = [] if self.previous == "completed" else self.dialog.closing_events(journal, *ending)
+                journal.append(Write(events, "runs.release", request), is_urgent=False)
         except (StatehouseError, RuntimeError, ValueError) as failure:
             _log.warning("run %s was not released: %s", self.info.id, failure)
         finally:

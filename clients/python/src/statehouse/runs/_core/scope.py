@@ -20,6 +20,7 @@ from .._common.threads import offload
 from .._guards.guard import Pause, RunPaused, detached_pause, signaled_pause
 from .active_rerun import active_rerun, active_rerun_of
 from .declaration import Declaration, StoredSettings
+from .dialog import Dialog
 from .enclosing_tool import outward
 from .run import End, Mode, Run, is_idle
 from .running_tool import inheriting, outlived_run, running_tool, starting_tool
@@ -93,13 +94,15 @@ class RunScope:
         self._lock = threading.RLock()
         self.origin: Json = {}
         """The binding's notes on how to reopen the run, which `serve` gets back. Set them before the first step."""
+        self.dialog: Dialog = Dialog()
+        """The application's own interrupts and the result, which the binding notes here."""
         self.served: ServedRun | None = None
         """Set if `serve` has acquired the run, and will release it."""
         served = SERVED.get()
         if recorder and served and not served.is_adopted and served.info.session_id == session_id:
             served.is_adopted, self.served, self._mode = True, served, "resume"
             self._runs[served.run.settings.namespace], self.options["run_id"] = served.run, served.info.id
-            served.run.origin = self.origin
+            served.run.origin, served.run.dialog = self.origin, self.dialog
 
     @property
     def info(self) -> RunInfo:
@@ -305,12 +308,14 @@ class RunScope:
         settings, scope = recorder._settings, weakref.ref(self)
         with self._lock:
             self._recorders.setdefault(id(recorder), recorder)
+            self.dialog.has_several_agents = len(self._recorders) > 1
             if settings.namespace not in self._runs:
                 declared = None if self._runs else self._declared
                 options = inheriting(self._outlived, settings, self.options)
                 place = settings, self.session_id, self._mode, options, self._supersede
                 run = Run(*place, lambda _: not scope(), declared)
                 run.began = self._began
+                run.dialog = run.dialog if self._runs else self.dialog
                 self._runs[settings.namespace], run.end, run.origin = run, self._end, self.origin
             return self._runs[settings.namespace]
 

@@ -29,20 +29,20 @@ class EntryFunction:
         with self._scope(bound, session_id, options) as scope:
             scope.acquire()
             with _ending(scope):
-                return self._function.target(*bound.args, **bound.kwargs)
+                return _noted(scope, self._function.target(*bound.args, **bound.kwargs))
 
     async def acall(self, bound: BoundArguments, session_id: str | None, options: RunOptions) -> Any:
         async with self._scope(bound, session_id, options) as scope:
             await scope.aacquire()
             with _ending(scope):
-                return await self._function.target(*bound.args, **bound.kwargs)
+                return _noted(scope, await self._function.target(*bound.args, **bound.kwargs))
 
     async def resume(self, served: ServedRun) -> Any:
         bound = self._function.restored(served)
         invoke = partial(self._function.target, *bound.args, **bound.kwargs)
         async with RunScope(served.info.session_id, self._recorder) as scope:
             with _ending(scope):
-                return await (invoke() if self._function.is_async else in_thread(invoke))
+                return _noted(scope, await (invoke() if self._function.is_async else in_thread(invoke)))
 
     def _scope(self, bound: BoundArguments, session_id: str | None, options: RunOptions) -> RunScope:
         function = self._function
@@ -85,6 +85,12 @@ def _ending(scope: RunScope) -> Iterator[None]:
         raise scope.stop
     if pauses := scope.pauses:
         raise PauseSignal(pauses[0])
+
+
+def _noted(scope: RunScope, result: Any) -> Any:
+    """Makes a text the answer that `follow` reports."""
+    scope.dialog.result = result if isinstance(result, str) else None
+    return result
 
 
 def _live_session() -> str | None:

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from .._common.digest import canonical
 from .._common.info import RunOptions
-from .._common.messages import Json
+from .._common.messages import Json, text_of
 from .._events.log import Log, RunEvent, step_of
 from .report import Action
 
@@ -47,12 +47,12 @@ class Baseline:
         for call in self.calls:
             name, result = call.payload["name"], self._log.events.get(f"{step_of(call.key)}/result")
             content = result.result.content if result else None
-            actions.append(Action(name, call.payload["arguments"], self._turn_of(call), name in guarded, content))
+            actions.append(Action(name, call.payload["arguments"], self.turn_of(call), name in guarded, content))
         return actions
 
     def answers(self) -> list[str | None]:
         last = {
-            self._turn_of(one): one.payload["message"]
+            self.turn_of(one): one.payload["message"]
             for one in self._log.events.values()
             if one.type == "llm_response"
             and not (one.lane[1] or one.key in self._abandoned or one.payload.get("duplicate"))
@@ -69,8 +69,8 @@ class Baseline:
                 found.append(at)
         return found
 
-    def _turn_of(self, event: RunEvent) -> int:
-        begun = [turn[0] for turn in self.turns if turn[0].position < event.position]
+    def turn_of(self, event: RunEvent) -> int:
+        begun = [turn[0] for turn in self.turns if turn[0].position <= event.position]
         return next((at for at, one in enumerate(begun) if one.run and one.run == event.run), max(len(begun) - 1, 0))
 
 
@@ -84,10 +84,6 @@ def guarded_tools(events: Iterable[Json]) -> set[str]:
         elif event["type"] in WAITS or "ledger" in event["payload"]:
             steps.add(step)
     return {name for step, name in names.items() if step in steps}
-
-
-def text_of(message: Json) -> str:
-    return "".join(part["content"] for part in message["parts"] if part["type"] == "text")
 
 
 def calls_of(message: Json) -> list[Json]:

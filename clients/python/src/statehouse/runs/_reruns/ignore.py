@@ -31,18 +31,23 @@ class Ignore:
         self._parts: set[str] = set()
         self._arguments: set[str] = set()
         self._patterns: list[re.Pattern[str]] = []
+        self.has_interrupts = False
+        """Whether the caller answers the application's own interrupts."""
         for name in names:
             if isinstance(name, re.Pattern):
                 self._patterns.append(name)
             elif name == "dates":
                 self._patterns.append(_DATE)
+            elif name == "interrupts":
+                self.has_interrupts = True
             elif name in _PARTS:
                 self._parts.add(_PARTS[name])
             elif isinstance(name, str) and "." in name:
                 self._arguments.add(name)
             else:
                 raise ValueError(
-                    f"ignore has {name!r}; use {', '.join(_PARTS)}, dates, TOOL.ARGUMENT or a compiled regular expression"
+                    f"ignore has {name!r}; use {', '.join(_PARTS)}, dates, interrupts, "
+                    "TOOL.ARGUMENT or a compiled regular expression"
                 )
 
     def request(self, request: Json) -> Any:

@@ -13,6 +13,7 @@ from .._core.active_rerun import ActiveLiveRerun, Recorded
 from .._core.running_tool import running_tool
 from .._core.settings import Settings
 from .._events.dangling import shown_result
+from .._events.interrupts import RAISED, Question, Reply
 from .._events.log import RunEvent, step_of
 from .._guards.guard import Pause, RunPaused
 from .allowance import Allowance
@@ -47,6 +48,7 @@ class LiveRerun(Rerun, ActiveLiveRerun):
         self._invocation: object = None
         self._responses: dict[int, Json] = {}
         """The outermost agent's last response in each turn."""
+        self._interrupted_turn: int | None = None
         self._is_between_turns = True
         self._last_effect: RunEvent | None = None
         """The latest recorded result that a guarded call of this turn has received."""
@@ -152,10 +154,27 @@ class LiveRerun(Rerun, ActiveLiveRerun):
 
     def _begin_request(self, request: str, invocation: object) -> None:
         with self._lock:
-            if self._turn < 0 or (invocation not in (None, self._invocation) and self._turn in self._responses):
-                self._turn, self._last_effect = self._turn + 1, None
-            self._invocation, self._is_between_turns = invocation or self._invocation, False
+            self._enter_turn(invocation)
             self._failures.setdefault(request, None)
+
+    def _replies(self, questions: Sequence[Question], invocation: object) -> dict[str, Reply]:
+        with self._lock:
+            # Without recorded replies, the caller's own reply must not count as a turn.
+            if self._setup.ignore.has_interrupts or not self._recorded.of_type(RAISED):
+                return {}
+            self._enter_turn(invocation)
+            replies = super()._replies(questions, invocation)
+            self._interrupted_turn, self._is_between_turns = self._turn, not replies
+            return replies
+
+    def _is_due(self, question: RunEvent) -> bool:
+        return self._baseline.turn_of(question) == min(self._turn, max(len(self._baseline.turns) - 1, 0))
+
+    def _enter_turn(self, invocation: object) -> None:
+        has_output = self._turn in self._responses or self._turn == self._interrupted_turn
+        if self._turn < 0 or (invocation not in (None, self._invocation) and has_output):
+            self._turn, self._last_effect = self._turn + 1, None
+        self._invocation, self._is_between_turns = invocation or self._invocation, False
 
     def _respond(self, request: str, message: Json, is_outer: bool) -> None:
         calls = {digest([one["id"], one["name"], one["arguments"]]): one for one in calls_of(message)}

@@ -5,10 +5,12 @@ from datetime import datetime
 
 from .._common.messages import Json
 from .._core.path import is_among
+from .._events.interrupts import RAISED
 from .._events.log import Lane, Log, RunEvent, step_of
 from .._guards.guard import Pause
 from .baseline import WAITS
 from .errors import RecordedError
+from .interrupts import with_early_input
 
 
 class RecordedSession:
@@ -42,7 +44,7 @@ class RecordedSession:
             for key in self._replaced_by(one)[:1]
             if key != f"{step_of(one.key)}/response"
         }
-        return [event for event in users if step_of(event.key) not in repeated]
+        return with_early_input(self.log, [event for event in users if step_of(event.key) not in repeated])
 
     def same_turn(self, requests: Sequence[RunEvent]) -> list[RunEvent]:
         """Returns the requests that were made before any of them got a final response."""
@@ -60,7 +62,7 @@ class RecordedSession:
     def pause(self, step: str) -> Pause | None:
         waits = [one for one in self.of_type(*WAITS) if step_of(one.key) == step]
         if not waits:
-            return None
+            return self._interrupt(step)
         call = self.log.events[f"{step}/called"].payload
         place = (waits[-1].payload["id"], self._session_id, call["name"], call["arguments"])
         return Pause("approval" if waits[-1].type == "approval_requested" else "outcome_unknown", *place)
@@ -80,6 +82,14 @@ class RecordedSession:
             later = (self.log.events[key] for key in self.log.responses[request.run])
             return next((one for one in later if one.key.startswith(f"{response.key}/")), None)
         return response
+
+    def _interrupt(self, step: str) -> Pause | None:
+        """Returns the pause of a tool that the application's own interrupt has left without an outcome."""
+        call = self.log.events[f"{step}/called"]
+        later = [one for one in self.of_type(RAISED) if one.run == call.run and one.position > call.position]
+        if not later or any(f"{step}/{end}" in self.log.events for end in ("result", "error/0")):
+            return None
+        return Pause("interrupt", "", self._session_id, call.payload["name"], call.payload["arguments"])
 
     def _replaced_by(self, response: RunEvent) -> list[str]:
         """Returns the responses that this one replaces, unless its request contains them."""

@@ -149,7 +149,8 @@ class Recording:
             state: Whether the temporary timelines that replace main hold the state at the time of the recording, or
                 the current state. A rerun that reads no state needs no server.
             ignore: The parts that are not compared: "instructions", "model", "tools", "settings", "dates", an
-                argument such as "refund.reason", or the matches of a compiled regular expression.
+                argument such as "refund.reason", or the matches of a compiled regular expression. With "interrupts",
+                the application's own interrupts do not get their recorded answers.
             max_cost: The amount in USD after which a live rerun raises `SpendingLimitReached`.
         """
         # Programs written for 0.2 may import their agent inside an offline rerun.

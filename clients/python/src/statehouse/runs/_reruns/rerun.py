@@ -18,18 +18,20 @@ from .._common.digest import canonical, to_json
 from .._common.info import RunOptions
 from .._common.masker import Masker
 from .._common.masking import mask_secrets
-from .._common.messages import Json, error_text
+from .._common.messages import Json, error_text, text_of
 from .._common.placeholders import is_placeholder
 from .._core.active_rerun import IN_PROGRESS, RERUN_ID_PREFIX, ActiveRerun, Recorded, active_rerun_of
 from .._core.running_tool import running_tool
 from .._core.settings import Settings
+from .._events.interrupts import Question, Reply
 from .._events.log import Lane, RunEvent, step_of
 from .._guards.guard import GuardError, RunPaused
 from .allowance import SpendingLimitReached
-from .baseline import Baseline, Turn, guarded_tools, text_of
+from .baseline import Baseline, Turn, guarded_tools
 from .errors import Diverged, RecordedError
 from .forks import Forks
 from .ignore import Ignore
+from .interrupts import RecordedInterrupts
 from .recorded_session import RecordedSession
 from .report import RerunResult, RerunStatus, Transcript
 
@@ -76,6 +78,7 @@ class Rerun(ActiveRerun):
         self._session_id, self._live, self._seeds, self._is_current = session_id, live, seeds, is_current
         self._recorded = RecordedSession(session_id, events)
         self._log = self._recorded.log
+        self._interrupts = RecordedInterrupts(self._log)
         self._plans: dict[str, str] = {}
         """The last replayed response that planned each tool call."""
         self._pending, self._asides = list(self._recorded.requests), list(self._recorded.asides)
@@ -291,6 +294,17 @@ class Rerun(ActiveRerun):
                 return key, None
             result = events.get(f"{key}/result")
             return key, result.result if result else self._recorded.pause(key) or self._recorded.error(key)
+
+    def _replies(self, questions: Sequence[Question], invocation: object) -> dict[str, Reply]:
+        if self._setup.ignore.has_interrupts:
+            return {}
+        with self._lock:
+            return self._interrupts.take(questions, self._mask or Masker(mask_secrets), self._is_due)
+
+    def _is_due(self, question: RunEvent) -> bool:
+        """Whether the rerun has reached the turn of a recorded question."""
+        earlier = (one for one in self._pending if one.position < question.position and one.run != question.run)
+        return not any(not one.lane[1] and self._recorded.response(one) for one in earlier)
 
     def _compare(self, key: str, name: str, content: Any, mask: Masker) -> None:
         with self._lock:
