@@ -1408,7 +1408,7 @@ export type FollowRun = {
   readonly wait_ms?: number | undefined;
 };
 
-/** A run's next events, and the `after` of the next request. `run` is null until it starts. The last page is `done`, and has the final model response of a completed run as its `result`. */
+/** A run's next events, and the `after` of the next request. `run` is null until it starts. The last page is `done`, and has the event with a completed run's answer as its `result`. */
 export type RunProgress = {
   readonly run: RunInfo | null;
   readonly events: Array<EventInfo>;

@@ -1,6 +1,7 @@
 /** Records, guards, explains and reruns agents built with the Vercel AI SDK. */
 
 export type { AttachedAgent, AttachedRunOptions } from "./attached.js";
+export { withRecordedReplies } from "./interrupts.js";
 export { statehouseTelemetry } from "./lifecycle.js";
 export { type AgentParts, StatehouseRecorder, type WrappedAgent } from "./recorder.js";
 export type { Prepared, ServedAgent, ServedResult } from "./serve.js";

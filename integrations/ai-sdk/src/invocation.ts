@@ -1,6 +1,6 @@
 /** The state of one `generateText` or `streamText` call. */
 
-import { type Ending, RunScope, type ScopeOptions } from "statehouse-client/runs";
+import { type Ending, type Reply, RunScope, type ScopeOptions } from "statehouse-client/runs";
 import { argumentsOf } from "./conversion.js";
 import type { CallOptions, Generated } from "./sdk.js";
 
@@ -17,8 +17,12 @@ export class Invocation {
   /** By call id, the errors that must end the run. The SDK would show them to the model and continue. */
   private readonly fatal = new Map<string, unknown>();
 
-  constructor(readonly options: ScopeOptions) {
+  constructor(
+    readonly options: ScopeOptions,
+    replies: readonly Reply[] = [],
+  ) {
     this.scope = options.isInferred ? undefined : new RunScope({ ...options, mayBeDropped: true });
+    Object.assign(this.scope?.dialog ?? {}, { replies });
   }
 
   /** Whether the SDK will stop after the current step, unless the application steers it. */

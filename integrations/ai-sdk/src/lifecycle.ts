@@ -6,6 +6,7 @@ import {
   type Ending,
   isInsideRun,
   isRerun,
+  type Reply,
   refuseIfGuarded,
   refuseInRerun,
   reportFailedPatch,
@@ -13,6 +14,7 @@ import {
 } from "statehouse-client/runs";
 import { outsideModel, recordNested } from "./asides.js";
 import { followCallbacks, markCall, recordedCaller, type StartAside } from "./callers.js";
+import { questionsIn, repliesIn } from "./interrupts.js";
 import { Invocation } from "./invocation.js";
 import { withProgress } from "./progress.js";
 import { isIntercepted } from "./tools.js";
@@ -27,6 +29,8 @@ const invocations = new Map<string, Invocation>();
 const nestedTools = new Map<string, ToolSet | undefined>();
 /** The option `activeTools` of the calls that have it. */
 const activeTools = new Map<string, unknown>();
+/** The approval responses with which calls began. */
+const replies = new Map<string, Reply[]>();
 
 /**
  * Ends a run when its `generateText` or `streamText` call ends. It sends nothing anywhere. The recorder registers it
@@ -34,6 +38,10 @@ const activeTools = new Map<string, unknown>();
  */
 export const statehouseTelemetry: Telemetry = {
   onStart(event) {
+    const given = "tools" in event ? repliesIn(event.messages) : [];
+    if (given.length > 0) {
+      remember(replies, event.callId, given);
+    }
     if ("tools" in event && (isInsideRun() || isRerun())) {
       remember(nestedTools, event.callId, event.tools);
     }
@@ -57,8 +65,10 @@ export const statehouseTelemetry: Telemetry = {
     const run = () => withProgress(toolCallId, execute);
     return callId.run(id, () => (invocation ? invocation.enter(run) : run()));
   },
-  async onStepEnd({ callId: id }) {
+  async onStepEnd({ callId: id, content, text }) {
     const invocation = invocations.get(id);
+    // With `recordOutputs: false`, the SDK reports no content.
+    Object.assign(invocation?.scope?.dialog ?? {}, { questions: questionsIn(content), result: text || undefined });
     // The promises of a stream's result resolve before `onEnd`, and the process may exit as soon as they do.
     if (invocation?.isLastStep) {
       await invocation.scope?.suspend(invocation.ending);
@@ -105,7 +115,7 @@ export function currentInvocation(options: ScopeOptions, startAside: StartAside)
     return undefined;
   }
   const declared = { ...options.declared, settings: { activeTools: activeTools.get(id), ...options.declared?.settings } };
-  return invocations.get(id) ?? remember(invocations, id, new Invocation({ ...options, declared }));
+  return invocations.get(id) ?? remember(invocations, id, new Invocation({ ...options, declared }, replies.get(id)));
 }
 
 /** Returns the unfinished invocations of a session. */
@@ -123,6 +133,7 @@ async function end(id: string, ending: Ending): Promise<void> {
   invocations.delete(id);
   nestedTools.delete(id);
   activeTools.delete(id);
+  replies.delete(id);
   markCall(id, undefined);
   await invocation?.scope?.end({ ...ending, ...invocation.ending });
 }

@@ -26,6 +26,7 @@ import {
 import { AttachedAgent } from "./attached.js";
 import { withResults } from "./dangling.js";
 import { Hooks } from "./hooks.js";
+import { recordedApprovals } from "./interrupts.js";
 import { followCalls } from "./lifecycle.js";
 import { type Prepared, resumeServed, type ServedAgent, type ServedResult } from "./serve.js";
 import { protect } from "./tools.js";
@@ -129,7 +130,10 @@ export class StatehouseRecorder extends Recorder {
     return {
       model: wrapLanguageModel({ model, middleware: hooks.middleware }),
       tools: Object.fromEntries(Object.entries(tools).map(([name, tool]) => [name, hooks.wrapTool(name, tool)])) as Tools,
-      toolApproval: Object.fromEntries(approved.map((name) => [name, approve(name)])) as WrappedAgent<Tools>["toolApproval"],
+      toolApproval: {
+        ...recordedApprovals(tools),
+        ...Object.fromEntries(approved.map((name) => [name, approve(name)])),
+      } as WrappedAgent<Tools>["toolApproval"],
     };
   }
 

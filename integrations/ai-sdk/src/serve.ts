@@ -2,6 +2,7 @@
 
 import { generateText, type LanguageModel, type ModelMessage, streamText, type TextStreamPart, type ToolSet } from "ai";
 import { cannotRestore, type Message, type Part, type Served } from "statehouse-client/runs";
+import { withRecordedReplies } from "./interrupts.js";
 
 type Model = Exclude<LanguageModel, string>;
 type Call<Tools extends ToolSet> = Parameters<typeof generateText<Tools>>[0];
@@ -51,7 +52,8 @@ export async function resumeServed<Tools extends ToolSet>(
 }
 
 /** Returns the wrapped parts of a call, with the call's own `toolApproval` merged in. */
-export function withWrapped({ toolApproval: own }: { toolApproval?: object }, wrapped: Wrapped): Wrapped {
+export function withWrapped({ toolApproval }: { toolApproval?: object }, wrapped: Wrapped): Wrapped {
+  const own = withRecordedReplies(toolApproval);
   return { ...wrapped, toolApproval: typeof own === "function" ? own : { ...wrapped.toolApproval, ...own } };
 }
 

@@ -3,7 +3,7 @@
 import type { BaseLanguageModelInput } from "@langchain/core/language_models/base";
 import type { BaseChatModel } from "@langchain/core/language_models/chat_models";
 import { type AIMessage, type BaseMessage, type ToolCall, ToolMessage } from "@langchain/core/messages";
-import { type Runnable, type RunnableConfig, RunnableLambda } from "@langchain/core/runnables";
+import type { Runnable, RunnableConfig } from "@langchain/core/runnables";
 import { isLangChainTool, type StructuredToolInterface } from "@langchain/core/tools";
 import { ToolNode, type ToolNodeOptions } from "@langchain/langgraph/prebuilt";
 import { type AgentMiddleware, ToolInvocationError } from "langchain";
@@ -41,6 +41,7 @@ import {
 import { followModels, runMainCall } from "./runs/models.js";
 import { protectTools } from "./runs/nested-tools.js";
 import { checkPatches, patchFramework, requiringCharges } from "./runs/patches.js";
+import { RecordedModel } from "./runs/recorded-model.js";
 import { type Prepared, resumeServed, type ServedGraph } from "./runs/serve.js";
 import { interceptTool, isControlFlow, type ToolOutput } from "./runs/tool-calls.js";
 import { showAsRecorded, throwOrShow } from "./runs/tool-errors.js";
@@ -158,13 +159,13 @@ export class StatehouseMiddleware extends Recorder {
     if (tools.length > 0) {
       this.checkGuards(tools);
     }
-    return RunnableLambda.from((input: BaseLanguageModelInput, config) => {
+    return new RecordedModel(bound, (input, send) => {
       if (this.guards.size > 0 && !this.hasToolNode && !currentInvocation.getStore()?.attached) {
         throw new GuardError("the guards would not apply; run the tools in house.toolNode(tools)");
       }
       const messages = messagesOf(input);
       const describe = (all: BaseMessage[]): ModelRequest => requestOf(llm, all, tools, settings);
-      return this.callModel(llm, tools, messages, describe, (all) => bound.invoke(all === messages ? input : all, config));
+      return this.callModel(llm, tools, messages, describe, (all) => send(all === messages ? input : all));
     });
   }
 

@@ -41,6 +41,7 @@ import { itemsOf, neutral } from "./conversion.js";
 import { observeServers } from "./failures.js";
 import { Fence } from "./fence.js";
 import { checkPatches, requireFramework } from "./framework.js";
+import { outputOf, questionOf, repliesIn, withRecordedReplies } from "./interrupts.js";
 import { recordedModel, recordedProvider } from "./models.js";
 import { historyOf, Restorer } from "./serve.js";
 import { type AnyState, type Input, keepUnwritten, type Start, Starter, withoutDanglingCalls } from "./start.js";
@@ -227,6 +228,7 @@ export class StatehouseRunner extends Recorder {
       signal: options.signal,
       declared,
     });
+    scope.dialog.replies = input instanceof RunState ? repliesIn(input) : [];
     const active: ActiveRun = {
       sessionId,
       isAttached: !declared.isInferred,
@@ -251,7 +253,9 @@ export class StatehouseRunner extends Recorder {
         ? starter.withInput(input)
         : { agent, session, input: await withoutDanglingCalls(this, sessionId, input, session) };
     };
-    const finish = async ({ interruptions, state }: Result): Promise<Ending> => {
+    const finish = async (result: Result): Promise<Ending> => {
+      const { interruptions, state } = result;
+      [scope.dialog.questions, scope.dialog.result] = [interruptions.map(questionOf), outputOf(result)];
       if (isOwner && interruptions.length === 0) {
         await slot.clear();
       } else if (isOwner && this.hasGuards) {
@@ -277,7 +281,8 @@ export class StatehouseRunner extends Recorder {
       [active.answer, active.waiting] = [start.answer, start.waiting];
       const all = { ...start.options, ...options, session: start.session } as NonStreamRunOptions<unknown, AnyAgent>;
       const { agent: first, input: from } = start;
-      return this.within(sessionId, () => this.#runner(runConfig).run(first, from, all));
+      const run = (next: Input | AnyState) => this.within(sessionId, () => this.#runner(runConfig).run(first, next, all));
+      return withRecordedReplies(await run(from), run);
     };
     const result = await scope.enter(() => activeRun.run(active, () => withSiblings(execute))).catch(fail);
     // The state keeps the recorded copy, with which it can be run again.

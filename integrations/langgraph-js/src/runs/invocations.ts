@@ -10,7 +10,6 @@ import type { Callbacks } from "@langchain/core/callbacks/manager";
 import type { RunnableConfig } from "@langchain/core/runnables";
 import { AsyncLocalStorageProviderSingleton } from "@langchain/core/singletons";
 import {
-  GraphCallbackHandler,
   GraphInterrupt,
   interrupt,
   isCommand,
@@ -25,6 +24,7 @@ import {
   currentSession,
   type Declaration,
   type Ending,
+  hasRecordedReplies,
   isInsideRun,
   type ModelCall,
   type ModelRequest,
@@ -34,12 +34,14 @@ import {
   type RunOptions,
   RunPaused,
   RunScope,
+  recordedReplies,
   sharedState,
   toolSession,
 } from "statehouse-client/runs";
 import { FENCE } from "../saver/fence.js";
 import { boundInput, isAgentGraph, nameOfGraph, settingsOf } from "./declaration.js";
 import { type Attachment, attachments, type Graph, recordersOf } from "./graphs.js";
+import { continuation, EndListener, reportsInterrupt } from "./interrupts.js";
 import { type Start, Starter } from "./start.js";
 import { catchToolErrors } from "./tool-errors.js";
 
@@ -125,20 +127,6 @@ export function prototypes(value: object | null): object[] {
   return value === null ? [] : [value, ...prototypes(Object.getPrototypeOf(value))];
 }
 
-/** Notes that the outermost graph has stopped at an interrupt. */
-class InterruptListener extends GraphCallbackHandler {
-  override name = "StatehouseInterruptListener";
-  override ignoreChain = true;
-  override ignoreLLM = true;
-  override ignoreAgent = true;
-  override awaitHandlers = true;
-  isInterrupted = false;
-
-  override handleInterrupt({ checkpointNs }: { checkpointNs: readonly string[] }): void {
-    this.isInterrupted ||= checkpointNs.every((name) => name === "");
-  }
-}
-
 /** One invocation of a graph. It contacts the cluster only if the graph has a recorder. */
 class Invocation {
   /** Set if this is an outermost invocation with a session. */
@@ -158,7 +146,7 @@ class Invocation {
   private readonly recorders: Recorder[];
   private readonly stop = new AbortController();
   private readonly source: Chunks;
-  private readonly listener = new InterruptListener();
+  private readonly listener = new EndListener();
   private hasRun = false;
   /** The results that were read before the consumer asked for them. */
   private readonly ahead: Promise<IteratorResult<unknown>>[] = [];
@@ -307,9 +295,10 @@ class Invocation {
     try {
       const start = await this.start(isOutermost);
       if ("input" in start) {
+        await this.starter?.noteReplies(start.input);
         const { fence, restored } = this.starter ?? {};
         const fenced = fence && { configurable: { ...config.configurable, ...restored, [FENCE]: fence } };
-        yield* original.call(this.graph, start.input, fenced ? { ...config, ...fenced } : config);
+        yield* this.answering(start.input, (input) => original.call(this.graph, input, { ...config, ...fenced }));
         await this.requireTruthfulEnd();
       } else {
         yield* valuesChunk(Object(config), start.values);
@@ -322,7 +311,35 @@ class Invocation {
     } finally {
       signal?.removeEventListener("abort", abort);
       const isLeft = ending === closed || (signal?.aborted === true && "error" in ending);
-      await this.scope.end(isLeft && (await this.hasFinalAnswer()) ? {} : ending);
+      if (isLeft && this.listener.isInterrupted) {
+        await this.noteQuestions().catch(() => undefined);
+        ending = { isInterrupted: true };
+      }
+      this.scope.dialog.result = this.listener.result;
+      await this.scope.end(isLeft && !ending.isInterrupted && (await this.hasFinalAnswer()) ? {} : ending);
+    }
+  }
+
+  /** Runs the graph. A rerun continues it for as long as the recording answers its interrupts. */
+  private async *answering(input: unknown, stream: (input: unknown) => Chunks): Chunks {
+    const [mayAnswer, withheld] = [this.starter && this.graph.checkpointer && hasRecordedReplies(), [] as unknown[]];
+    this.listener.interrupts = undefined;
+    for await (const chunk of stream(input)) {
+      if (mayAnswer && reportsInterrupt(chunk)) {
+        withheld.push(chunk);
+      } else {
+        yield chunk;
+      }
+    }
+    await this.noteQuestions();
+    const next = mayAnswer ? continuation(recordedReplies(this.scope.dialog.questions, this.scope)) : undefined;
+    yield* next === undefined ? withheld : this.answering(next, stream);
+  }
+
+  private async noteQuestions(): Promise<void> {
+    const { starter, listener } = this;
+    if (starter && (this.hasRun || this.recorders.length > 0 || hasRecordedReplies())) {
+      await starter.noteQuestions(await listener.questions(() => starter.state()));
     }
   }
 
@@ -392,6 +409,6 @@ function validRunOptions(value: unknown): RunOptions {
   }
 }
 
-function withHandler(callbacks: Callbacks | undefined, handler: InterruptListener): Callbacks {
+function withHandler(callbacks: Callbacks | undefined, handler: EndListener): Callbacks {
   return Array.isArray(callbacks) || callbacks === undefined ? [...(callbacks ?? []), handler] : callbacks.copy([handler]);
 }

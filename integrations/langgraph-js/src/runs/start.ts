@@ -9,6 +9,7 @@ import {
   GuardError,
   isRerun,
   orPlaceholder,
+  type Question,
   type Recorder,
   RunLost,
   type RunScope,
@@ -20,6 +21,7 @@ import { Place } from "../saver/places.js";
 import { decode, encode, requestOf } from "./conversion.js";
 import { AFTER, INPUT, isAgentGraph, messagesIn, settingsOf } from "./declaration.js";
 import { type Graph, liveRecorders } from "./graphs.js";
+import { repliesOf } from "./interrupts.js";
 import { storedTurn } from "./stored-turn.js";
 
 /** How long the search for a recorder that the graph does not show waits for one cluster. */
@@ -49,6 +51,7 @@ export class Starter {
   restored: Readonly<Record<string, unknown>> = {};
   private readonly isContinuation: boolean;
   private readonly runId: string | undefined;
+  private owner: Recorder | undefined;
   private beginning: Promise<unknown> | undefined;
   private deliveryCheck: Promise<void> | undefined;
 
@@ -114,6 +117,26 @@ export class Starter {
     }
   }
 
+  /** Records the answers in the input with which the graph continues. */
+  async noteReplies(input: unknown): Promise<void> {
+    const { graph, scope, session } = this.invoked;
+    if (graph.checkpointer && (isCommand(input) || (!input && this.acquired?.previous === "paused"))) {
+      scope.dialog.replies = repliesOf(input, this.acquired && (await this.state()));
+      await this.owner?.acquire(scope, session);
+    }
+  }
+
+  /** Makes the application's own interrupts part of the run, which begins now if no step has preceded them. */
+  async noteQuestions(questions: readonly Question[]): Promise<void> {
+    const { scope, recorders } = this.invoked;
+    scope.dialog.questions = questions;
+    if (questions.length > 0) {
+      const spoken = requestOf({}, this.messages() ?? [], [], {}).messages.filter(({ role }) => role !== "system");
+      scope.dialog.input = spoken.slice(spoken.findLastIndex(({ role }) => role !== "user") + 1);
+      await (this.acquired ?? (recorders[0] && this.acquire(recorders[0])));
+    }
+  }
+
   state(): Promise<StateSnapshot> {
     const { graph, config, session } = this.invoked;
     return graph.getState({ configurable: { ...config.configurable, thread_id: session } });
@@ -158,6 +181,7 @@ export class Starter {
   private async acquire(recorder: Recorder): Promise<AcquiredRun | undefined> {
     const { scope, session } = this.invoked;
     const messages = this.messages();
+    this.owner = recorder;
     this.acquired = await recorder.acquire(scope, session, messages && requestOf({}, messages, [], {}));
     return this.acquired;
   }

@@ -100,3 +100,7 @@ export function errorText(error: unknown): string {
     (text) => `Error: ${text}`,
   );
 }
+
+export function textOf({ parts }: Message): string {
+  return parts.map((part) => (part.type === "text" ? part.content : "")).join("");
+}

@@ -6,6 +6,7 @@ import type { Options } from "../../options.js";
 import type { Bill, ModelReply, ModelRequest, ToolResult } from "../common/messages.js";
 import type { RerunEvents } from "../events/dangling.js";
 import type { Lane } from "../events/events.js";
+import type { Question, Reply } from "../events/interrupts.js";
 import { GuardError, type Pause } from "../guards/guard.js";
 import type { Settings } from "./settings.js";
 
@@ -64,6 +65,10 @@ export interface ActiveRerun extends RerunEvents {
   aside(lane: Lane, request: { readonly messages: readonly unknown[] }, mayHaveRecorder?: boolean): Json | undefined;
   /** Decides a tool call. `isCheck` is set if the binding only asks whether the call waits for an approval. */
   tool(digest: string, call: PlannedCall, isGuarded: boolean, isCheck?: boolean): RecordedOutcome;
+  /** Whether the recording has interrupts of the application that the rerun answers. */
+  readonly hasQuestions: boolean;
+  /** Returns the recorded replies by question id. `invocation` is given if it began with a user message. */
+  replies(questions: readonly Question[], invocation: object | undefined): Map<string, Reply>;
   /** Checks the result of a live tool. */
   compare(key: string, name: string, content: Json): void;
   /** Present in a live rerun: notes that a live tool has thrown. */

@@ -22,7 +22,7 @@ export interface RunUpdate {
   readonly after: number;
   /** Whether the run has ended, and this is the last update. */
   readonly done: boolean;
-  /** The model's last message as it was recorded, once the run has completed. */
+  /** The run's answer, masked, once the run has completed. */
   readonly result: Message | undefined;
 }
 

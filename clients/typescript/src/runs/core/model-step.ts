@@ -44,7 +44,7 @@ export abstract class ModelStep {
     this.model = request.model;
     owner.members.add(settings);
     this.rerun?.join(settings);
-    this.live = this.rerun?.liveCall?.(settings, request, lane.parent === undefined ? owner : undefined);
+    this.live = this.rerun?.liveCall?.(settings, request, lane.parent === undefined ? owner.ownership.dialog : undefined);
     this.setup = maskFields(settings.masked, {
       model: request.model,
       system_instructions: request.instructions ?? null,

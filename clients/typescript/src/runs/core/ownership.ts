@@ -22,6 +22,7 @@ import { isUnreachable, type Journal, type Write } from "../events/journal.js";
 import { type Acquisition, SERVER_WAIT_MS } from "../events/protocol.js";
 import { type Pause, RunPaused } from "../guards/guard.js";
 import { type Declaration, type DeclaredMembers, membersOf, type StoredSettings } from "./declaration.js";
+import { Dialog } from "./dialog.js";
 import type { Halt } from "./halt.js";
 import type { Settings } from "./settings.js";
 import { Worker } from "./worker.js";
@@ -75,6 +76,8 @@ export class Ownership {
   /** The run's status before this invocation acquired it; undefined if this invocation started it. */
   previous: RunStatus | undefined;
   isOwned = false;
+  /** That of the scope, if the run has one. */
+  dialog = new Dialog();
   /** The settings with which the run began, once it has been acquired. */
   stored: StoredSettings = { values: {}, lost: [] };
   /** The question of the first delivery, if this invocation repeats an answer. */
@@ -265,7 +268,8 @@ export class Ownership {
     const awaits = status === "paused" && pauses.length > 0 ? awaitedCalls(pauses, journal.id) : undefined;
     const call = { method: "runs.release", params: { session_id: journal.id, ...this.fence, status, error: text, awaits } };
     [this.isOwned, this.invocation] = [false, newId()];
-    const released = journal.locked(() => journal.append({ events: [], call, canWait: true }));
+    const closing = () => this.dialog.closingEvents(journal, this, this.settings.masked, status, pauses);
+    const released = journal.locked(async () => journal.append({ events: await closing(), call, canWait: true }));
     const { ending } = this;
     this.ending = new AbortController();
     await this.settings.journals.track(released).finally(() => {

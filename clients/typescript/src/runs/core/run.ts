@@ -161,6 +161,7 @@ export class Run {
       await journal.locked(() => journal.catchUp(step.isRequired));
       this.informed.add(journal);
     }
+    await this.ownership.dialog.open(journal, this.ownership, this.settings.masked);
   }
 
   /** Acquires the run, and reads what earlier attempts have recorded. */

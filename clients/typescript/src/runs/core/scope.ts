@@ -5,6 +5,7 @@ import { namedSession, runningTool } from "../common/context.js";
 import type { RunInfo } from "../common/run-info.js";
 import type { Pause } from "../guards/guard.js";
 import { currentRerun, refuseOutsideRerun } from "./active-rerun.js";
+import { Dialog } from "./dialog.js";
 import { enclosingTools, type Frame, frames, isLeft, startingTools } from "./frames.js";
 import type { OwnershipOptions } from "./ownership.js";
 import { type Ending, type Invocation, Run } from "./run.js";
@@ -52,6 +53,8 @@ export function resuming<T>(run: () => T): T {
  * contacts the cluster.
  */
 export class RunScope {
+  /** The application's own interrupts and the result, which the binding notes here. */
+  readonly dialog = new Dialog();
   private readonly parent = activeScope();
   private readonly isResuming = isResuming();
   private readonly callers = enclosingTools();
@@ -143,6 +146,7 @@ export class RunScope {
     }
     const run = servedIn(settings, session) ?? new Run(settings, session, owner.invocation(settings, session));
     run.halt.listeners.add(owner.options.onHalt).add(this.options.onHalt);
+    run.ownership.dialog = owner.owned.length === 0 ? owner.dialog : run.ownership.dialog;
     owner.owned.push(run);
     owner.options.onRun?.();
     return run;

@@ -100,7 +100,9 @@ export class EntryFunction<Arguments extends unknown[]> {
         await run.exclusively(() => run.open(settings.journals.get(session), { isRequired: true }));
       }
       try {
-        return await namedSession.run(session, () => this.around(() => this.target(...args)));
+        const result = await namedSession.run(session, () => this.around(() => this.target(...args)));
+        scope.dialog.result = typeof result === "string" ? result : undefined;
+        return result;
       } finally {
         throwHidden();
       }

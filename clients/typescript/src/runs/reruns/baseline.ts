@@ -1,7 +1,7 @@
 /** Reads from a recording what a rerun is compared with: its turns, tool calls and answers. */
 
 import { canonical } from "../common/digest.js";
-import type { Message, Part } from "../common/messages.js";
+import { type Message, type Part, textOf } from "../common/messages.js";
 import type { RunOptions } from "../common/run-info.js";
 import { type RunEvent, resultOf, stepOf } from "../events/events.js";
 import type { Log } from "../events/log.js";
@@ -82,8 +82,8 @@ export class Baseline {
     return [...this.calls].flatMap(([call, { payload }]) => (payload.parent === step ? [call, ...this.inside(call)] : []));
   }
 
-  private turnOf({ sequence = 0, payload: { run } }: RunEvent): number {
-    const begun = this.turns.filter(([first]) => (first.sequence ?? 0) < sequence);
+  turnOf({ sequence = 0, payload: { run } }: RunEvent): number {
+    const begun = this.turns.filter(([first]) => (first.sequence ?? 0) <= sequence);
     const own = begun.findIndex(([first]) => run !== undefined && first.payload.run === run);
     return own < 0 ? Math.max(begun.length - 1, 0) : own;
   }
@@ -96,10 +96,6 @@ export function guardedTools(events: readonly RunEvent[]): string[] {
   return events.flatMap(({ type, payload }) =>
     type === "tool_called" && steps.has(stepOf(payload.key)) ? String(payload.name) : [],
   );
-}
-
-export function textOf({ parts }: Message): string {
-  return parts.map((part) => (part.type === "text" ? part.content : "")).join("");
 }
 
 export function callsIn({ parts }: Message): Part[] {

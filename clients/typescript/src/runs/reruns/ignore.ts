@@ -2,8 +2,8 @@
 
 import type { Message } from "../common/messages.js";
 
-/** A part of a request, an argument such as `refund.reason`, or the matches of a pattern. */
-export type Ignored = "instructions" | "model" | "tools" | "settings" | "dates" | `${string}.${string}` | RegExp;
+/** A part of a request, an argument such as `refund.reason`, or the matches of a pattern. `"interrupts"` get no recorded answers. */
+export type Ignored = "instructions" | "model" | "tools" | "settings" | "dates" | "interrupts" | `${string}.${string}` | RegExp;
 
 const PARTS = new Map([
   ["instructions", "system_instructions"],
@@ -24,6 +24,8 @@ const DATE = new RegExp(
 
 /** The validated `ignore` option. */
 export class Ignore {
+  /** Whether the caller answers the application's own interrupts. */
+  readonly hasInterrupts: boolean = false;
   private readonly parts = new Set<string | undefined>();
   private readonly names = new Set<string>();
   private readonly patterns: RegExp[] = [];
@@ -37,12 +39,16 @@ export class Ignore {
         this.patterns.push(new RegExp(one, `${one.flags.replace(/[gy]/g, "")}g`));
       } else if (one === "dates") {
         this.patterns.push(DATE);
+      } else if (one === "interrupts") {
+        this.hasInterrupts = true;
       } else if (PARTS.has(one)) {
         this.parts.add(PARTS.get(one));
       } else if (typeof one === "string" && one.includes(".")) {
         this.names.add(one);
       } else {
-        throw new TypeError(`ignore has '${one}'; use ${[...PARTS.keys()].join(", ")}, dates, TOOL.ARGUMENT or a RegExp`);
+        throw new TypeError(
+          `ignore has '${one}'; use ${[...PARTS.keys()].join(", ")}, dates, interrupts, TOOL.ARGUMENT or a RegExp`,
+        );
       }
     }
   }

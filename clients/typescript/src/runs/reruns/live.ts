@@ -8,6 +8,7 @@ import type { Message, ModelRequest, Part } from "../common/messages.js";
 import type { PlannedCall, RecordedOutcome } from "../core/active-rerun.js";
 import type { Settings } from "../core/settings.js";
 import { type RunEvent, resultOf, stepOf } from "../events/events.js";
+import type { Question, Reply } from "../events/interrupts.js";
 import { GuardError, RunPaused } from "../guards/guard.js";
 import { answerOf, callsIn } from "./baseline.js";
 import { hostedServers } from "./hosted.js";
@@ -39,6 +40,7 @@ export class LiveRerun extends Rerun implements LiveCallOwner {
   private lastEffect: RunEvent | undefined;
   private invocation: object | undefined;
   private turn = -1;
+  private interruptedTurn: number | undefined;
   private isBetweenTurns = true;
   private modelCalls = 0;
   private unpricedCalls = 0;
@@ -72,14 +74,30 @@ export class LiveRerun extends Rerun implements LiveCallOwner {
   }
 
   /** Tracks a request of the outermost agent. `invocation` is given if it ends with a user message. */
-  beginRequest(request: string, invocation = this.invocation): void {
-    if (this.turn < 0 || (invocation !== this.invocation && this.lastResponses.has(this.turn))) {
+  beginRequest(request: string, invocation?: object): void {
+    this.enterTurn(invocation);
+    this.failures.set(request, this.failures.get(request));
+  }
+
+  override replies(questions: readonly Question[], invocation: object | undefined): Map<string, Reply> {
+    this.enterTurn(invocation);
+    const replies = super.replies(questions, invocation);
+    [this.interruptedTurn, this.isBetweenTurns] = [this.turn, replies.size === 0];
+    return replies;
+  }
+
+  protected override isDue(question: RunEvent): boolean {
+    return this.baseline.turnOf(question) === Math.min(this.turn, Math.max(this.baseline.turns.length - 1, 0));
+  }
+
+  private enterTurn(invocation = this.invocation): void {
+    const hasOutput = this.lastResponses.has(this.turn) || this.turn === this.interruptedTurn;
+    if (this.turn < 0 || (invocation !== this.invocation && hasOutput)) {
       this.turn++;
       this.lastEffect = undefined;
     }
     this.invocation = invocation;
     this.isBetweenTurns = false;
-    this.failures.set(request, this.failures.get(request));
   }
 
   respond(request: string, message: Message, isOuter: boolean): void {

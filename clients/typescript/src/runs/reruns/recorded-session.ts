@@ -4,11 +4,13 @@ import type { Json } from "../../json.js";
 import type { Message } from "../common/messages.js";
 import { positionOf } from "../core/run-path.js";
 import { callDigests, laneName, type Payload, type RunEvent, stepOf } from "../events/events.js";
+import { RAISED } from "../events/interrupts.js";
 import { Log } from "../events/log.js";
 import { type RecordedError, recordedError } from "../events/recorded-error.js";
 import type { RecordedEvent } from "../events/stored.js";
 import type { Pause } from "../guards/guard.js";
 import { WAITS } from "./baseline.js";
+import { withEarlyInput } from "./interrupts.js";
 
 /** A read-only index of a session's events. The constructor throws if they cannot be rerun. */
 export class RecordedSession {
@@ -55,7 +57,10 @@ export class RecordedSession {
     const isRepeated = ({ key, run }: Payload): boolean =>
       this.log.events.get(`${stepOf(key)}/response`)?.payload.replaces?.every((one) => this.discarded.has(one)) === true &&
       firsts.get(run) !== stepOf(key);
-    return sent.filter(({ payload }) => !isRepeated(payload));
+    return withEarlyInput(
+      this.log,
+      sent.filter(({ payload }) => !isRepeated(payload)),
+    );
   }
 
   response(request: RunEvent): RunEvent | undefined {
@@ -75,7 +80,18 @@ export class RecordedSession {
     const call = this.log.events.get(`${step}/called`)?.payload;
     const kind = wait?.type === "approval_requested" ? "approval" : "outcome_unknown";
     const place = { session: this.sessionId, tool: String(call?.name), arguments: call?.arguments as Json };
-    return wait && { pause: { kind, id: wait.payload.id ?? "", ...place } };
+    if (wait === undefined) {
+      return this.isInterrupted(step) ? { pause: { kind: "interrupt", id: "", ...place } } : undefined;
+    }
+    return { pause: { kind, id: wait.payload.id ?? "", ...place } };
+  }
+
+  /** Returns whether the application's own interrupt has left a tool without an outcome. */
+  private isInterrupted(step: string): boolean {
+    const call = this.log.events.get(`${step}/called`);
+    const isLater = ({ sequence = 0, payload }: RunEvent): boolean =>
+      payload.run === call?.payload.run && sequence > (call?.sequence ?? 0);
+    return this.ofType(RAISED).some(isLater) && !["result", "error/0"].some((end) => this.log.events.has(`${step}/${end}`));
   }
 
   /** Returns the requests that were made before any of them got a final response. */

@@ -9,7 +9,7 @@ import { runningTool } from "../common/context.js";
 import { canonical, isSame } from "../common/digest.js";
 import { type Masker, masker } from "../common/masker.js";
 import { maskSecrets } from "../common/masking.js";
-import { errorText, type Message } from "../common/messages.js";
+import { errorText, type Message, textOf } from "../common/messages.js";
 import { isPlaceholder } from "../common/placeholders.js";
 import type { RunOptions } from "../common/run-info.js";
 import {
@@ -22,14 +22,16 @@ import {
 } from "../core/active-rerun.js";
 import type { Settings } from "../core/settings.js";
 import { callDigests, type Lane, laneName, type RunEvent, resultOf, stepOf } from "../events/events.js";
+import { type Question, RAISED, type Reply } from "../events/interrupts.js";
 import type { Log } from "../events/log.js";
 import type { RecordedEvent } from "../events/stored.js";
 import { GuardError, RunPaused } from "../guards/guard.js";
 import { type Allowance, SpendingLimitReached } from "./allowance.js";
-import { Baseline, guardedTools, type Turn, textOf } from "./baseline.js";
+import { Baseline, guardedTools, type Turn } from "./baseline.js";
 import { Diverged } from "./errors.js";
 import { Forks, type RecordedValue } from "./forks.js";
 import type { Ignore } from "./ignore.js";
+import { RecordedInterrupts } from "./interrupts.js";
 import { RecordedSession } from "./recorded-session.js";
 import { RerunResult, type RerunStatus } from "./report.js";
 
@@ -107,6 +109,8 @@ export class Rerun implements ActiveRerun {
   protected readonly baseline: Baseline;
   protected fault: Failure | undefined;
   private masked: Masker | undefined;
+  readonly hasQuestions: boolean;
+  private readonly interrupts: RecordedInterrupts;
   private isClosed = false;
 
   constructor(
@@ -119,6 +123,8 @@ export class Rerun implements ActiveRerun {
     const requests = this.recorded.ofType("llm_request");
     this.isReleasedFormat = requests.every(({ payload }) => payload.run === undefined && !payload.aside);
     this.asides = new Set(requests.filter(({ payload }) => payload.aside));
+    this.interrupts = new RecordedInterrupts(this.log);
+    this.hasQuestions = !scope.ignore.hasInterrupts && this.recorded.ofType(RAISED).length > 0;
     this.pending = new Set(this.recorded.requests);
     this.guarded = new Set([...guardedTools(events), ...(scope.guarded ?? [])]);
     this.baseline = new Baseline(this.log, this.recorded.userMessages, this.recorded.discarded, this.guarded);
@@ -280,6 +286,16 @@ export class Rerun implements ActiveRerun {
       key,
       recorded: result ? { substitute: resultOf(result) } : (this.recorded.pause(key) ?? this.recorded.error(key)),
     };
+  }
+
+  replies(questions: readonly Question[], _invocation: object | undefined): Map<string, Reply> {
+    return this.interrupts.take(questions, this.masked ?? masker(maskSecrets), (one) => this.isDue(one));
+  }
+
+  /** Returns whether the rerun has reached the turn of a recorded question. */
+  protected isDue({ sequence = 0, payload: { run } }: RunEvent): boolean {
+    const earlier = [...this.pending].filter((one) => (one.sequence ?? 0) < sequence && one.payload.run !== run);
+    return !earlier.some((one) => !one.payload.parent && this.recorded.response(one));
   }
 
   compare(key: string, name: string, content: Json): void {
