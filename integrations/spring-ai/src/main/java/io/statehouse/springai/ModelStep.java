@@ -32,6 +32,7 @@ final class ModelStep {
 
     private ModelStep(Turn turn, ChatClientRequest given) {
         this.turn = turn;
+        turn.answer.setLength(0);
         ChatClientRequest repaired = Histories.repaired(given, turn.run);
         this.request = turn.restored == null ? repaired : turn.restored.complete(repaired);
         this.meter = new UsageMeter(request.prompt().getOptions());

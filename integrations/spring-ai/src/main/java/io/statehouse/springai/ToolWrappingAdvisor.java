@@ -8,6 +8,7 @@ import io.statehouse.client.runs.SessionBusyException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
+import org.springframework.ai.chat.model.ChatResponse;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +54,8 @@ final class ToolWrappingAdvisor implements CallAdvisor, StreamAdvisor {
             turn.run.fail(failure);
             throw failure;
         }
-        turn.run.complete();
+        noteAnswer(turn, response);
+        complete(turn);
         return response;
     }
 
@@ -71,8 +73,9 @@ final class ToolWrappingAdvisor implements CallAdvisor, StreamAdvisor {
                             .thenMany(Flux.defer(() -> CurrentRequest.preparing(
                                     turn, chain.nextStream(wrap(turn, request, chain.getStreamAdvisors())))))
                             .map(response -> unwrap(turn, response))
+.doOnNext(response -> noteAnswer(turn, response))
                             .onErrorMap(ToolWrappingAdvisor::ownCause),
-                    run -> ModelStep.blocking(run::complete),
+                    run -> ModelStep.blocking(() -> complete(turn)),
                     (run, failure) -> ModelStep.blocking(() -> run.fail(failure)),
                     run -> ModelStep.blocking(() -> run.fail(new CancellationException("the stream was canceled"))));
         });
@@ -95,6 +98,18 @@ final class ToolWrappingAdvisor implements CallAdvisor, StreamAdvisor {
                 .handle((done, thrown) -> Optional.ofNullable(thrown).map(Throwable::getCause));
         return Mono.fromFuture(failure, true)
                 .flatMap(cause -> cause.isEmpty() ? Mono.empty() : Mono.error(cause.get()));
+    }
+
+    private static void noteAnswer(Turn turn, ChatClientResponse response) {
+        Optional.ofNullable(response.chatResponse())
+                .map(ChatResponse::getResult)
+                .map(generation -> generation.getOutput().getText())
+                .ifPresent(turn.answer::append);
+    }
+
+    private static void complete(Turn turn) {
+        turn.run.noteResult(turn.answer.toString());
+        turn.run.complete();
     }
 
     private @Nullable Turn start(ChatClientRequest request, List<? extends Advisor> advisors) {

@@ -42,6 +42,9 @@ final class Turn {
     /** Whether a stream has made its first model request or sent its first signal. */
     volatile boolean isPrepared;
 
+    /** The text that the caller has received since the last model call began. */
+    final StringBuffer answer = new StringBuffer();
+
     /** The calls of the last response. Spring AI does not pass a tool its call's ID. */
     private final List<Planned> planned = new ArrayList<>();
 

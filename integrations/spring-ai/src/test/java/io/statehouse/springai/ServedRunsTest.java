@@ -47,6 +47,8 @@ import org.springframework.ai.chat.messages.UserMessage;
 import org.springframework.ai.chat.model.ChatModel;
 import org.springframework.ai.chat.model.ChatResponse;
 import org.springframework.ai.chat.model.Generation;
+import org.springframework.ai.tool.function.FunctionToolCallback;
+import org.springframework.ai.tool.metadata.ToolMetadata;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.util.MimeType;
@@ -333,6 +335,24 @@ class ServedRunsTest {
         assertThat(first.run().map(RunInfo::status)).contains(Status.RUNNING);
         assertThat(steps).extracting(RunFollower.Step::type).isEqualTo(StatehouseRunsTest.types(client, "s"));
         assertThat(second.text().map(String::length)).contains(600_008);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void followerGetsTheAnswerOfAToolThatReturnsDirectly(boolean isStreamed, StatehouseClient client) {
+        Recorder recorder = recorder(client).build();
+        var direct = FunctionToolCallback.builder("refund", (Map<String, Object> input) -> "receipt")
+                .inputType(Map.class)
+                .toolMetadata(ToolMetadata.builder().returnDirect(true).build())
+                .build();
+        ChatClient chat = StatehouseRuns.install(ChatClient.builder(model), recorder, direct).build();
+
+        String answer = answer(chat.prompt("pay A 5").advisors(named("s")), isStreamed);
+
+        RunFollower follower = recorder.follow("s", "r", 0);
+        assertThat(follower.poll()).isNotEmpty();
+        assertThat(answer).contains("receipt");
+        assertThat(follower.text()).contains(answer);
     }
 
     private static Recorder.Builder recorder(StatehouseClient client) {

@@ -106,7 +106,7 @@ public final class RunControlContract {
 
     /**
      * A run's next events, and the {@code after} of the next request. {@code run} is null until it starts. The last page is
-     * {@code done}, and has the final model response of a completed run as its {@code result}.
+     * {@code done}, and has the event with a completed run's answer as its {@code result}.
      */
     public record RunProgress(
             @Nullable RunInfo run,

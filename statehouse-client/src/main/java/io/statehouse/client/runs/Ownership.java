@@ -46,6 +46,9 @@ final class Ownership {
     /** The user's own text; empty if the binding does not know it. */
     volatile String prompt = "";
 
+    /** The text that the caller gets, if the binding has reported it. */
+    volatile @Nullable String result;
+
     private final String invocation = UUID.randomUUID().toString();
     private final Worker worker;
 
@@ -533,7 +536,8 @@ final class Ownership {
                 String text = settings.maskedText(RunEvent.errorText(error));
                 request.addProperty("error", text.substring(0, Math.min(text.length(), ERROR_CHARACTERS_MAX)));
             }
-            journal.append(new Write(List.of()).calling("runs.release", request));
+            List<RunEvent> events = isCompleted ? RunResults.events(this, result) : List.of();
+            journal.append(new Write(events).calling("runs.release", request));
         } finally {
             worker.disown(this);
         }

@@ -305,6 +305,18 @@ public final class Run {
     }
 
     /**
+     * Notes the answer that the caller gets. If it differs from the last model response, it is recorded for followers when
+     * the run completes.
+     *
+     * @param text the answer's text
+     */
+    public void noteResult(String text) {
+        if (ownership != null && lane.parent() == null) {
+            ownership.result = text;
+        }
+    }
+
+    /**
      * Ends the request after it has returned its answer. The run stays paused if a pause was caught and is still open.
      *
      * @throws StatehouseException if the recorder is strict and the run's end cannot be stored

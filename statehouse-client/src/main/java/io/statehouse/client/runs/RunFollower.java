@@ -63,7 +63,7 @@ public final class RunFollower {
         return Optional.ofNullable(run);
     }
 
-    /** {@return the model's last message, masked, once the run has completed} */
+    /** {@return the run's answer, masked, once the run has completed} */
     public Optional<Json> result() {
         return Optional.ofNullable(result).map(Trees::json);
     }

@@ -13,6 +13,7 @@ import io.statehouse.proto.agent.RunLifecycleContract.AcquireVerdict;
 import io.statehouse.proto.agent.RunLifecycleContract.RunAcquisition;
 import io.statehouse.proto.agent.RunLifecycleContract.RunAnswer;
 import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.view.StateView;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,14 @@ final class DeliveredAnswer {
     DeliveredAnswer(SessionChange change, AcquireRun request) {
         this.change = change;
         this.request = request;
-        this.key = change.keys().agent().key(LayerKeys.RUN + "answer/" + EventKeys.hash(request.id()));
+        this.key = keyOf(change.keys(), request.id());
+    }
+
+    /** Returns the run that has an id or has received the answer with that id, or null. */
+    static @Nullable StoredRun findRun(StateView view, EventKeys keys, String id) {
+        StoredRun run = StoredRun.find(view, keys, id);
+        DocumentBuilder answer = run == null ? Keys.document(view, keyOf(keys, id)) : null;
+        return answer == null ? run : StoredRun.find(view, keys, answer.text("run"));
     }
 
     /** Decides {@code runs.acquire} with {@code answer}. */
@@ -69,6 +77,10 @@ final class DeliveredAnswer {
     private @Nullable String answered() {
         DocumentBuilder first = request.answer() == null ? null : Keys.document(change.view(), key);
         return first == null || first.text("invocation").equals(request.invocation()) ? null : first.text("question");
+    }
+
+    private static Key keyOf(EventKeys keys, String id) {
+        return keys.agent().key(LayerKeys.RUN + "answer/" + EventKeys.hash(id));
     }
 
     private static boolean isOwned(RunAcquisition acquisition) {

@@ -39,7 +39,7 @@ public final class RunFollowing {
     private static Round read(MethodCall call, FollowRun request, long after) {
         String sessionId = request.sessionId();
         return call.query(ReadPoint.HERE, view -> {
-            StoredRun run = StoredRun.find(view, EventKeys.of(call, sessionId), request.id());
+            StoredRun run = DeliveredAnswer.findRun(view, EventKeys.of(call, sessionId), request.id());
             if (run == null && request.status() != null) {
                 // The caller has seen the run, so its session was deleted.
                 throw MethodCall.notFound("run", request.id());

@@ -52,7 +52,8 @@ public final class RunSteps {
 
     private record Step(EventInfo event, DocumentBuilder payload, long bytes) {
         boolean isAnswer() {
-            return event.type().equals("llm_response") && !payload.has("parent") && !payload.flag("duplicate");
+            return event.type().equals("run_result")
+ || (event.type().equals("llm_response") && !payload.has("parent") && !payload.flag("duplicate"));
         }
 
         long attempt() {
@@ -75,7 +76,10 @@ public final class RunSteps {
         return new Page(events, number, number < last);
     }
 
-    /** Returns the last outermost model response, or null. One that an overtaken attempt recorded late does not count. */
+    /**
+     * Returns the recorded result, or else the last outermost model response, or null. One that an overtaken attempt recorded
+     * late does not count.
+     */
     public @Nullable EventInfo result() {
         EventInfo result = null;
         long latest = 0;
