@@ -92,9 +92,9 @@ export function continuation(replies: ReadonlyMap<string, Reply>): Command | nul
   return Object.keys(fields).length > 0 ? new Command(fields) : null;
 }
 
-/** Returns whether a stream's chunk reports an interrupt or a breakpoint. */
-export function reportsInterrupt(chunk: unknown): boolean {
-  return [chunk].flat().some((part) => isInterrupted(part));
+/** Returns the interrupts that a chunk reports, which are empty at a breakpoint, or undefined for any other chunk. */
+export function interruptsIn(chunk: unknown): Interrupt[] | undefined {
+  return Object([chunk].flat().find((part) => isInterrupted(part))).__interrupt__;
 }
 
 function isMap(resume: unknown): resume is object {

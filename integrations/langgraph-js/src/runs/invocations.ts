@@ -11,6 +11,7 @@ import type { RunnableConfig } from "@langchain/core/runnables";
 import { AsyncLocalStorageProviderSingleton } from "@langchain/core/singletons";
 import {
   GraphInterrupt,
+  type Interrupt,
   interrupt,
   isCommand,
   isGraphInterrupt,
@@ -41,7 +42,7 @@ import {
 import { FENCE } from "../saver/fence.js";
 import { boundInput, isAgentGraph, nameOfGraph, settingsOf } from "./declaration.js";
 import { type Attachment, attachments, type Graph, recordersOf } from "./graphs.js";
-import { continuation, EndListener, reportsInterrupt } from "./interrupts.js";
+import { continuation, EndListener, interruptsIn } from "./interrupts.js";
 import { type Start, Starter } from "./start.js";
 import { catchToolErrors } from "./tool-errors.js";
 
@@ -148,6 +149,8 @@ class Invocation {
   private readonly source: Chunks;
   private readonly listener = new EndListener();
   private hasRun = false;
+  /** The interrupts that the stream has delivered. */
+  private reported: Interrupt[] | undefined;
   /** The results that were read before the consumer asked for them. */
   private readonly ahead: Promise<IteratorResult<unknown>>[] = [];
 
@@ -311,7 +314,8 @@ class Invocation {
     } finally {
       signal?.removeEventListener("abort", abort);
       const isLeft = ending === closed || (signal?.aborted === true && "error" in ending);
-      if (isLeft && this.listener.isInterrupted) {
+      if (isLeft && this.reported) {
+        this.listener.interrupts ??= this.reported;
         await this.noteQuestions().catch(() => undefined);
         ending = { isInterrupted: true };
       }
@@ -325,7 +329,13 @@ class Invocation {
     const [mayAnswer, withheld] = [this.starter && this.graph.checkpointer && hasRecordedReplies(), [] as unknown[]];
     this.listener.interrupts = undefined;
     for await (const chunk of stream(input)) {
-      if (mayAnswer && reportsInterrupt(chunk)) {
+      const interrupts = this.starter && interruptsIn(chunk);
+      if (interrupts) {
+        // The consumer may leave at this chunk, which aborts the graph, and answer at once.
+        this.reported = [...(this.reported ?? []), ...interrupts];
+        await this.starter?.own();
+      }
+      if (mayAnswer && interrupts) {
         withheld.push(chunk);
       } else {
         yield chunk;

@@ -128,13 +128,19 @@ export class Starter {
 
   /** Makes the application's own interrupts part of the run, which begins now if no step has preceded them. */
   async noteQuestions(questions: readonly Question[]): Promise<void> {
-    const { scope, recorders } = this.invoked;
+    const { scope } = this.invoked;
     scope.dialog.questions = questions;
     if (questions.length > 0) {
       const spoken = requestOf({}, this.messages() ?? [], [], {}).messages.filter(({ role }) => role !== "system");
       scope.dialog.input = spoken.slice(spoken.findLastIndex(({ role }) => role !== "user") + 1);
-      await (this.acquired ?? (recorders[0] && this.acquire(recorders[0])));
+      await this.own();
     }
+  }
+
+  /** Owns the run, if the graph shows a recorder. */
+  async own(): Promise<void> {
+    const [recorder] = this.invoked.recorders;
+    await (this.acquired ?? (recorder && this.acquire(recorder)));
   }
 
   state(): Promise<StateSnapshot> {

@@ -93,8 +93,8 @@ test("a consumer can leave at the interrupt and answer at once", async () => {
     assert.ok(chunk.__interrupt__);
     break;
   }
-  assert.deepEqual(each(await house.runs("s"), "status"), ["paused"]);
   await graph.invoke(answer("CC-7"), config());
+  assert.deepEqual(each(await house.runs("s"), "status"), ["completed"]);
   assert.equal((await events(db, "interrupt_raised", "interrupt_answered")).length, 2);
 });
 

@@ -180,7 +180,8 @@ class Invocation:
             if is_dropped and self._reported is not None:
                 # The consumer has left at the interrupt, before the graph could report it.
                 self._ending.note(self._reported)
-                with suppress(Exception):
+                # A stream may be closed long after its answer, so it must not start a run.
+                if self._is_admitted:
                     yield from self.note_interrupts()
             elif is_dropped and (self._has_events or isinstance(error, GeneratorExit)):
                 with suppress(Exception):

@@ -18,6 +18,10 @@ class RecordedInterrupts:
         replaced = {one.payload.get("replaces") for one in raised}
         self._log, self._unused = log, [one for one in raised if one.key not in replaced]
 
+    def about(self, tool: str) -> list[RunEvent]:
+        """Returns the remaining questions about calls of a tool."""
+        return [one for one in self._unused if one.payload.get("tool") == tool and isinstance(one.payload["value"], dict)]
+
     def take(self, questions: Sequence[Question], mask: Masker, is_due: Callable[[RunEvent], bool]) -> dict[str, Reply]:
         """Pairs equal questions first, and then those of the same node or tool, since a model may have worded them."""
         matches: dict[str, RunEvent] = {}

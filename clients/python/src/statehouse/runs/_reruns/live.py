@@ -205,6 +205,8 @@ class LiveRerun(Rerun, ActiveLiveRerun):
             self._planned.pop(digest, None)
             if is_guarded:
                 self._guarded.add(call["name"])
+            if is_check and self._is_asked_about(call):
+                return "", None
             key, outcome = self._open.pop(digest) if digest in self._open else self._resolve(call)
             if is_check or isinstance(outcome, Pause | Exception):
                 self._open[digest] = key, outcome

@@ -281,6 +281,8 @@ class Rerun(ActiveRerun):
     def _tool(self, digest: str, call: Json, is_guarded: bool, is_check: bool = False) -> tuple[str, Recorded]:
         with self._lock:
             self._require_no_difference()
+            if is_check and self._is_asked_about(call):
+                return "", None
             key, events = self._call_key(digest), self._log.events
             if f"{key}/called" not in events:
                 same = (
@@ -300,6 +302,12 @@ class Rerun(ActiveRerun):
             return {}
         with self._lock:
             return self._interrupts.take(questions, self._mask or Masker(mask_secrets), self._is_due)
+
+    def _is_asked_about(self, call: Json) -> bool:
+        """Whether a call went on to the application's own approval, so that it may never have reached its guard."""
+        name, compared = call["name"], self._setup.ignore.arguments
+        asked = (one.payload["value"].get("arguments") for one in self._interrupts.about(name) if self._is_due(one))
+        return any(compared(name, one) == compared(name, call["arguments"]) for one in asked)
 
     def _is_due(self, question: RunEvent) -> bool:
         """Whether the rerun has reached the turn of a recorded question."""
