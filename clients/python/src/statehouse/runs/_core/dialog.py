@@ -8,6 +8,7 @@ from ...exceptions import StatehouseError
 from .._common.info import RunInfo, RunStatus
 from .._common.masker import Masker
 from .._common.messages import Json
+from .._common.placeholders import or_placeholder
 from .._events.interrupts import InterruptEvents, Question, Reply
 from .._events.journal import Journal, Write
 from .._events.log import RunEvent
@@ -53,7 +54,9 @@ class Dialog:
             with suppress(StatehouseError):
                 journal.catch_up()
         if not questions:
-            return result_events(journal.log, run, mask, self.result)
+            # A mask may have changed the shape of a message, which must not prevent the release.
+            found = or_placeholder(result_events, journal.log, run, mask, self.result)
+            return found if isinstance(found, list) else []
         events = InterruptEvents(journal.log, run, mask).raised(questions, self.input, self._answered)
         return _last_batch(journal, [*events])
 

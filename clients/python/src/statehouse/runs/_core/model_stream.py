@@ -36,6 +36,7 @@ class ModelStream(Generic[T]):
             try:
                 with closing(chunks):
                     while True:
+                        self._metering.abort.check()
                         with self._metering.active():
                             chunk = next(chunks)
                         if self._passes(chunk):
@@ -54,7 +55,8 @@ class ModelStream(Generic[T]):
                 async with aclosing(chunks):
                     while True:
                         with self._metering.active():
-                            chunk = await anext(chunks)
+                            async with self._metering.abort.applying():
+                                chunk = await anext(chunks)
                         if self._passes(chunk):
                             yield chunk
             except StopAsyncIteration:
