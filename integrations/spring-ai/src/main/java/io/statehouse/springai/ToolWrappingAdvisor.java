@@ -8,7 +8,6 @@ import io.statehouse.client.runs.SessionBusyException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
-import org.springframework.ai.chat.model.ChatResponse;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +20,7 @@ import org.springframework.ai.chat.client.advisor.api.StreamAdvisor;
 import org.springframework.ai.chat.client.advisor.api.StreamAdvisorChain;
 import org.springframework.ai.chat.client.advisor.api.ToolAdvisor;
 import org.springframework.ai.chat.messages.AssistantMessage;
+import org.springframework.ai.chat.model.ChatResponse;
 import org.springframework.ai.chat.prompt.Prompt;
 import org.springframework.ai.model.tool.ToolCallingChatOptions;
 import org.springframework.ai.tool.ToolCallback;
@@ -73,7 +73,7 @@ final class ToolWrappingAdvisor implements CallAdvisor, StreamAdvisor {
                             .thenMany(Flux.defer(() -> CurrentRequest.preparing(
                                     turn, chain.nextStream(wrap(turn, request, chain.getStreamAdvisors())))))
                             .map(response -> unwrap(turn, response))
-.doOnNext(response -> noteAnswer(turn, response))
+                            .doOnNext(response -> noteAnswer(turn, response))
                             .onErrorMap(ToolWrappingAdvisor::ownCause),
                     run -> ModelStep.blocking(() -> complete(turn)),
                     (run, failure) -> ModelStep.blocking(() -> run.fail(failure)),

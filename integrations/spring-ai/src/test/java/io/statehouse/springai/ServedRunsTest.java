@@ -345,7 +345,8 @@ class ServedRunsTest {
                 .inputType(Map.class)
                 .toolMetadata(ToolMetadata.builder().returnDirect(true).build())
                 .build();
-        ChatClient chat = StatehouseRuns.install(ChatClient.builder(model), recorder, direct).build();
+        ChatClient chat = StatehouseRuns.install(ChatClient.builder(model), recorder, direct)
+                .build();
 
         String answer = answer(chat.prompt("pay A 5").advisors(named("s")), isStreamed);
 

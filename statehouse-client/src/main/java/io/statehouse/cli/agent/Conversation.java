@@ -65,7 +65,8 @@ final class Conversation {
                         "score",
                         JsonText.text(payload, "name") + "=" + JsonText.field(payload, "value")
                                 + optional(" by ", payload, "author") + optional(": ", payload, "comment"));
-            case "interrupt_raised" -> line("question", JsonText.field(payload, "value") + optional(" in ", payload, "node"));
+            case "interrupt_raised" ->
+                line("question", JsonText.field(payload, "value") + optional(" in ", payload, "node"));
             case "interrupt_answered" -> line("answer", JsonText.field(payload, "value"));
             case "run_result" -> new Turn("result", message(payload));
             case "gap" -> line("gap", "events not recorded: " + JsonText.field(payload, "dropped"));

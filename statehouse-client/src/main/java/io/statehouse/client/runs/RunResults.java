@@ -25,7 +25,8 @@ final class RunResults {
             return List.of();
         }
         JsonObject part = Trees.object("type", "text", "content", text);
-        JsonObject message = ownership.settings.mask().message(Trees.object("role", "assistant", "parts", List.of(part)));
+        JsonObject message =
+                ownership.settings.mask().message(Trees.object("role", "assistant", "parts", List.of(part)));
         if (RunEvent.textOf(message).equals(recorded)) {
             return List.of();
         }

@@ -53,7 +53,7 @@ public final class RunSteps {
     private record Step(EventInfo event, DocumentBuilder payload, long bytes) {
         boolean isAnswer() {
             return event.type().equals("run_result")
- || (event.type().equals("llm_response") && !payload.has("parent") && !payload.flag("duplicate"));
+                    || (event.type().equals("llm_response") && !payload.has("parent") && !payload.flag("duplicate"));
         }
 
         long attempt() {
