@@ -5,7 +5,7 @@
  * only for the current async context. So the method through which every invocation passes is wrapped.
  */
 
-import { AsyncLocalStorage } from "node:async_hooks";
+import { AsyncLocalStorage, AsyncResource } from "node:async_hooks";
 import type { Callbacks } from "@langchain/core/callbacks/manager";
 import type { RunnableConfig } from "@langchain/core/runnables";
 import { AsyncLocalStorageProviderSingleton } from "@langchain/core/singletons";
@@ -192,7 +192,8 @@ class Invocation {
       origin: { context: Reflect.get(config, "context") },
       onHalt: (error) => this.stop.abort(error),
       onPause: pauseGraph,
-      onRun: () => void this.readAhead(),
+      // In the context of the node that begins the run, LangGraph would take a continuation for a subgraph of that node.
+      onRun: AsyncResource.bind(() => void this.readAhead()),
     });
     this.shown = recordersOf(graph);
     this.recorders = this.attachment ? [this.attachment.recorder, ...this.shown] : this.shown;
