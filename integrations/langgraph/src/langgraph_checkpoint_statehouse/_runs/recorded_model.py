@@ -50,7 +50,9 @@ class RecordedModel(RunnableLambda[LanguageModelInput, AIMessage]):
                     async for chunk in passed:
                         yield chunk
 
-        self._streaming: Runnable[LanguageModelInput, AIMessage] = RunnableLambda(stream, astream, name=self.name)
+        # LangChain accepts generators that take a config, but its annotations omit them.
+        untyped: Any = RunnableLambda
+        self._streaming: Runnable[LanguageModelInput, AIMessage] = untyped(stream, astream, name=self.name)
         return self
 
     def transform(

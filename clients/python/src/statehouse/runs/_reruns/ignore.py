@@ -31,7 +31,7 @@ class Ignore:
         self._parts: set[str] = set()
         self._arguments: set[str] = set()
         self._patterns: list[re.Pattern[str]] = []
-        self.has_interrupts = False
+        self.has_interrupts: bool = False
         """Whether the caller answers the application's own interrupts."""
         for name in names:
             if isinstance(name, re.Pattern):

@@ -20,7 +20,9 @@ class RecordedInterrupts:
 
     def about(self, tool: str) -> list[RunEvent]:
         """Returns the remaining questions about calls of a tool."""
-        return [one for one in self._unused if one.payload.get("tool") == tool and isinstance(one.payload["value"], dict)]
+        return [
+            one for one in self._unused if one.payload.get("tool") == tool and isinstance(one.payload["value"], dict)
+        ]
 
     def take(self, questions: Sequence[Question], mask: Masker, is_due: Callable[[RunEvent], bool]) -> dict[str, Reply]:
         """Pairs equal questions first, and then those of the same node or tool, since a model may have worded them."""
