@@ -69,6 +69,28 @@ def test_a_secret_is_compared_by_content_and_never_stored(db):
     assert "tok_" not in repr(list(db.replay())).lower()
 
 
+def lookups_of_a_blocked_call(db, values):
+    """Leaves a call with these validated values unknown. Returns a later call's end, and what it gave `reconcile`."""
+    asked = []
+    guard = Guard(key=lambda a: a["order"], reconcile=lambda a: asked.append(a) or NOT_DONE, settle_after=0)
+    house = recorder(db, guards={"refund": guard})
+    validated(house, {"order": "A", "lines": [1]}, lambda: {"order": "A"} | values, lambda _: timeout())
+    return validated(house, {"order": "B"}, None, call_id="later"), asked[1:]
+
+
+def test_a_blocking_call_is_reconciled_with_its_validated_types(db):
+    end, (asked,) = lookups_of_a_blocked_call(db, {"lines": [Decimal("60.50"), "60.50", 5.0, 2**70]})
+    assert (end, repr(asked)) == ("sent", repr({"order": "A", "lines": ["60.50", "60.50", 5.0, 2**70]}))
+    assert [one == 60.5 for one in asked["lines"][:2]] == [True, False]
+
+
+@pytest.mark.parametrize("values", [{"lines": [Secret("tok_1")]}, {"lines": [1], "default": Secret("tok_1")}])
+def test_a_blocking_call_with_a_secret_waits_for_a_person(db, values):
+    end, asked = lookups_of_a_blocked_call(db, values)
+    assert (end.kind, asked) == ("outcome_unknown", [])
+    assert "tok_" not in repr(list(db.replay()))
+
+
 def test_a_value_without_a_stable_form_stops_the_call(db):
     with pytest.raises(GuardError, match="cannot be compared"):
         validated(recorder(db, guards={"refund": Guard()}), {"a": 1}, lambda: {"a": object()}, pytest.fail)

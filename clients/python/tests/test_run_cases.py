@@ -14,7 +14,7 @@ from refunds import Declined, approval_statuses, commits, freeze, isolated, kill
 
 from statehouse import QuotaExceeded
 from statehouse.erasure import Target
-from statehouse.runs import NOT_DONE, ErrorResult, Guard, Pause, Recorder, RunPaused, Usage, current_call, mask_secrets
+from statehouse.runs import NOT_DONE, UNKNOWN, ErrorResult, Guard, Pause, Recorder, RunPaused, Usage, current_call, mask_secrets
 from statehouse.runs._common.digest import canonical, digest
 from statehouse.runs._events.log import delta, expand, user_input
 from statehouse.runs.binding import ModelReply, ModelRequest, RunScope, ToolResult, resuming
@@ -66,6 +66,7 @@ class Scenario:
     def __init__(self, db, case):
         self.db, self.session, self.worker, self.pause, self.scope = db, "s", "a", None, None
         self.thrown, self.pending, self.mask = math.inf, {}, mask_secrets
+        self.asked = self.key = None
         guards = {"refund": self.guard(case["guard"])} if "guard" in case else {}
         options = {"guards": guards, "reserve": case.get("reserve"), "price": lambda *_: Decimal("0.01")}
         options["lease"] = 3600 if "commits" in case else 0.3
@@ -74,15 +75,16 @@ class Scenario:
             db.budgets.set("agent:support", money=case["budget"])
 
     def guard(self, given):
-        answers = [NOT_DONE if one == "NOT_DONE" else one for one in given.get("reconcile", ())]
+        answers = [{"NOT_DONE": NOT_DONE, "UNKNOWN": UNKNOWN}.get(one, one) for one in given.get("reconcile", ())]
 
-        def reconcile(_):
+        def reconcile(arguments):
+            self.asked = arguments, current_call().call_id, current_call().idempotency_key
             if "lands" in given and time.monotonic() - self.thrown >= SETTLE_AFTER:
                 return given["lands"]
             return answers.pop(0) if len(answers) > 1 else answers[0]
 
         return Guard(
-            key=(lambda arguments: arguments[given["key"]]) if "key" in given else None,
+            key=(lambda arguments: arguments[self.key or given["key"]]) if "key" in given else None,
             approval=given.get("approval", False),
             reconcile=reconcile if answers else None,
             safe_errors=(Declined, ErrorResult) if given.get("safe_results") else (Declined,),
@@ -95,7 +97,7 @@ class Scenario:
         if "restart" in step:
             kill(self.workers.pop(self.worker))
             self.mask = hiding(step["mask"]) if step.get("mask") else mask_secrets
-            self.scope = None
+            self.scope, self.key = None, step.get("key")
         elif "freeze" in step:
             freeze(house)
         elif "respond" in step:
@@ -157,7 +159,7 @@ class Scenario:
 
     def tool(self, house, step):
         received, defaults, planned = [], step.get("defaults", {}), step["tool"]
-        keys = []
+        keys, self.asked = [], None
 
         def execute():
             keys.append(current_call().idempotency_key)
@@ -182,6 +184,10 @@ class Scenario:
         assert (result.status, len(received)) == (step["expect"], step["ran"]), step
         assert result.content == step.get("content", result.content)
         assert "received" not in step or received == [step["received"]]
+        if "asked" in step:
+            asked = step["asked"]
+            key = asked and digest([house._settings.namespace, *asked["idempotency_key"]])
+            assert self.asked == (asked and (asked["arguments"], asked["call_id"], key)), step
         if "idempotency_key" in step:
             assert keys == [digest([house._settings.namespace, *step["idempotency_key"]])], step
 

@@ -784,15 +784,22 @@ export type DefaultArgument = {
   readonly value: unknown;
 };
 
+/** An argument that guard functions receive as a type that JSON lacks, such as `decimal` or `bigint`. */
+export type TypedArgument = {
+  readonly path: unknown;
+  readonly type: string;
+};
+
 /** The answer of an application's `reconcile` function. */
 export type FindingOutcome = "succeeded" | "not_done" | "unknown";
 
-/** The result of reconciling a claim. `claim` and `asked_at_ms` repeat those of the verdict. */
+/** The result of reconciling a claim. `claim` and `asked_at_ms` repeat those of the verdict, and `blocking_key` the key of its `blocking` call. */
 export type GuardFinding = {
   readonly claim: number;
   readonly asked_at_ms: number;
   readonly outcome: FindingOutcome;
   readonly output?: unknown | undefined;
+  readonly blocking_key?: string | undefined;
 };
 
 /** The tool calls inside which a guarded function is called. `steps` are the guarded ones, innermost first, and `plan` is that of the nearest. `token` is random, and tells a second call of the function from a retry. */
@@ -819,6 +826,7 @@ export type BeginGuard = {
   readonly digest: string;
   readonly given: string;
   readonly defaults?: ReadonlyArray<DefaultArgument> | undefined;
+  readonly types?: ReadonlyArray<TypedArgument> | undefined;
   readonly displaced?: ReadonlyArray<string> | undefined;
   readonly approval: boolean;
   readonly approval_ttl_ms: number;
@@ -845,6 +853,17 @@ export type RefusalStatus = "rejected" | "conflict" | "error";
 /** The reason why a guarded call pauses. */
 export type GuardPauseKind = "approval" | "outcome_unknown" | "hold";
 
+/** An earlier call whose unknown outcome blocks the caller's. The caller must report `unknown` unless it can restore the `types` in the `input`, the result has the `digest`, and its guard derives `key_sha256` from it. */
+export type BlockingCall = {
+  readonly key: string;
+  readonly key_sha256?: string;
+  readonly call_id: string;
+  readonly idempotency_key: string;
+  readonly input: Json;
+  readonly digest: string;
+  readonly types: Array<TypedArgument>;
+};
+
 /** An event that the server added to the session. */
 export type AddedEvent = {
   readonly type: string;
@@ -852,7 +871,7 @@ export type AddedEvent = {
   readonly sequence: number;
 };
 
-/** The response to `guard.begin`, with the call's ledger `key`. The verdict `execute` has a `claim`, unless an enclosing call holds it; `reuse` an `output`; `refuse` a `status` and a `text`; `pause` a `kind` and an `id`; `reconcile` a `claim` and `asked_at_ms`; and `revise` the `defaults` to use or a `reason` to mask. `execute` and `reconcile` have the stored `idempotency_key`. `execute` has `is_identified`, except from a node of release 0.3, which relies on `displaced` and so must not decide a call without a key. */
+/** The response to `guard.begin`, with the call's ledger `key`. The verdict `execute` has a `claim`, unless an enclosing call holds it; `reuse` an `output`; `refuse` a `status` and a `text`; `pause` a `kind` and an `id`; `reconcile` a `claim` and `asked_at_ms`; and `revise` the `defaults` to use or a `reason` to mask. `execute` and `reconcile` have the stored `idempotency_key`. `execute` has `is_identified`, except from a node of release 0.3, which relies on `displaced` and so must not decide a call without a key. With `blocking`, `reconcile` asks about that call instead of the caller's. */
 export type GuardDecision = {
   readonly verdict: GuardVerdict;
   readonly key: string;
@@ -867,6 +886,7 @@ export type GuardDecision = {
   readonly reason?: string;
   readonly idempotency_key?: string;
   readonly is_identified?: boolean;
+  readonly blocking?: BlockingCall;
   readonly recorded?: Recorded;
   readonly events?: Array<AddedEvent>;
 };

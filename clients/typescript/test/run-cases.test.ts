@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { canonical, digest } from "../src/runs/common/digest.js";
 import { delta, expand, userInput } from "../src/runs/events/delta.js";
-import { maskSecrets, Recorder } from "../src/runs.js";
+import { maskSecrets, NOT_DONE, Recorder } from "../src/runs.js";
 import { all, client } from "./common.js";
 import { CASES, GUARD_LIMITS, Scenario, type Step } from "./scenario.js";
 
@@ -47,6 +47,22 @@ test("runs: an approval function must return a boolean", async () => {
       ),
       { name: "GuardError", message },
     );
+  }
+});
+
+test("runs: a blocking call is reconciled with its validated types, or not at all", async () => {
+  // The client reads an integer above 2^53 as a bigint.
+  for (const [lines, isExact] of [[[5n, 5, 2n ** 70n], true], [[2 ** 60], false]] as const) {
+    const asked: unknown[] = [];
+    const refund = { key: (a: Step) => a.order, reconcile: (a: Step) => asked.push(a.lines) && NOT_DONE, settleAfterMs: 0 };
+    const house = new Recorder(await client(), "support", { guards: { refund } });
+    const pay = (order: string, validated: unknown, execute: () => string): Promise<object> =>
+      house
+        .toolCall("s", { id: order, name: "refund", arguments: { order, lines: "" }, validate: () => ({ order, lines: validated }) })
+        .run(execute, (content) => ({ content, status: "ok" }));
+    await pay("A", lines, () => assert.fail("no response"));
+    const later = await pay("B", [], () => "sent");
+    assert.deepEqual(["output" in later, asked.slice(1)], [isExact, isExact ? [lines] : []]);
   }
 });
 

@@ -19,6 +19,7 @@ import {
   RunScope,
   resuming,
   type ToolResult,
+  UNKNOWN,
 } from "../src/runs.js";
 import { client } from "./common.js";
 import { ROOT } from "./nodes.js";
@@ -89,6 +90,8 @@ export class Scenario {
   private worker = "a";
   private paused = "";
   private hidden: string | undefined;
+  private key: string | undefined;
+  private asked: object | null = null;
   private thrownAt = Number.POSITIVE_INFINITY;
   private scope: RunScope | undefined;
 
@@ -105,7 +108,16 @@ export class Scenario {
       const house = await this.house();
       await (step.pending || step.freeze || step.respond ? this.overtake(house, step) : this.act(house, step));
       await this.check(house, step);
+      this.checkLookup(step);
     }
+  }
+
+  private checkLookup({ asked }: Step): void {
+    if (asked !== undefined) {
+      const { namespace } = callsOf(this.db).options;
+      assert.deepEqual(this.asked, asked && { ...asked, idempotency_key: digest([namespace, ...asked.idempotency_key]) });
+    }
+    this.asked = null;
   }
 
   private async act(house: Recorder, step: Step): Promise<void> {
@@ -114,6 +126,7 @@ export class Scenario {
       this.workers.get(this.worker)?.kill();
       this.workers.delete(this.worker);
       this.hidden = step.mask;
+      this.key = step.key;
       this.scope = undefined;
     } else if (step.open) {
       const open = (): RunScope =>
@@ -231,12 +244,16 @@ export class Scenario {
   }
 
   private guardOf({ key, approval, reconcile, lands, safe_results, at_limits }: Step): Guard {
-    const answers = reconcile?.map((one: string) => (one === "NOT_DONE" ? NOT_DONE : one));
+    const answers = reconcile?.map((one: string) => ({ NOT_DONE, UNKNOWN })[one] ?? one);
     const hasLanded = (): boolean => lands !== undefined && performance.now() - this.thrownAt >= SETTLE_AFTER_MS;
+    const lookUp = (args: unknown): unknown => {
+      this.asked = { arguments: args, call_id: currentCall().callId, idempotency_key: currentCall().idempotencyKey };
+      return hasLanded() ? lands : answers.length > 1 ? answers.shift() : answers[0];
+    };
     return {
-      key: key && ((args) => args[key]),
+      key: key && ((args) => args[this.key ?? key]),
       approval,
-      reconcile: answers && (() => (hasLanded() ? lands : answers.length > 1 ? answers.shift() : answers[0])),
+      reconcile: answers && lookUp,
       safeErrors: safe_results ? [Declined, ErrorResult] : [Declined],
       settleAfterMs: SETTLE_AFTER_MS,
       ...(at_limits && GUARD_LIMITS),

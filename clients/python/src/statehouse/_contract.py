@@ -722,15 +722,21 @@ class DefaultArgument(TypedDict):
     path: Any
     value: Any
 
+class TypedArgument(TypedDict):
+    """An argument that guard functions receive as a type that JSON lacks, such as `decimal` or `bigint`."""
+    path: Any
+    type: str
+
 FindingOutcome = Literal["succeeded", "not_done", "unknown"]
 """The answer of an application's `reconcile` function."""
 
 class GuardFinding(TypedDict):
-    """The result of reconciling a claim. `claim` and `asked_at_ms` repeat those of the verdict."""
+    """The result of reconciling a claim. `claim` and `asked_at_ms` repeat those of the verdict, and `blocking_key` the key of its `blocking` call."""
     claim: int
     asked_at_ms: int
     outcome: FindingOutcome
     output: NotRequired[Any | None]
+    blocking_key: NotRequired[str | None]
 
 class EnclosingSteps(TypedDict):
     """The tool calls inside which a guarded function is called. `steps` are the guarded ones, innermost first, and `plan` is that of the nearest. `token` is random, and tells a second call of the function from a retry."""
@@ -755,6 +761,7 @@ class BeginGuard(TypedDict):
     digest: str
     given: str
     defaults: NotRequired[Sequence[DefaultArgument] | None]
+    types: NotRequired[Sequence[TypedArgument] | None]
     displaced: NotRequired[Sequence[str] | None]
     approval: bool
     approval_ttl_ms: int
@@ -780,6 +787,16 @@ RefusalStatus = Literal["rejected", "conflict", "error"]
 GuardPauseKind = Literal["approval", "outcome_unknown", "hold"]
 """The reason why a guarded call pauses."""
 
+class BlockingCall(TypedDict):
+    """An earlier call whose unknown outcome blocks the caller's. The caller must report `unknown` unless it can restore the `types` in the `input`, the result has the `digest`, and its guard derives `key_sha256` from it."""
+    key: str
+    key_sha256: NotRequired[str]
+    call_id: str
+    idempotency_key: str
+    input: Any
+    digest: str
+    types: list[TypedArgument]
+
 class AddedEvent(TypedDict):
     """An event that the server added to the session."""
     type: str
@@ -787,7 +804,7 @@ class AddedEvent(TypedDict):
     sequence: int
 
 class GuardDecision(TypedDict):
-    """The response to `guard.begin`, with the call's ledger `key`. The verdict `execute` has a `claim`, unless an enclosing call holds it; `reuse` an `output`; `refuse` a `status` and a `text`; `pause` a `kind` and an `id`; `reconcile` a `claim` and `asked_at_ms`; and `revise` the `defaults` to use or a `reason` to mask. `execute` and `reconcile` have the stored `idempotency_key`. `execute` has `is_identified`, except from a node of release 0.3, which relies on `displaced` and so must not decide a call without a key."""
+    """The response to `guard.begin`, with the call's ledger `key`. The verdict `execute` has a `claim`, unless an enclosing call holds it; `reuse` an `output`; `refuse` a `status` and a `text`; `pause` a `kind` and an `id`; `reconcile` a `claim` and `asked_at_ms`; and `revise` the `defaults` to use or a `reason` to mask. `execute` and `reconcile` have the stored `idempotency_key`. `execute` has `is_identified`, except from a node of release 0.3, which relies on `displaced` and so must not decide a call without a key. With `blocking`, `reconcile` asks about that call instead of the caller's."""
     verdict: GuardVerdict
     key: str
     claim: NotRequired[int]
@@ -801,6 +818,7 @@ class GuardDecision(TypedDict):
     reason: NotRequired[str]
     idempotency_key: NotRequired[str]
     is_identified: NotRequired[bool]
+    blocking: NotRequired[BlockingCall]
     recorded: NotRequired[Recorded]
     events: NotRequired[list[AddedEvent]]
 

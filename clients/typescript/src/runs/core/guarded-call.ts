@@ -1,6 +1,7 @@
 /** Asks the server what to do with a guarded call, and does it. */
 
 import type { Params } from "../../calls.js";
+import type { BlockingCall } from "../../contract.js";
 import { StatehouseError } from "../../errors.js";
 import { newId } from "../../ids.js";
 import { loadResult } from "../../tool-results.js";
@@ -9,6 +10,7 @@ import { errorText, type ToolResult } from "../common/messages.js";
 import { callDigests, resultOf } from "../events/events.js";
 import { type Decision, SERVER_WAIT_MS } from "../events/protocol.js";
 import type { Arguments } from "../guards/arguments.js";
+import { restored } from "../guards/blocking.js";
 import { Effect } from "../guards/effect.js";
 import {
   CallRefused,
@@ -97,8 +99,9 @@ export class GuardedCall {
       this.firstKey = decision.idempotency_key ?? this.firstKey;
       waitMs = decision.verdict === "wait" ? SERVER_WAIT_MS : 0;
       if (decision.verdict === "reconcile") {
-        const finding = { claim: decision.claim, asked_at_ms: decision.asked_at_ms, ...(await this.finding(decision.key)) };
-        answers = { ...answers, finding };
+        const { claim, asked_at_ms, blocking } = decision;
+        const found = await (blocking ? this.lookUpBlocking(blocking) : this.lookUp(decision.key));
+        answers = { ...answers, finding: { claim, asked_at_ms, blocking_key: blocking?.key, ...(await this.finding(found)) } };
       } else if (decision.verdict === "revise") {
         if (typeof decision.reason === "string") {
           answers = { ...answers, reason: events.settings.masked(decision.reason) };
@@ -157,8 +160,7 @@ export class GuardedCall {
     return last?.payload.aside && last.payload.run === run.id && callDigests(last).length > 0 ? last.payload.key : undefined;
   }
 
-  private async finding(key: string): Promise<Params> {
-    const found = await this.lookUp(key);
+  private async finding(found: unknown): Promise<Params> {
     if (found === UNKNOWN || found === NOT_DONE) {
       return { outcome: found === UNKNOWN ? "unknown" : "not_done" };
     }
@@ -286,6 +288,16 @@ export class GuardedCall {
   private lookUp(key: string): Promise<unknown> {
     this.events.run.pauses.onStep(this.events.key);
     return this.events.inside(() => this.effect.lookUp(key), this.idempotencyKey(key));
+  }
+
+  private async lookUpBlocking(blocking: BlockingCall): Promise<unknown> {
+    const { events } = this;
+    const args = restored(blocking, this.guard, events.call.name, events.run.ownership.info);
+    if (args === undefined) {
+      return UNKNOWN;
+    }
+    events.run.pauses.onStep(events.key);
+    return events.inside(() => this.effect.lookUp(blocking.key, args), blocking.idempotency_key, blocking.call_id);
   }
 
   private idempotencyKey(ledgerKey: string): string {

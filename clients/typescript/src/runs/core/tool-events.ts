@@ -115,10 +115,10 @@ export class ToolEvents {
    * Runs a function as this call, so that its reads and subagents are attributed to it. Throws the pause or the
    * `GuardError` of a call inside it, even if the function has caught that.
    */
-  async inside<T>(task: () => PromiseLike<T> | T, guardedKey?: string): Promise<T> {
+  async inside<T>(task: () => PromiseLike<T> | T, guardedKey?: string, callId: string = this.call.id): Promise<T> {
     const { settings, journal, run, lane, key, call, reads, commits, outer, starting } = this;
     const idempotencyKey = guardedKey ?? digest([settings.journals.calls.options.namespace, journal.id, this.unmaskedKey()]);
-    const info = { sessionId: journal.id, callId: call.id, tool: call.name, idempotencyKey };
+    const info = { sessionId: journal.id, callId, tool: call.name, idempotencyKey };
     const entered = guardedKey === undefined ? undefined : new Set<object>();
     const plan = this.plan ?? outer[0]?.plan;
     const tool: Frame = {

@@ -1,7 +1,7 @@
 /** The responses of the server's run and guard methods, with the members that each verdict has. */
 
 import type { CallOptions, Calls } from "../../calls.js";
-import type { GuardPauseKind, PausedCall, Reads, RefusalStatus, RunInfo, RunStatus } from "../../contract.js";
+import type { BlockingCall, GuardPauseKind, PausedCall, Reads, RefusalStatus, RunInfo, RunStatus } from "../../contract.js";
 import { encode, type Json } from "../../json.js";
 import type { Payload } from "./events.js";
 
@@ -37,7 +37,7 @@ export type Decision = { readonly key: string; readonly idempotency_key?: string
   | { readonly verdict: "refuse"; readonly status: RefusalStatus; readonly text: string }
   | { readonly verdict: "pause"; readonly kind: GuardPauseKind; readonly id: string }
   | { readonly verdict: "wait" }
-  | { readonly verdict: "reconcile"; readonly claim: number; readonly asked_at_ms: number }
+  | { readonly verdict: "reconcile"; readonly claim: number; readonly asked_at_ms: number; readonly blocking?: BlockingCall }
   | { readonly verdict: "revise"; readonly defaults?: readonly Default[]; readonly reason?: string }
 );
 

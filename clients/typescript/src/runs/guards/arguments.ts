@@ -7,7 +7,7 @@ import { hasPlaceholder } from "../common/placeholders.js";
 import type { Default } from "../events/protocol.js";
 import { GuardError } from "./guard.js";
 
-type Path = Default["path"];
+export type Path = Default["path"];
 type Members = Record<string | number, unknown>;
 
 /** The arguments with which a guarded tool must run, because its schema may generate other defaults each time. */
@@ -143,12 +143,12 @@ function revive(generated: unknown, stored: Json): unknown {
     : stored;
 }
 
-function at(value: unknown, path: Path): unknown {
+export function at(value: unknown, path: Path): unknown {
   return path.reduce((inner, name) => (isObject(inner) ? inner[name] : undefined), value);
 }
 
 /** Returns a copy with one member replaced, or the value itself if that changes nothing. Undefined members have no JSON. */
-function put(value: unknown, [name, ...rest]: Path, member: unknown): unknown {
+export function put(value: unknown, [name, ...rest]: Path, member: unknown): unknown {
   if (name === undefined) {
     return member;
   }

@@ -1,6 +1,5 @@
 /** The identity and the policy of one guarded call. */
 
-import { createHash } from "node:crypto";
 import { hostname } from "node:os";
 import type { Params } from "../../calls.js";
 import { StatehouseError } from "../../errors.js";
@@ -15,8 +14,9 @@ import type { RunInfo } from "../common/run-info.js";
 import { warn } from "../common/warn.js";
 import type { Journals } from "../events/journals.js";
 import type { Arguments } from "./arguments.js";
+import { typesOf } from "./blocking.js";
 import { type Guard, GuardError, UNKNOWN } from "./guard.js";
-import { keyOf } from "./keys.js";
+import { keyHash, keyOf } from "./keys.js";
 
 const CLAIM_MS = 30_000;
 export const SETTLE_AFTER_MS = 30_000;
@@ -69,6 +69,7 @@ export class Effect {
       keep_ms: this.keepMs,
       settle_after_ms: Math.ceil(guard.settleAfterMs ?? SETTLE_AFTER_MS),
       can_reconcile: guard.reconcile !== undefined,
+      types: guard.reconcile && typesOf(args.real),
     };
   }
 
@@ -93,9 +94,9 @@ export class Effect {
   }
 
   /** Returns the answer of the guard's `reconcile`. */
-  async lookUp(key: string): Promise<unknown> {
+  async lookUp(key: string, args: unknown = this.args.real): Promise<unknown> {
     try {
-      return (await this.guard.reconcile?.(this.args.real)) ?? UNKNOWN;
+      return (await this.guard.reconcile?.(args)) ?? UNKNOWN;
     } catch (error) {
       warn(`reconcile failed for ${key}: ${this.settings.masked<string>(errorText(error))}`);
       return UNKNOWN;
@@ -129,7 +130,7 @@ export class Effect {
     }
     return {
       name: `${this.tool}/${shown}${shown === key ? "" : `#${digest(key)}`}`,
-      sha256: createHash("sha256").update(`${this.tool}/${key}`).digest("hex"),
+      sha256: keyHash(this.tool, key),
     };
   }
 

@@ -1,5 +1,6 @@
 /** Business keys. */
 
+import { createHash } from "node:crypto";
 import { digest } from "../common/digest.js";
 import type { RunInfo } from "../common/run-info.js";
 import { type Guard, GuardError } from "./guard.js";
@@ -7,6 +8,11 @@ import { type Guard, GuardError } from "./guard.js";
 /** A key with which a function runs once per run for the same arguments. It cannot be used outside a run. */
 export function oncePerRun(args: unknown, run: RunInfo): string {
   return digest([run.sessionId, run.id, args]);
+}
+
+/** Returns the hash by which the server finds a business key under any mask. */
+export function keyHash(tool: string, key: string): string {
+  return createHash("sha256").update(`${tool}/${key}`).digest("hex");
 }
 
 /** Applies a guard's key function. */

@@ -18,6 +18,7 @@ from .._common.trace import trace_fields
 from .._events.journal import WAIT_SECONDS, Write
 from .._events.log import Log, RunEvent, Track, new_event
 from .._guards.arguments import Arguments
+from .._guards.blocking import restored
 from .._guards.guard import (
     NOT_DONE,
     UNKNOWN,
@@ -311,10 +312,11 @@ class ToolCall:
                     wait = WAIT_SECONDS
                     yield 0.0
                 case "reconcile":
-                    found = yield from self._reconcile(effect)
+                    found = yield from self._reconcile(effect, blocking := verdict.get("blocking"))
                     if found.error:
                         return found
                     finding = {name: verdict[name] for name in ("claim", "asked_at_ms")}
+                    finding |= {"blocking_key": blocking["key"]} if blocking else {}
                     if isinstance(found.value, Finding):
                         finding["outcome"] = "not_done" if found.value is NOT_DONE else "unknown"
                     else:
@@ -441,13 +443,21 @@ class ToolCall:
         """Makes a safe error the call's result."""
         return Outcome(self._done(ToolResult(error_text(error), "error"), finish))
 
-    def _reconcile(self, effect: Effect) -> Flow:
-        """Returns the answer of `reconcile`. The outcome has an error only if the run is being stopped."""
-        if effect.guard.reconcile is None:
+    def _reconcile(self, effect: Effect, blocking: Json | None = None) -> Flow:
+        """Returns the answer of `reconcile` on this call, or on the one that blocks it.
+
+        The outcome has an error only if the run is being stopped.
+        """
+        values = restored(blocking, effect.guard, effect.tool, self._run.info) if blocking else effect.values
+        if effect.guard.reconcile is None or values is None:
             return Outcome(UNKNOWN)
-        found = yield Invoke(self._step or self._enter(), partial(effect.guard.reconcile, effect.values))
+        step = self._step or self._enter()
+        call_id = blocking["call_id"] if blocking else self._call.id
+        key = blocking["idempotency_key"] if blocking else effect.idempotency_key
+        step.info = replace(step.info, call_id=call_id, idempotency_key=key)
+        found = yield Invoke(step, partial(effect.guard.reconcile, values))
         if isinstance(found.error, Exception):
-            _log.warning("reconcile failed for %s: %s", effect.key, self._text(found.error))
+            _log.warning("reconcile failed for %s: %s", blocking["key"] if blocking else effect.key, self._text(found.error))
             return Outcome(UNKNOWN)
         return Outcome(UNKNOWN) if found.error is None and found.value is None else found
 

@@ -1,6 +1,7 @@
 """Business keys."""
 
 from collections.abc import Callable
+from hashlib import sha256
 from inspect import signature
 from typing import Any
 
@@ -21,6 +22,11 @@ def key_of(function: Callable[..., object], tool: str, values: Json, run: RunInf
     if isinstance(key, bool) or not isinstance(key, str | int) or key == "":
         raise GuardError(f"the key of {tool} is {key!r}; it must be a non-empty string or an integer")
     return str(key)
+
+
+def key_hash(tool: str, key: str) -> str:
+    """Returns the hash by which the server finds a business key under any mask."""
+    return sha256(f"{tool}/{key}".encode(errors="backslashreplace")).hexdigest()
 
 
 def _requires_two(function: Callable[..., Any]) -> bool:

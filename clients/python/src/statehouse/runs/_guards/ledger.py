@@ -7,7 +7,6 @@ from collections.abc import Callable
 from contextlib import AbstractContextManager, suppress
 from copy import deepcopy
 from functools import partial
-from hashlib import sha256
 from inspect import iscoroutine
 from typing import Any
 
@@ -25,8 +24,9 @@ from .._common.messages import Json
 from .._common.placeholders import has_placeholder
 from .._events.journal import Journals
 from .arguments import Arguments
+from .blocking import types_of
 from .guard import Guard, GuardError
-from .keys import key_of
+from .keys import key_hash, key_of
 
 UNAVAILABLE = "Already executed, but the result is unavailable: "
 """The beginning of the text that stands for a result that is gone."""
@@ -72,6 +72,7 @@ class Effect:
             "keep_ms": _milliseconds(guard.keep),
             "settle_after_ms": int(guard.settle_after * 1000),
             "can_reconcile": guard.reconcile is not None,
+            **({"types": list(types_of(self.arguments.real))} if guard.reconcile else {}),
         }
 
     @property
@@ -135,7 +136,7 @@ class Effect:
         self._business = suffix, name(shown)
         return {
             "name": name(require_recorded(self.tool, self._mask.shallow(shown))),
-            "sha256": sha256(f"{self.tool}/{real}".encode(errors="backslashreplace")).hexdigest(),
+            "sha256": key_hash(self.tool, real),
         }
 
     def _needs_approval(self) -> bool:

@@ -76,23 +76,46 @@ public final class GuardContract {
     @Closed
     public record DefaultArgument(RawJson path, RawJson value) {}
 
-    /** The result of reconciling a claim. {@code claim} and {@code asked_at_ms} repeat those of the verdict. */
+    /** An argument that guard functions receive as a type that JSON lacks, such as {@code decimal} or {@code bigint}. */
+    @Closed
+    public record TypedArgument(RawJson path, @NotEmpty String type) {}
+
+    /**
+     * An earlier call whose unknown outcome blocks the caller's. The caller must report {@code unknown} unless it can restore
+     * the {@code types} in the {@code input}, the result has the {@code digest}, and its guard derives {@code key_sha256} from it.
+     */
+    public record BlockingCall(
+            String key,
+            @Omitted @Nullable String keySha256,
+            String callId,
+            String idempotencyKey,
+            RawJson input,
+            String digest,
+            List<TypedArgument> types) {}
+
+    /**
+     * The result of reconciling a claim. {@code claim} and {@code asked_at_ms} repeat those of the verdict, and
+     * {@code blocking_key} the key of its {@code blocking} call.
+     */
     @Closed
     public record GuardFinding(
             long claim,
             long askedAtMs,
             FindingOutcome outcome,
-            @Nullable RawJson output) {}
+            @Nullable RawJson output,
+            @NotEmpty @Nullable String blockingKey) {}
 
     /**
      * The arguments of a call. {@code input} is their masked form, {@code digest} covers their real values, and
-     * {@code given} covers those values without the {@code defaults}.
+     * {@code given} covers those values without the {@code defaults}. Only calls with {@code types}, which may be empty,
+     * reconcile each other.
      */
     public record GuardedArguments(
             RawJson input,
             @NotEmpty String digest,
             @NotEmpty String given,
-            @Nullable List<DefaultArgument> defaults) {}
+            @Nullable List<DefaultArgument> defaults,
+            @Nullable List<TypedArgument> types) {}
 
     /** The settings of a guard. */
     public record GuardPolicy(
@@ -165,7 +188,8 @@ public final class GuardContract {
      * {@code kind} and an {@code id}; {@code reconcile} a {@code claim} and {@code asked_at_ms}; and {@code revise} the
      * {@code defaults} to use or a {@code reason} to mask. {@code execute} and {@code reconcile} have the stored
      * {@code idempotency_key}. {@code execute} has {@code is_identified}, except from a node of release 0.3, which relies on
-     * {@code displaced} and so must not decide a call without a key.
+     * {@code displaced} and so must not decide a call without a key. With {@code blocking}, {@code reconcile} asks about that
+     * call instead of the caller's.
      */
     public record GuardDecision(
             GuardVerdict verdict,
@@ -181,6 +205,7 @@ public final class GuardContract {
             @Omitted @Nullable String reason,
             @Omitted @Nullable String idempotencyKey,
             @Omitted @Nullable Boolean isIdentified,
+            @Omitted @Nullable BlockingCall blocking,
             @Omitted @Nullable Recorded recorded,
             @Omitted @Nullable List<AddedEvent> events) {}
 

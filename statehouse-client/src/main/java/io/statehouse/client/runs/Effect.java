@@ -1,5 +1,6 @@
 package io.statehouse.client.runs;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.statehouse.proto.file.Checksums;
@@ -59,6 +60,10 @@ final class Effect {
             requested = Trees.text(key, "name");
         }
         fields.addProperty("idempotency_key", idempotencyKey(requested));
+        if (guard.reconcile != null) {
+            // Guard functions receive plain JSON.
+            fields.add("types", new JsonArray());
+        }
         Trees.with(fields, "approval", needsApproval(values));
         Trees.with(fields, "approval_ttl_ms", guard.approvalTimeToLive.toMillis());
         Trees.with(fields, "claim_ms", guard.claim.toMillis(), "keep_ms", guard.keep.toMillis());
@@ -75,6 +80,25 @@ final class Effect {
         String unmasked =
                 realKey != null && ledgerKey.endsWith(maskedSuffix(realKey)) ? tool + "/" + realKey : ledgerKey;
         return Digests.ofList(run.settings.calls().client().options().namespace(), unmasked, arguments.stable());
+    }
+
+    /** Returns the values that a blocking call's guard received, or null if they are not exact or that guard had another key. */
+    @Nullable
+    ToolArguments restore(JsonObject blocking) {
+        JsonElement input = blocking.get("input");
+        if (!Digests.of(input).equals(Trees.text(blocking, "digest"))
+                || !Trees.objects(blocking, "types").isEmpty()) {
+            return null;
+        }
+        var values = new ToolArguments(Trees.json(input));
+        try {
+            String key = guard.key == null
+                    ? null
+                    : keyHash(keyOf(guard, tool, values, run.ownership().info()));
+            return Objects.equals(key, Trees.textOrNull(blocking, "key_sha256")) ? values : null;
+        } catch (RuntimeException takesOtherArguments) {
+            return null;
+        }
     }
 
     private boolean needsApproval(ToolArguments values) {
@@ -101,7 +125,11 @@ final class Effect {
         }
         String shown = masked.getAsString();
         String name = tool + "/" + shown + (shown.equals(key) ? "" : maskedSuffix(key));
+        return Trees.object("name", name, "sha256", keyHash(key));
+    }
+
+    private String keyHash(String key) {
         byte[] hash = Checksums.sha256().digest((tool + "/" + key).getBytes(StandardCharsets.UTF_8));
-        return Trees.object("name", name, "sha256", HexFormat.of().formatHex(hash));
+        return HexFormat.of().formatHex(hash);
     }
 }

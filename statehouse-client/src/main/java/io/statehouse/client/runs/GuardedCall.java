@@ -11,9 +11,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Asks the server what to do with a guarded tool call, does it, and reports the outcome. */
 final class GuardedCall {
@@ -191,7 +193,7 @@ final class GuardedCall {
         }
         call.stageError(error);
         // NOT_DONE is not trusted here, because the request that just failed may still be in flight.
-        Json found = lookUp().result;
+        Json found = lookUp(null).result;
         if (found != null) {
             return call.done(new ToolResult(found, ToolResult.Status.REUSED), settled(finish, found));
         }
@@ -257,23 +259,30 @@ final class GuardedCall {
     }
 
     private JsonObject finding(JsonObject verdict) {
-        Finding finding = lookUp();
+        JsonObject blocking = verdict.getAsJsonObject("blocking");
+        Finding finding = lookUp(blocking);
         JsonObject fields = Trees.object("claim", verdict.get("claim"), "asked_at_ms", verdict.get("asked_at_ms"));
+        if (blocking != null) {
+            fields.add("blocking_key", blocking.get("key"));
+        }
         return finding.result == null
                 ? Trees.with(fields, "outcome", finding.isNotDone ? "not_done" : "unknown")
                 : succeeded(fields, finding.result);
     }
 
-    private Finding lookUp() {
+    /** Returns the finding on this call, or on the one that blocks it. */
+    private Finding lookUp(@Nullable JsonObject blocking) {
         Function<ToolArguments, Finding> reconcile = guard.reconcile;
-        if (reconcile == null) {
+        ToolArguments values =
+                blocking == null ? new ToolArguments(effect.arguments().json()) : effect.restore(blocking);
+        if (reconcile == null || values == null) {
             return Finding.UNKNOWN;
         }
         try {
-            return Objects.requireNonNullElse(
-                    call.inside(() ->
-                            reconcile.apply(new ToolArguments(effect.arguments().json()))),
-                    Finding.UNKNOWN);
+            Callable<Finding> lookup = () -> Objects.requireNonNullElse(reconcile.apply(values), Finding.UNKNOWN);
+            return blocking == null
+                    ? call.inside(lookup)
+                    : call.inside(Trees.text(blocking, "call_id"), Trees.text(blocking, "idempotency_key"), lookup);
         } catch (Exception error) {
             String text = settings.maskedText(RunEvent.errorText(error));
             Journals.LOG.log(System.Logger.Level.WARNING, "reconcile failed for " + call.tool + ": " + text);

@@ -301,7 +301,12 @@ final class ToolCall {
         String namespace = settings.calls().client().options().namespace();
         String unique = Objects.requireNonNullElseGet(
                 guardedIdempotencyKey, () -> Digests.ofList(namespace, journal.sessionId, unmaskedKey()));
-        var info = new CallInfo(journal.sessionId, callId, tool, unique);
+        return inside(callId, unique, body);
+    }
+
+    /** Like {@link #inside(Callable)}, with the given identifiers in {@link CallInfo}. */
+    <T> T inside(String id, String idempotencyKey, Callable<T> body) throws Exception {
+        var info = new CallInfo(journal.sessionId, id, tool, idempotencyKey);
         String nearestPlan =
                 plan == null && !enclosing().isEmpty() ? enclosing().get(0).plan() : plan;
         return RunHooks.within(new RunningTool(run, key, info, ledgerKey, reads, nearestPlan, guards, inner), body);

@@ -45,6 +45,8 @@ final class Scenario implements AutoCloseable {
     private @Nullable Run opened;
     private @Nullable Instant thrown;
     private @Nullable String hidden;
+    private @Nullable String keyArgument;
+    private @Nullable JsonObject asked;
     private int lookups;
 
     private static final class Timeout extends RuntimeException {
@@ -83,10 +85,13 @@ final class Scenario implements AutoCloseable {
 
     private Guard guard(JsonObject rules) {
         Guard guard = rules.has("key")
-                ? Guard.perKey(arguments -> arguments.text(Trees.text(rules, "key")))
+                ? Guard.perKey(arguments -> Trees.of(arguments.json())
+                        .getAsJsonObject()
+                        .get(Objects.requireNonNullElse(keyArgument, Trees.text(rules, "key")))
+                        .getAsString())
                 : Guard.perCall();
         if (rules.has("reconcile")) {
-            guard = guard.reconcile(arguments -> lookUp(rules));
+            guard = guard.reconcile(arguments -> lookUp(rules, arguments));
         }
         if (Trees.isTrue(rules, "safe_results")) {
             guard = guard.safeError(ErrorResultException.class);
@@ -95,7 +100,10 @@ final class Scenario implements AutoCloseable {
         return rules.has("at_limits") ? GuardTest.atLimits(guard) : guard.settleAfter(SETTLE_AFTER);
     }
 
-    private Finding lookUp(JsonObject rules) {
+    private Finding lookUp(JsonObject rules, ToolArguments arguments) {
+        CallInfo call = CallInfo.current().orElseThrow();
+        asked = Trees.object(
+                "arguments", arguments.json(), "call_id", call.callId(), "idempotency_key", call.idempotencyKey());
         // The lookup right after the exception never counts as late, however slow the machine is.
         if (rules.has("lands")
                 && lookups > 0
@@ -104,7 +112,11 @@ final class Scenario implements AutoCloseable {
         }
         List<String> answers = Trees.texts(rules, "reconcile");
         String answer = answers.get(Math.min(lookups++, answers.size() - 1));
-        return answer.equals("NOT_DONE") ? Finding.NOT_DONE : Finding.done(answer);
+        return switch (answer) {
+            case "NOT_DONE" -> Finding.NOT_DONE;
+            case "UNKNOWN" -> Finding.UNKNOWN;
+            default -> Finding.done(answer);
+        };
     }
 
     void play() throws Exception {
@@ -118,6 +130,7 @@ final class Scenario implements AutoCloseable {
             worker = step.has("worker") ? Trees.text(step, "worker") : worker;
             act(step, workers.get(worker));
             check(step, workers.get(worker));
+            checkLookup(step);
         }
         checkEvents();
         if (given.has("commits")) {
@@ -129,10 +142,22 @@ final class Scenario implements AutoCloseable {
         }
     }
 
+    private void checkLookup(JsonObject step) {
+        if (step.get("asked") instanceof JsonObject expected) {
+            var values = expected.getAsJsonArray("idempotency_key");
+            String key = Digests.ofList(db.options().namespace(), values.get(0), values.get(1));
+            assertThat(asked).isEqualTo(Trees.with(expected.deepCopy(), "idempotency_key", key));
+        } else if (step.has("asked")) {
+            assertThat(asked).isNull();
+        }
+        asked = null;
+    }
+
     private void act(JsonObject step, Recorder recorder) throws Exception {
         if (step.has("restart")) {
             workers.kill(worker);
             hidden = Trees.has(step, "mask") ? Trees.text(step, "mask") : null;
+            keyArgument = Trees.textOrNull(step, "key");
             opened = null;
         } else if (step.has("freeze")) {
             workers.expireLease(worker);

@@ -4,7 +4,6 @@ import io.statehouse.node.agent.method.ContractCodec;
 import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.MethodCall;
-import io.statehouse.node.agent.method.ToolCallKey;
 import io.statehouse.node.agent.run.RunFences;
 import io.statehouse.node.agent.run.UndeliveredClaims;
 import io.statehouse.node.agent.session.HoldScopes;
@@ -35,9 +34,6 @@ final class CallDecision {
     private static final String OTHER_OWNER = "Not executed: this action was already requested.";
     private static final String NOT_KEPT =
             "Not executed: this call was already attempted, and its outcome is no longer kept.";
-
-    /** The digits of a record's name that distinguish the events of a call that waits for several others. */
-    private static final int NAME_DIGITS = 8;
 
     private final SessionChange change;
     private final BeginGuard request;
@@ -173,7 +169,7 @@ final class CallDecision {
             return hasLostItsRecord() ? new Verdict.Refuse(slot.key(), RefusalStatus.ERROR, NOT_KEPT) : null;
         }
         if (slot.isPrivateTo(call) && !call.hasClaimed(record)) {
-            call.setClaim(record, null);
+            call.setClaim(record, null, null);
         }
         Verdict verdict = record.status() == ToolStatus.FAILED ? null : conflict(record);
         if (verdict == null && record.status() != ToolStatus.FAILED) {
@@ -348,19 +344,16 @@ final class CallDecision {
     }
 
     private void own(ToolRecord record) {
-        call.setClaim(record, request.call().run());
+        call.setClaim(record, request.call().run(), ClaimedInput.of(request));
         effects.earlier().noteEffect(call);
         new UndeliveredClaims(change).add(record, call.firstStep());
     }
 
     /** Returns the verdict on a call that might repeat another one, whose outcome is not known yet. */
     private Verdict behind(ToolRecord other) {
-        if (other.status() == ToolStatus.RUNNING) {
-            return waitFor(change, slot.key(), other);
-        }
-        String occurrence = ToolCallKey.recordName(other.key()).substring(0, NAME_DIGITS) + "-" + other.token();
-        events.outcomeUnknown(occurrence, other.key(), UnknownOutcome.error(other));
-        return new Verdict.Pause(slot.key(), GuardPauseKind.OUTCOME_UNKNOWN, other.key());
+        return other.status() == ToolStatus.RUNNING
+                ? waitFor(change, slot.key(), other)
+                : new BlockingOutcome(request, events, run, slot.key()).decide(other, effects.claimantOf(other));
     }
 
     /** An unused approval always has a pause, by which the end of its run finds and withdraws it. */

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GuardedCall {
     private static final String ALIAS = "alias";
+    private static final String CLAIMED_INPUT = "claimed_input";
 
     private final SessionChange change;
     private final DocumentBuilder document;
@@ -171,6 +172,7 @@ final class GuardedCall {
     }
 
     void close() {
+        setClaimedInput(null);
         document.with("closed", true).with("closed_claim", document.number("claim"));
     }
 
@@ -222,13 +224,28 @@ final class GuardedCall {
     }
 
     /** @param claimant null if {@code tools.claim} made the claim */
-    void setClaim(ToolRecord record, @Nullable RunFence claimant) {
+    void setClaim(ToolRecord record, @Nullable RunFence claimant, @Nullable ClaimedInput input) {
+        setClaimedInput(input);
         document.with("key", record.key())
                 .with("claim", record.token())
                 .with("claim_plan", plan())
                 .with("claim_run", claimant == null ? null : claimant.id())
                 .with("claim_invocation", claimant == null ? null : claimant.invocation())
                 .with("failed", false);
+    }
+
+    /** Returns the arguments of the latest claim, or null if they are not kept. */
+    @Nullable
+    ClaimedInput claimedInput() {
+        return document.has(CLAIMED_INPUT) ? new ClaimedInput(document.object(CLAIMED_INPUT)) : null;
+    }
+
+    private void setClaimedInput(@Nullable ClaimedInput input) {
+        if (input != null || document.has(CLAIMED_INPUT)) {
+            document.with(
+                    CLAIMED_INPUT,
+                    input == null ? DocumentBuilder.NULL : input.stored().toNode());
+        }
     }
 
     /** An execution of a function under the claim of a call that encloses it. */

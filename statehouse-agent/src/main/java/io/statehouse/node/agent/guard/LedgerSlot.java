@@ -72,6 +72,12 @@ final class LedgerSlot {
         return new LedgerSlot(change, name, read(change, ToolRecord.ledgerKey(method, name)), pointer);
     }
 
+    /** Returns the slot of another call's record, and makes the change conditional on it. */
+    static LedgerSlot of(SessionChange change, ToolRecord record) {
+        change.watch(ToolRecord.ledgerKey(change.call(), record.key()));
+        return new LedgerSlot(change, record.key(), record, record.pointer());
+    }
+
     private static boolean isUnder(ToolRecord record, String key) {
         return ToolCallKey.recordName(record.key()).equals(ToolCallKey.recordName(key));
     }

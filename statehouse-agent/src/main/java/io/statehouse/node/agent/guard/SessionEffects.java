@@ -41,6 +41,16 @@ final class SessionEffects {
         return earlier;
     }
 
+    /** Returns the undelivered call of the request's tool that made a record's latest claim, or null. */
+    @Nullable
+    GuardedCall claimantOf(ToolRecord record) {
+        return undelivered().stream()
+                .map(claim -> GuardedCall.find(change, claim.step()))
+                .filter(call -> call != null && call.hasClaimed(record))
+                .findFirst()
+                .orElse(null);
+    }
+
     /** Returns the run whose current attempt made the call's claim, or null if that attempt is over. */
     @Nullable
     StoredRun liveClaimant(GuardedCall call) {

@@ -1,6 +1,7 @@
 package io.statehouse.node.agent.guard;
 
 import io.statehouse.proto.agent.GuardContract.AddedEvent;
+import io.statehouse.proto.agent.GuardContract.BlockingCall;
 import io.statehouse.proto.agent.GuardContract.DefaultArgument;
 import io.statehouse.proto.agent.GuardContract.GuardDecision;
 import io.statehouse.proto.agent.GuardContract.GuardPauseKind;
@@ -28,11 +29,14 @@ sealed interface Verdict {
     /** The call is decided again once the key {@code until} is removed. */
     record Wait(String key, Key until) implements Verdict {}
 
+    /** The claim is that of {@code blocking}, if it is set. */
     record Reconcile(
             String key,
             long claim,
             long askedAtMillis,
-            @Nullable String idempotencyKey) implements Verdict {}
+            @Nullable String idempotencyKey,
+            @Nullable BlockingCall blocking)
+            implements Verdict {}
 
     record Revise(
             String key,
@@ -69,6 +73,7 @@ sealed interface Verdict {
                 this instanceof Revise revise ? revise.reason() : null,
                 this instanceof Reconcile reconcile ? reconcile.idempotencyKey() : claimedWith,
                 this instanceof Execute ? Boolean.TRUE : null,
+                this instanceof Reconcile reconcile ? reconcile.blocking() : null,
                 recorded,
                 events);
     }
