@@ -45,6 +45,26 @@ def leader_killed(cluster: Cluster) -> Iterator[threading.Event]:
         cluster.restart(node)
 
 
+@pytest.fixture
+def check_namespace_warning(
+    address: str, namespace: str, caplog: pytest.LogCaptureFixture, monkeypatch: pytest.MonkeyPatch
+) -> Callable[..., None]:
+    """Returns a check that an adapter warns once if its default namespace overrides one that the application has set."""
+
+    def check(create: Callable[..., Any], default: str) -> None:
+        monkeypatch.setenv("STATEHOUSE_NAMESPACE", f"{namespace}-variable")
+        with Client(address, namespace=namespace) as db:
+            create(client=db, namespace=default)
+            for name in ("default", default):
+                create(client=db.with_options(namespace=name))
+            assert caplog.messages == []
+            assert {create(client=client)._db.options.namespace for client in (db, db, address)} == {default}
+        named = [re.findall("'(.*?)'", message)[:2] for message in caplog.messages]
+        assert named == [[namespace, default], [f"{namespace}-variable", default]]
+
+    return check
+
+
 PATIENCE = 60
 """The timeout of a call, in seconds: elections are slow on a busy machine."""
 STEPS = 10

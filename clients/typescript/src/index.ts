@@ -1,5 +1,6 @@
 /** TypeScript client for Statehouse, a replicated, transactional, versioned state store for AI agents. */
 
+export { adapterNamespace } from "./adapter.js";
 export type { Token } from "./admin.js";
 export type { Role } from "./ambient.js";
 export type { Approval, Approvals, Decision } from "./approvals.js";

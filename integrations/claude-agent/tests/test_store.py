@@ -223,3 +223,7 @@ class TestErrors(ErrorCases):
         store = StatehouseSessionStore(client, namespace=client.options.namespace)
         entry: Any = {"type": "x", "content": value}
         await store.append(KEY, [entry])
+
+
+def test_overriding_a_namespace_warns_once(check_namespace_warning: Any) -> None:
+    check_namespace_warning(StatehouseSessionStore, "claude-agent")

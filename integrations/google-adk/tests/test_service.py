@@ -362,3 +362,7 @@ class TestErrors(ErrorCases):
         service = StatehouseSessionService(client, namespace=client.options.namespace)
         content = Content(parts=[Part(function_response=FunctionResponse(name="f", response={"value": value}))])
         await service.append_event(await service.create_session(**S), Event(author="a", content=content))
+
+
+def test_overriding_a_namespace_warns_once(check_namespace_warning: Any) -> None:
+    check_namespace_warning(StatehouseSessionService, "google-adk")

@@ -1,9 +1,9 @@
 /** The store's order, limits, values and semantic search. */
 
 import { Annotation, START, StateGraph } from "@langchain/langgraph";
-import { LimitExceeded } from "statehouse-client";
-import { expect, test } from "vitest";
-import { StatehouseStore } from "../src/index.js";
+import { LimitExceeded, Statehouse } from "statehouse-client";
+import { expect, test, vi } from "vitest";
+import { StatehouseSaver, StatehouseStore } from "../src/index.js";
 import { embeddings, metered, options } from "./common.js";
 
 test("items are put, found, listed and deleted", async () => {
@@ -100,4 +100,15 @@ test("a query ranks up to searchItemsMax items, and those without vectors last",
   await store.put(["a"], "rice", { text: "rice" });
   await expect(store.search(["a"], { query: "sour" })).rejects.toThrow(LimitExceeded);
   expect(await store.search(["a"], { query: "sour", filter: { text: "rice" } })).toHaveLength(1);
+});
+
+test("the saver and the store each warn once if they override the client's namespace", () => {
+  const warnings: string[] = [];
+  const spy = vi.spyOn(console, "warn").mockImplementation((text) => warnings.push(text));
+  const client = new Statehouse({ ...options(), namespace: "staging" });
+  for (const Adapter of [StatehouseSaver, StatehouseStore, StatehouseSaver]) {
+    new Adapter({ client });
+  }
+  spy.mockRestore();
+  expect(warnings.map((text) => /data in '(.*?)'/.exec(text)?.[1])).toEqual(["langgraph-js", "langgraph-js-store"]);
 });

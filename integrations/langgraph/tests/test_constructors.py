@@ -77,3 +77,14 @@ def test_every_method_of_the_reference_implementations_exists(ours: type, refere
         if not name.startswith("_") and inspect.isroutine(member)
     }
     assert overridden - vars(ours).keys() <= {"cursor"}
+
+
+@pytest.mark.parametrize(("kind", "default"), [(StatehouseSaver, "langgraph"), (StatehouseStore, "langgraph-store")])
+def test_overriding_a_namespace_warns_once(address: str, namespace: str, caplog: Any, kind: Any, default: str) -> None:
+    with Client(address, namespace=namespace) as db:
+        kind(db, namespace=default).close()
+        assert caplog.messages == []
+        kind(db).close()
+        kind(client=db).close()
+    (warning,) = caplog.messages
+    assert f"is '{namespace}', but this adapter stores its data in '{default}'" in warning

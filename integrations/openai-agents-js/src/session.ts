@@ -19,6 +19,7 @@ import {
   UserError,
 } from "@openai/agents";
 import {
+  adapterNamespace,
   type Commit,
   type Entry,
   type Erasure,
@@ -85,7 +86,7 @@ export class StatehouseSession
   private readonly runsNamespace: string;
 
   constructor({ sessionId = newId(), singleWriter = true, client, ...given }: StatehouseSessionOptions = {}) {
-    const options = { ...given, namespace: given.namespace ?? "openai-agents-js" };
+    const options = { ...given, namespace: adapterNamespace(client, given.namespace, "openai-agents-js") };
     this.id = sessionId;
     this[LOCATION] = {
       sessionId,

@@ -234,3 +234,15 @@ test("an existing client and a timeline", async () => {
   await branch.addItems(said("try"));
   assert.deepEqual([await main.getItems(), await branch.getItems()], [said("main"), said("main", "try")]);
 });
+
+test("overriding the client's namespace warns once", (t) => {
+  const { mock } = t.mock.method(console, "warn", () => undefined);
+  const client = new Statehouse({ ...options(), namespace: "staging" });
+  new StatehouseSession({ client, namespace: "openai-agents-js" });
+  new StatehouseSession({ client: client.with({ namespace: "default" }) });
+  assert.equal(mock.callCount(), 0);
+  new StatehouseSession({ client });
+  new StatehouseSession({ client });
+  assert.equal(mock.callCount(), 1);
+  assert.match(String(mock.calls[0]?.arguments), /is 'staging', but this adapter stores its data in 'openai-agents-js'/);
+});

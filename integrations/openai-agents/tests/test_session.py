@@ -278,3 +278,7 @@ async def test_markers_that_differ_do_not_make_a_merge_conflict(address: str, na
 class TestErrors(ErrorCases):
     async def write(self, client: AsyncClient, value: Any) -> None:
         await StatehouseSession("s", client, namespace=client.options.namespace).add_items([value])
+
+
+def test_overriding_a_namespace_warns_once(check_namespace_warning: Any) -> None:
+    check_namespace_warning(lambda **options: StatehouseSession("s", **options), "openai-agents")

@@ -1,6 +1,6 @@
 /** Registers the plugin when OpenClaw loads it. */
 
-import { Statehouse } from "statehouse-client";
+import { adapterNamespace, Statehouse } from "statehouse-client";
 import { ToolCalls } from "./calls.js";
 import { contextEngine, ENGINE } from "./engine.js";
 import type { Api, Host } from "./host.js";
@@ -10,7 +10,7 @@ export const NAMESPACE = "openclaw";
 
 /** Registers the context engine and the hooks that record each tool call, on an existing client or a new one. */
 export function register(api: Api, host: Host, client?: Statehouse): void {
-  const options = { namespace: NAMESPACE, ...api.pluginConfig };
+  const options = { ...api.pluginConfig, namespace: adapterNamespace(client, api.pluginConfig?.namespace, NAMESPACE) };
   const db = client?.with(options) ?? new Statehouse(options);
   const calls = new ToolCalls(db);
   api.registerContextEngine(ENGINE, () => contextEngine(db, calls, host));

@@ -124,3 +124,9 @@ test("records of the previous release are still recognized", async () => {
   assert.deepEqual(await gateway.engine.commitTurn({ ...asked, advancementKey: "turn/1" }), { status: "duplicate" });
   assert.equal((await gateway.call({ toolName: "pay", params: { bill: 7 } }, session))?.block, true);
 });
+
+test("overriding the client's namespace warns", (t) => {
+  const { mock } = t.mock.method(console, "warn", () => undefined);
+  new Gateway({}, "", new Statehouse(config()));
+  assert.match(String(mock.calls[0]?.arguments), /stores its data in 'openclaw'/);
+});

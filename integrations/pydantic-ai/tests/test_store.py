@@ -265,3 +265,7 @@ class TestErrors(ErrorCases):
         store = StatehouseConversationStore(client, namespace=client.options.namespace)
         message = ModelRequest(parts=[ToolReturnPart("look_up", value, tool_call_id="1")])
         await store.save(Conversation(conversation_id="c", messages=[message]))
+
+
+def test_overriding_a_namespace_warns_once(check_namespace_warning: Any) -> None:
+    check_namespace_warning(StatehouseConversationStore, "pydantic-ai")

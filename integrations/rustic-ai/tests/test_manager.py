@@ -144,3 +144,7 @@ class TestErrors(ErrorCases):
             manager.update_state(request)
         finally:
             manager.close()
+
+
+def test_overriding_a_namespace_warns_once(check_namespace_warning: Any) -> None:
+    check_namespace_warning(StatehouseStateManager, "rustic-ai")

@@ -2,10 +2,12 @@
 
 import asyncio
 import json
+import logging
 import math
 import os
 from collections.abc import Awaitable, Callable, Hashable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
+from functools import lru_cache
 from typing import Any, TypeVar, overload
 from weakref import WeakValueDictionary
 
@@ -32,6 +34,7 @@ __all__ = [
     "KeyedLocks",
     "Role",
     "SnapshotRead",
+    "adapter_namespace",
     "assign_role",
     "lingering",
     "namespace_of",
@@ -161,6 +164,26 @@ def lingering(seconds: float) -> Iterator[None]:
 def namespace_of(client: AsyncClient | Client | str | None) -> str:
     """Returns the namespace of a client, or the one that a new client would have. Runs are recorded there."""
     return client.options.namespace if isinstance(client, AsyncClient | Client) else _default_namespace(os.environ)
+
+
+def adapter_namespace(client: AsyncClient | Client | str | None, given: str | None, default: str) -> str:
+    """Returns the namespace of an adapter's data. Logs one warning if its default overrides the client's own."""
+    if given is not None:
+        return given
+    if (own := namespace_of(client)) not in ("default", default):
+        _warn_of_override(own, default)
+    return default
+
+
+@lru_cache(maxsize=1024)
+def _warn_of_override(own: str, default: str) -> None:
+    """The cache prevents repetitions, since applications create a session object for each request."""
+    logging.getLogger("statehouse").warning(
+        "the client's namespace is %(own)r, but this adapter stores its data in %(default)r, which clients of other"
+        " namespaces share; pass namespace='%(own)s-%(default)s' to separate new data, or namespace=%(default)r to keep"
+        " using the stored data",
+        {"own": own, "default": default},
+    )
 
 
 @overload

@@ -22,7 +22,7 @@ from claude_agent_sdk import (
     fold_session_summary,
 )
 from statehouse import Append, AsyncClient, AsyncClientTransaction, Client, Delete, Entry, Exists, LimitExceeded
-from statehouse.adapter import AsyncAdapter, KeyedLocks, pack, thread_marker, unpack
+from statehouse.adapter import AsyncAdapter, KeyedLocks, adapter_namespace, pack, thread_marker, unpack
 from statehouse.erasure import Erasure, LabelErasure, Progress, Shared, Target
 
 
@@ -31,7 +31,7 @@ class StatehouseSessionStore(AsyncAdapter, SessionStore):
 
     Args:
         client: Node addresses, or an existing `AsyncClient`.
-        namespace: The namespace that stores the sessions. Overrides the client's namespace.
+        namespace: The namespace that stores the sessions. Defaults to `claude-agent`, not to the client's.
         timeline: The timeline to work on. Defaults to the client's.
     """
 
@@ -39,10 +39,10 @@ class StatehouseSessionStore(AsyncAdapter, SessionStore):
         self,
         client: AsyncClient | Client | str | None = None,
         *,
-        namespace: str = "claude-agent",
+        namespace: str | None = None,
         timeline: str | None = None,
     ) -> None:
-        super().__init__(client, namespace, timeline)
+        super().__init__(client, adapter_namespace(client, namespace, "claude-agent"), timeline)
         self._append_locks = KeyedLocks()
         self._interrupted: dict[tuple[str, str], tuple[list[SessionStoreEntry], int]] = {}
         """By transcript: a batch that failed partway, and how many of its entries are stored."""

@@ -36,7 +36,7 @@ from statehouse import (
     VersionIs,
     item_key,
 )
-from statehouse.adapter import AsyncAdapter, KeyedLocks, pack, thread_marker, unpack
+from statehouse.adapter import AsyncAdapter, KeyedLocks, adapter_namespace, pack, thread_marker, unpack
 from statehouse.erasure import Erasure, LabelErasure, Progress, Shared, Target
 
 from ._state import Delta, additions, merged, unpacked
@@ -51,7 +51,7 @@ class StatehouseSessionService(AsyncAdapter, BaseSessionService):
 
     Args:
         client: Node addresses, or an existing `AsyncClient`.
-        namespace: The namespace that stores the sessions. Overrides the client's namespace.
+        namespace: The namespace that stores the sessions. Defaults to `google-adk`, not to the client's.
         timeline: The timeline to work on. Defaults to the client's.
         uri: `statehouse://ADDRESSES/NAMESPACE?timeline=NAME`, as ADK's server passes it. Every part is optional, and
             overrides the matching argument.
@@ -62,7 +62,7 @@ class StatehouseSessionService(AsyncAdapter, BaseSessionService):
         self,
         client: AsyncClient | Client | str | None = None,
         *,
-        namespace: str = "google-adk",
+        namespace: str | None = None,
         timeline: str | None = None,
         uri: str = "",
         agents_dir: str | None = None,
@@ -72,7 +72,8 @@ class StatehouseSessionService(AsyncAdapter, BaseSessionService):
         timeline = query.pop("timeline", timeline)
         if query:
             raise ValueError(f"the session service URI has the unknown option {min(query)!r}; use only 'timeline'")
-        super().__init__(parts.netloc or client, unquote(parts.path.strip("/")) or namespace, timeline)
+        client, namespace = parts.netloc or client, unquote(parts.path.strip("/")) or namespace
+        super().__init__(client, adapter_namespace(client, namespace, "google-adk"), timeline)
         self._append_locks = KeyedLocks()
         self._storing: set[asyncio.Task[None]] = set()
         """Strong references to the appends in flight; an event loop keeps only weak ones."""

@@ -1,6 +1,6 @@
 /** Creates the client of a saver or a store. */
 
-import { Statehouse, type StatehouseOptions } from "statehouse-client";
+import { adapterNamespace, Statehouse, type StatehouseOptions } from "statehouse-client";
 
 /** The options of the client, or an existing client. */
 export interface ConnectionOptions extends StatehouseOptions {
@@ -10,7 +10,7 @@ export interface ConnectionOptions extends StatehouseOptions {
 
 /** The default namespace also applies to an existing client, because threads must not share a namespace with other agents. */
 export function connect({ client, ...given }: ConnectionOptions, defaultNamespace: string): Statehouse {
-  const options = { ...given, namespace: given.namespace ?? defaultNamespace };
+  const options = { ...given, namespace: adapterNamespace(client, given.namespace, defaultNamespace) };
   return client?.with(options) ?? new Statehouse(options);
 }
 

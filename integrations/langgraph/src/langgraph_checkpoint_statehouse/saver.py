@@ -17,7 +17,7 @@ from langgraph.checkpoint.serde.base import SerializerProtocol
 from langgraph.checkpoint.serde.types import _Transcript, _TranscriptRef
 
 from statehouse import AsyncClient, Client, Tls
-from statehouse.adapter import Role, namespace_of
+from statehouse.adapter import Role, adapter_namespace, namespace_of
 from statehouse.erasure import Erasure, LabelErasure, Progress, Shared, Target
 
 from ._common import reads
@@ -44,7 +44,7 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
         addresses: Comma-separated node addresses, or an existing client. Defaults to the client's environment variables, as do
             `timeline`, `token`, `tls` and `timeout`.
         client: An existing `Client` or `AsyncClient`, instead of addresses. Closing the saver leaves it open.
-        namespace: The Statehouse namespace of the threads, whichever namespace a given client has.
+        namespace: The Statehouse namespace of the threads. Defaults to `langgraph`, not to the client's.
         timeline: The timeline to work on.
         single_writer: Whether a run fails with `ThreadTakenOver` after another run has written to its thread.
         serde: The serializer for values that are not plain JSON. A custom one, which may encrypt, is applied to all values.
@@ -58,7 +58,7 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
         addresses: str | Client | AsyncClient | None = None,
         *,
         client: Client | AsyncClient | None = None,
-        namespace: str = "langgraph",
+        namespace: str | None = None,
         timeline: str | None = None,
         single_writer: bool = True,
         serde: SerializerProtocol | None = None,
@@ -74,7 +74,7 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
         self._db, self._adb = connect(
             addresses,
             client,
-            namespace=namespace,
+            namespace=adapter_namespace(client or addresses, namespace, "langgraph"),
             timeline=timeline,
             token=token,
             tls=tls,

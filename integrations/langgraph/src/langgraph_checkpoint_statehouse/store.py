@@ -8,7 +8,7 @@ from langchain_core.embeddings import Embeddings
 from langgraph.store.base import BaseStore, IndexConfig, Item, Op, PutOp, Result, TTLConfig
 
 from statehouse import AsyncClient, Client, Tls, UnserializableValue
-from statehouse.adapter import Role, report_reads, step_reads
+from statehouse.adapter import Role, adapter_namespace, report_reads, step_reads
 from statehouse.erasure import Erasure
 
 from ._common.clients import connect
@@ -25,7 +25,7 @@ class StatehouseStore(BaseStore):
         addresses: Comma-separated node addresses, or an existing client. Defaults to the client's environment variables, as do
             `timeline`, `token`, `tls` and `timeout`.
         client: An existing `Client` or `AsyncClient`, instead of addresses. Closing the store leaves it open.
-        namespace: The Statehouse namespace of the items. Overrides the namespace of an existing client.
+        namespace: The Statehouse namespace of the items. Defaults to `langgraph-store`, not to the client's.
         timeline: The timeline to work on.
         index: Enables semantic search. Without it, `search` ignores `query`.
         search_items_max: The most items that one semantic search ranks. If more match, it raises `LimitExceeded`.
@@ -40,7 +40,7 @@ class StatehouseStore(BaseStore):
         addresses: str | Client | AsyncClient | None = None,
         *,
         client: Client | AsyncClient | None = None,
-        namespace: str = "langgraph-store",
+        namespace: str | None = None,
         timeline: str | None = None,
         index: IndexConfig | None = None,
         search_items_max: int = 10_000,
@@ -58,7 +58,7 @@ class StatehouseStore(BaseStore):
         self._db, self._adb = connect(
             addresses,
             client,
-            namespace=namespace,
+            namespace=adapter_namespace(client or addresses, namespace, "langgraph-store"),
             timeline=timeline,
             token=token,
             tls=tls,

@@ -30,7 +30,7 @@ from statehouse import (
     VersionIs,
     item_key,
 )
-from statehouse.adapter import AsyncAdapter, KeyedLocks, pack, thread_marker, unpack
+from statehouse.adapter import AsyncAdapter, KeyedLocks, adapter_namespace, pack, thread_marker, unpack
 from statehouse.erasure import Erasure, LabelErasure, Progress, Shared, Target
 
 from ._fence import WRITE_FENCE
@@ -75,7 +75,7 @@ class StatehouseSession(AsyncAdapter, SessionABC):
     Args:
         session_id: Identifies the conversation.
         client: Node addresses, or an `AsyncClient` that many sessions can share.
-        namespace: The namespace that stores the session. Overrides the client's namespace.
+        namespace: The namespace that stores the session. Defaults to `openai-agents`, not to the client's.
         timeline: The timeline to work on. Defaults to the client's.
         session_settings: Default read settings, as an object or a dict.
         single_writer: Whether a run fails with `SessionChanged` if another run has written since it read the history.
@@ -86,14 +86,14 @@ class StatehouseSession(AsyncAdapter, SessionABC):
         session_id: str,
         client: AsyncClient | Client | str | None = None,
         *,
-        namespace: str = "openai-agents",
+        namespace: str | None = None,
         timeline: str | None = None,
         session_settings: SessionSettings | dict[str, Any] | None = None,
         single_writer: bool = True,
     ) -> None:
         self.session_id = session_id
         self.session_settings = coerce_session_settings(session_settings or SessionSettings())
-        super().__init__(client, namespace, timeline)
+        super().__init__(client, adapter_namespace(client, namespace, "openai-agents"), timeline)
         # Agent IDs cannot be empty, and those that start with @ are reserved.
         self._agent = re.sub("^[@%]", lambda found: f"%{ord(found[0]):02X}", str(session_id)) or "%"
         self._single_writer = single_writer
@@ -146,7 +146,7 @@ class StatehouseSession(AsyncAdapter, SessionABC):
         user: str,
         client: AsyncClient | Client | str | None = None,
         *,
-        namespace: str = "openai-agents",
+        namespace: str | None = None,
         reason: str,
         runs_namespace: str | None = None,
         shared: Shared = "refuse",
@@ -157,6 +157,7 @@ class StatehouseSession(AsyncAdapter, SessionABC):
         Needs the operator role, and cannot be undone. Repeat it after any failure. See `Erasures.erase_label`.
         `client` and `namespace` are those of the constructor.
         """
+        namespace = adapter_namespace(client, namespace, "openai-agents")
         async with AsyncAdapter(client, namespace, None) as adapter:
             db = adapter._client
             return await db.erasures.forget_user(

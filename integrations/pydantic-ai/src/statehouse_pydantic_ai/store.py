@@ -20,7 +20,7 @@ from pydantic_ai.conversation_store import (
     ConversationStore,
 )
 from statehouse import AsyncClient, AsyncClientTransaction, Client, Entry, Refused, UnserializableValue, new_id
-from statehouse.adapter import THREAD_MARKERS, AsyncAdapter, pack, thread_marker, unpack
+from statehouse.adapter import THREAD_MARKERS, AsyncAdapter, adapter_namespace, pack, thread_marker, unpack
 from statehouse.erasure import Erasure, LabelErasure, Progress, Shared, Target
 
 from . import _index, _locations
@@ -45,7 +45,7 @@ class StatehouseConversationStore(AsyncAdapter, ConversationStore):
 
     Args:
         client: Node addresses, or an existing `AsyncClient`.
-        namespace: The namespace that stores the conversations. Overrides the client's namespace.
+        namespace: The namespace that stores the conversations. Defaults to `pydantic-ai`, not to the client's.
         timeline: The timeline to work on. Defaults to the client's.
     """
 
@@ -53,10 +53,10 @@ class StatehouseConversationStore(AsyncAdapter, ConversationStore):
         self,
         client: AsyncClient | Client | str | None = None,
         *,
-        namespace: str = "pydantic-ai",
+        namespace: str | None = None,
         timeline: str | None = None,
     ) -> None:
-        super().__init__(client, namespace, timeline)
+        super().__init__(client, adapter_namespace(client, namespace, "pydantic-ai"), timeline)
         _locations.note_store(self, self._db.options)
 
     async def read_record(self, conversation_id: str) -> ConversationRecord | None:

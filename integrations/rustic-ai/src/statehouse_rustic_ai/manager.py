@@ -18,7 +18,7 @@ from rustic_ai.core.state.models import (
 )
 from rustic_ai.core.utils.json_utils import JsonDict, JsonUtils
 from statehouse import Client, Conflict, NotApplicable, Refused, StatehouseError, new_id
-from statehouse.adapter import pack, unpack, until_no_conflict
+from statehouse.adapter import adapter_namespace, pack, unpack, until_no_conflict
 
 _Fields = dict[str, Any]
 _log = logging.getLogger(__name__)
@@ -33,7 +33,7 @@ class StatehouseStateManager(StateManager):
     """State manager that a guild names as `statehouse_rustic_ai.StatehouseStateManager`.
 
     Args:
-        namespace: The namespace that stores the state. Overrides the client's namespace.
+        namespace: The namespace that stores the state. Defaults to `rustic-ai`, not to the client's.
         client: Node addresses, or an existing `Client`.
         timeline: The timeline to work on. Defaults to the client's.
         options: Options for a new `statehouse.Client`, such as `addresses` and `token`.
@@ -41,12 +41,13 @@ class StatehouseStateManager(StateManager):
 
     def __init__(
         self,
-        namespace: str = "rustic-ai",
+        namespace: str | None = None,
         *,
         client: Client | str | None = None,
         timeline: str | None = None,
         **options: Any,
     ) -> None:
+        namespace = adapter_namespace(client, namespace, "rustic-ai")
         if isinstance(client, Client):
             if options:
                 raise TypeError(f"{min(options)} cannot be combined with an existing client; set it on that client")
