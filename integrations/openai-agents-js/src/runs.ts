@@ -8,6 +8,9 @@ export interface View {
   seen: number;
   /** The first version that it read since its last write. Its model knows no later items. */
   known: number | undefined;
+  /** The number after the last item of its first read. Of the later items, its model knows only those that it has `added`. */
+  horizon: number | undefined;
+  added: number[];
   /** Whether a tool, hook or guardrail of another run started it. */
   readonly isNested: boolean;
 }
@@ -61,16 +64,24 @@ export class Runs {
    *
    * A run causes its own writes, those of its agent tools, and those that its tools, hooks and guardrails make through the same
    * session object. Which run such a callback belongs to is unknown, so all runs on the object are credited.
+   *
+   * `before` and `after` are the numbers of the next item.
    */
-  recordWrite(run: RunContext | undefined, version: number): void {
+  recordWrite(run: RunContext | undefined, version: number, before: number, after: number): void {
     const own = this.get(run);
     const isFromCallback = run === undefined ? isInCallback() : own?.isNested === true;
     for (const view of [...(run ? this.family(run) : []), ...(isFromCallback ? this.live() : [])]) {
+      // The numbers of removed items are used again.
+      view.horizon &&= Math.min(view.horizon, after);
+      view.added = view.added.filter((number) => number < after);
       // Otherwise another writer came in between, and the run must stay behind.
       if (view.seen === version - 1) {
         view.seen = version;
         view.known = view === own ? undefined : view.known === version - 1 ? version : view.known;
       }
+    }
+    for (let number = before; own !== undefined && number < after; number++) {
+      own.added.push(number);
     }
     for (const read of reads) {
       if (read.usage === run?.usage && read.session === this.session) {
@@ -94,7 +105,7 @@ export class Runs {
   }
 
   private register(run: RunContext): View {
-    const view: View = { seen: 0, known: undefined, isNested: isInCallback() };
+    const view: View = { seen: 0, known: undefined, horizon: undefined, added: [], isNested: isInCallback() };
     this.views.set(run, view);
     this.family(run).add(view);
     this.all = [...this.live(), view].map((one) => new WeakRef(one));

@@ -38,7 +38,7 @@ import {
 import { canonical, decodeItem, encodeItem } from "./codec.js";
 import { SessionChanged } from "./errors.js";
 import { TAKE_OVER, writeFence } from "./fence.js";
-import { Runs } from "./runs.js";
+import { Runs, type View } from "./runs.js";
 import { digest, parseTransaction } from "./transactions.js";
 
 /** Options of a session, in addition to the client's. The default namespace is `openai-agents-js`. */
@@ -109,6 +109,10 @@ export class StatehouseSession
   async getItems(limit?: number, run?: RunContext): Promise<AgentInputItem[]> {
     const response = this.db.get<Span>(this.agent, SPAN);
     const span = await (run === undefined ? response : this.runs.recordRead(run, response));
+    const view = this.runs.get(run);
+    if (view !== undefined) {
+      view.horizon ??= (span.value ?? EMPTY).next;
+    }
     return this.latest(span, limit);
   }
 
@@ -171,7 +175,7 @@ export class StatehouseSession
     return session.db.erasures.forgetUser(user, forgetting, (id) => [{ agent: agentOf(id), all: true }]);
   }
 
-  /** Replaces all items with a compacted history. */
+  /** Replaces all items with a compacted history. Items that the run's model has not seen are kept after the summary. */
   async replaceHistoryWithCompaction(items: AgentInputItem[], run?: RunContext): Promise<void> {
     // The replacement has committed even if the cleanup fails, and the next cleanup deletes what is left.
     await this.deleteBelow(await this.replaceAll(items, run)).catch(() => undefined);
@@ -250,13 +254,33 @@ export class StatehouseSession
       view.known = undefined;
     }
     const encoded = items.map(encodeItem);
+    const afterSummary = items.map(({ type }) => type).lastIndexOf("compaction") + 1;
     let first = 0;
-    await this.checkedChange(run, ({ next }, tx) => {
+    await this.checkedChange(run, async ({ next }, tx, entry) => {
+      const kept = afterSummary > 0 ? (await this.unseen(view, entry)).map(encodeItem) : [];
       // Skips a number, so that clearing an empty session also forgets its operation IDs.
       first = next + 1;
-      return this.rewrite({ first, next: first }, first, encoded, tx);
+      return this.rewrite(
+        { first, next: first },
+        first,
+        [...encoded.slice(0, afterSummary), ...kept, ...encoded.slice(afterSummary)],
+        tx,
+      );
+    }).finally(() => {
+      // A context that runs again reads the whole history.
+      if (view !== undefined) {
+        [view.horizon, view.added] = [undefined, []];
+      }
     });
     return first;
+  }
+
+  /** Returns the items that others have added since a run read the history. Those of callbacks pass the single-writer check. */
+  private async unseen(view: View | undefined, entry: Entry<Span>): Promise<AgentInputItem[]> {
+    const { next } = entry.value ?? EMPTY;
+    const added = new Set(view?.added);
+    const later = await this.latest(entry, next - (view?.horizon ?? next));
+    return later.filter((_, index) => !added.has(next - later.length + index));
   }
 
   private async deleteBelow(first: number): Promise<void> {
@@ -286,6 +310,7 @@ export class StatehouseSession
   private change(run: RunContext | undefined, work: Work): Promise<void> {
     const fence = writeFence.getStore();
     return this.runs.exclusively(async () => {
+      let [before, after] = [0, 0];
       const commit = await this.db
         .transact(async (tx) => {
           const entry = await tx.get<Span>(this.agent, SPAN);
@@ -294,6 +319,7 @@ export class StatehouseSession
           const changed = await work(entry.value ?? EMPTY, tx, entry);
           if (changed !== undefined) {
             tx.put(this.agent, SPAN, changed);
+            [before, after] = [(entry.value ?? EMPTY).next, changed.next];
           }
           return tx;
         })
@@ -303,7 +329,7 @@ export class StatehouseSession
         );
       const version = commit?.versions.at(-1);
       if (version !== undefined) {
-        this.runs.recordWrite(run, version);
+        this.runs.recordWrite(run, version, before, after);
       }
     });
   }

@@ -1,6 +1,7 @@
 /** A run is rejected only if another run overtook it, and the record of its tools survives. */
 
 import assert from "node:assert/strict";
+import { EventEmitter, once } from "node:events";
 import { test } from "node:test";
 import { Agent, MemorySession, RunContext, run, type Session, setTracingDisabled, type Tool, tool } from "@openai/agents";
 import { assistantMessage, functionCall, modelResponder, ScriptedModel } from "@openai/agents/testing";
@@ -73,6 +74,46 @@ for (const [name, act] of Object.entries({
     assert.equal((await run(calling(toolThat(() => act(session))), "Go", { session })).finalOutput, "Done.");
   });
 }
+
+const SUMMARY = { type: "compaction", encrypted_content: "summary" } as const;
+const NOTE = { role: "system", content: "A-100 was paid" } as const;
+
+/** Returns an agent whose model answers with a summary after `meanwhile`. */
+function summarizing(meanwhile: () => Promise<unknown>): Agent {
+  const respond = modelResponder(() => meanwhile().then(() => [SUMMARY, assistantMessage("Done.")]));
+  return new Agent({ name: "summarizing", model: new ScriptedModel([respond]) });
+}
+
+test("a summary keeps the item that another run's tool has added", async () => {
+  const session = new StatehouseSession(options());
+  await session.addItems(said("summarized"));
+  const steps = new EventEmitter();
+  const first = run(
+    summarizing(() => Promise.all([once(steps, "written"), steps.emit("asked")])),
+    "Hello",
+    { session },
+  );
+  await once(steps, "asked");
+  const noting = toolThat(async () => {
+    await session.addItems([NOTE]);
+    steps.emit("written");
+    await first;
+  });
+  await assert.rejects(run(calling(noting), "Pay", { session }), SessionChanged);
+  assert.deepEqual((await kinds(session)).slice(0, 3), ["compaction", "system", "assistant"]);
+});
+
+test("a summary keeps what another worker has added after its run's last write", async () => {
+  const opened = { ...options(), sessionId: "s" };
+  const [session, context] = [new StatehouseSession(opened), new RunContext()];
+  await session.getItems(undefined, context);
+  await session.addItems(said("summarized"), context);
+  await new StatehouseSession(opened).addItems([NOTE]);
+  // The SDK reads again before the replacement.
+  await session.getItems(undefined, context);
+  await session.replaceHistoryWithCompaction([SUMMARY], context);
+  assert.deepEqual(await session.getItems(), [SUMMARY, NOTE]);
+});
 
 test("of two concurrent runs on one session object, one is rejected", async () => {
   const session = new StatehouseSession(options());

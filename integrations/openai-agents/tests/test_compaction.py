@@ -1,13 +1,14 @@
 """The SDK's compaction uses the session's atomic hooks, and loses nothing."""
 
+import asyncio
 from typing import Any
 
 import pytest
-from agents import Runner
-from scripted import SUMMARY, call, compacting, pay, said, say, scripted
+from agents import Runner, function_tool
+from scripted import SUMMARY, agent, call, compacting, pay, said, say, scripted
 from statehouse import AsyncClient, Unavailable
 
-from statehouse_openai_agents import StatehouseSession
+from statehouse_openai_agents import SessionChanged, StatehouseSession
 
 
 async def test_automatic_compaction_keeps_more_than_a_small_commit_holds(worker: Any) -> None:
@@ -45,6 +46,29 @@ async def test_a_turn_stored_during_compaction_is_kept(worker: Any) -> None:
     session = compacting(worker(), other_turn, should_trigger_compaction=lambda _: True)
     await Runner.run(scripted(say("Hi.")), "Hello", session=session)
     assert [item["content"] for item in await worker().get_items() if item["role"] == "user"] == ["Hello", "No nuts"]
+
+
+async def test_an_item_that_the_tool_of_another_run_adds_is_not_summarized_away(worker: Any) -> None:
+    shared, asked, written = worker(), asyncio.Event(), asyncio.Event()
+    note: Any = {"role": "system", "content": "A-100 was paid"}
+
+    async def think() -> None:
+        asked.set()
+        await written.wait()
+
+    @function_tool
+    async def add_note() -> str:
+        await shared.add_items([note])
+        written.set()
+        await asyncio.wait([first])
+        return "added"
+
+    session = compacting(shared, should_trigger_compaction=lambda _: True)
+    first = asyncio.create_task(Runner.run(agent(think), "Hello", session=session))
+    await asked.wait()
+    await Runner.run(scripted(call("add_note", "1"), say("Paid."), tools=[add_note]), "Pay", session=shared)
+    assert isinstance(first.exception(), SessionChanged)
+    assert note in await shared.get_items()
 
 
 async def test_a_limit_does_not_send_a_tool_output_without_its_call(worker: Any) -> None:
