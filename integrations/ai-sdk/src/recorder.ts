@@ -8,8 +8,10 @@ import {
   type ToolLoopAgent,
   type ToolLoopAgentSettings,
   type ToolSet,
+  type UIMessageChunk,
   wrapLanguageModel,
 } from "ai";
+import type { Statehouse } from "statehouse-client";
 import {
   type AnyEntry,
   beforeRerun,
@@ -19,11 +21,13 @@ import {
   GuardError,
   isRerun,
   Recorder,
+  type RecorderOptions,
   type RunOptions,
   type ServeAllOptions,
   type ServeOptions,
 } from "statehouse-client/runs";
 import { AttachedAgent } from "./attached.js";
+import { type ChatOptions, ChatSource } from "./chat.js";
 import { withResults } from "./dangling.js";
 import { Hooks } from "./hooks.js";
 import { recordedApprovals } from "./interrupts.js";
@@ -58,6 +62,12 @@ export class StatehouseRecorder extends Recorder {
 
   /** The application's own agent behind each attached one. */
   readonly #originals = new WeakMap<object, object>();
+  readonly #db: Statehouse;
+
+  constructor(db: Statehouse, agent: string, options?: RecorderOptions) {
+    super(db, agent, options);
+    this.#db = db.with({ role: "recorder" });
+  }
 
   /**
    * Returns the model and tools of one conversation, wrapped so that they are recorded and guarded. Each SDK call
@@ -174,6 +184,14 @@ export class StatehouseRecorder extends Recorder {
       options ?? {},
       this.declaredFor(agent),
     );
+  }
+
+  /**
+   * Returns a run as a UI message stream for `useChat`. It stays open while the run waits, which a `data-run` part shows in
+   * place of an approval request, and continues with the steps of whichever worker serves the run.
+   */
+  chatStream<Tools extends ToolSet>(options: ChatOptions<Tools>): ReadableStream<UIMessageChunk> {
+    return new ReadableStream(new ChatSource(this, this.#db, options));
   }
 
   /**
