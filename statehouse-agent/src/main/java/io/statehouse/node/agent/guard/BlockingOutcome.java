@@ -35,14 +35,18 @@ final class BlockingOutcome {
     Verdict decide(ToolRecord record, @Nullable GuardedCall claimant) {
         ClaimedInput input = claimant != null && mayReconcile(record, claimant) ? claimant.claimedInput() : null;
         BlockingCall blocking = input == null ? null : input.describe(record);
-        if (input == null || blocking == null) {
+        if (claimant == null || input == null || blocking == null) {
             return pause(record);
         }
         long settleAfter = Math.max(input.settleAfterMillis(), request.policy().settleAfterMs());
         Verdict verdict = new Reconciliation(change, request, key, LedgerSlot.of(change, record), blocking, settleAfter)
                 .decide(() -> pause(record));
+        if (verdict != null) {
+            return verdict;
+        }
+        claimant.markReconciledBy(run.id());
         // A decision does not read its own writes. The heartbeat is gone, so the next round follows at once.
-        return verdict == null ? new Verdict.Wait(key, ToolRecord.heartbeatKey(change.call(), record.key())) : verdict;
+        return new Verdict.Wait(key, ToolRecord.heartbeatKey(change.call(), record.key()));
     }
 
     /** A {@code reconcile} function may select an account by its run, and would miss a payment that was made from another. */

@@ -293,7 +293,7 @@ final class CallDecision {
         if (unresolved != null) {
             return behind(unresolved);
         }
-        var question = new RepeatQuestion(change, effects.earlier().inQuestion(call));
+        var question = new RepeatQuestion(change, effects.inQuestion(call));
         ToolRecord failed = slot.record();
         // The effects in question may have made up for this failure. With the same error, the model meets them again.
         if (question.isNeeded() && failed != null && call.hasReportedFailureOf(failed)) {

@@ -240,6 +240,16 @@ final class GuardedCall {
         return document.has(CLAIMED_INPUT) ? new ClaimedInput(document.object(CLAIMED_INPUT)) : null;
     }
 
+    /** Notes that a call of this run has reconciled the claim in order to get past it. */
+    void markReconciledBy(String run) {
+        document.with("reconciled_by_run", run);
+        save();
+    }
+
+    boolean wasReconciledBy(String run) {
+        return run.equals(document.optionalText("reconciled_by_run"));
+    }
+
     private void setClaimedInput(@Nullable ClaimedInput input) {
         if (input != null || document.has(CLAIMED_INPUT)) {
             document.with(

@@ -11,6 +11,7 @@ import io.statehouse.proto.agent.RunLifecycleContract.RunFence;
 import io.statehouse.proto.agent.ToolContract.ToolStatus;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the other effects of a session that keep a call from claiming a new one. */
@@ -39,6 +40,23 @@ final class SessionEffects {
 
     EarlierCalls earlier() {
         return earlier;
+    }
+
+    /**
+     * Returns the effects that the call may repeat. Without a key, these include the blocking calls that its run has found to
+     * have succeeded, since neither the model nor a person has seen that.
+     */
+    List<GuardedCall> inQuestion(GuardedCall call) {
+        List<GuardedCall> unaccounted = earlier.inQuestion(call);
+        if (request.key() != null) {
+            return unaccounted;
+        }
+        Stream<GuardedCall> found = undelivered().stream()
+                .map(claim -> GuardedCall.find(change, claim.step()))
+                .filter(Objects::nonNull)
+                .filter(other -> other.wasReconciledBy(call.run()) && other.hasEffect())
+                .filter(other -> !other.is(call) && unaccounted.stream().noneMatch(other::is));
+        return Stream.concat(unaccounted.stream(), found).toList();
     }
 
     /** Returns the undelivered call of the request's tool that made a record's latest claim, or null. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The reconciliation of an unknown outcome by a later call that it blocks. */
@@ -69,6 +70,20 @@ class BlockingOutcomeTest extends RunFixture {
         assertThat(verdict(next)).isEqualTo("reconcile");
         assertThat(run.begin("t2", LATER, about(next, "unknown")).text("id"))
                 .isEqualTo(next.object("blocking").text("key"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"succeeded,pause", "not_done,execute"})
+    void callsWithoutAKeyAskAboutAPaymentThatTheirRunHasFound(String outcome, String expected) {
+        start("s", "r1").execute("t1", "unknown", FIRST, "'key':null");
+        Attempt run = start("s", "r2");
+        pass(SETTLE);
+        String planned = LATER + ",'plan':'p'";
+
+        run.begin("t2", planned, "'key':null", about(run.begin("t2", planned, "'key':null"), outcome));
+
+        assertThat(verdict(run.begin("t2", planned, "'key':null"))).isEqualTo(expected);
+        assertThat(verdict(run.begin("t3", planned, "'key':null", amount(3)))).isEqualTo(expected);
     }
 
     @ParameterizedTest
