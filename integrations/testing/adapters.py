@@ -59,7 +59,7 @@ def check_namespace_warning(
                 create(client=db.with_options(namespace=name))
             assert caplog.messages == []
             assert {create(client=client)._db.options.namespace for client in (db, db, address)} == {default}
-        named = [re.findall("'(.*?)'", message)[:2] for message in caplog.messages]
+        named = [re.findall(" '(.*?)'", message)[:2] for message in caplog.messages]
         assert named == [[namespace, default], [f"{namespace}-variable", default]]
 
     return check

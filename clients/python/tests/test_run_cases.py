@@ -14,7 +14,18 @@ from refunds import Declined, approval_statuses, commits, freeze, isolated, kill
 
 from statehouse import QuotaExceeded
 from statehouse.erasure import Target
-from statehouse.runs import NOT_DONE, UNKNOWN, ErrorResult, Guard, Pause, Recorder, RunPaused, Usage, current_call, mask_secrets
+from statehouse.runs import (
+    NOT_DONE,
+    UNKNOWN,
+    ErrorResult,
+    Guard,
+    Pause,
+    Recorder,
+    RunPaused,
+    Usage,
+    current_call,
+    mask_secrets,
+)
 from statehouse.runs._common.digest import canonical, digest
 from statehouse.runs._events.log import delta, expand, user_input
 from statehouse.runs.binding import ModelReply, ModelRequest, RunScope, ToolResult, resuming

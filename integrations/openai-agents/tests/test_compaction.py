@@ -50,7 +50,7 @@ async def test_a_turn_stored_during_compaction_is_kept(worker: Any) -> None:
 
 async def test_an_item_that_the_tool_of_another_run_adds_is_not_summarized_away(worker: Any) -> None:
     shared, asked, written = worker(), asyncio.Event(), asyncio.Event()
-    note: Any = {"role": "system", "content": "A-100 was paid"}
+    (note,) = said("A-100 was paid")
 
     async def think() -> None:
         asked.set()
@@ -66,8 +66,9 @@ async def test_an_item_that_the_tool_of_another_run_adds_is_not_summarized_away(
     session = compacting(shared, should_trigger_compaction=lambda _: True)
     first = asyncio.create_task(Runner.run(agent(think), "Hello", session=session))
     await asked.wait()
-    await Runner.run(scripted(call("add_note", "1"), say("Paid."), tools=[add_note]), "Pay", session=shared)
-    assert isinstance(first.exception(), SessionChanged)
+    with pytest.raises(SessionChanged):
+        await Runner.run(scripted(call("add_note", "1"), say("Paid."), tools=[add_note]), "Pay", session=shared)
+    await first
     assert note in await shared.get_items()
 
 

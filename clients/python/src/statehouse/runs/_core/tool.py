@@ -457,7 +457,9 @@ class ToolCall:
         step.info = replace(step.info, call_id=call_id, idempotency_key=key)
         found = yield Invoke(step, partial(effect.guard.reconcile, values))
         if isinstance(found.error, Exception):
-            _log.warning("reconcile failed for %s: %s", blocking["key"] if blocking else effect.key, self._text(found.error))
+            _log.warning(
+                "reconcile failed for %s: %s", blocking["key"] if blocking else effect.key, self._text(found.error)
+            )
             return Outcome(UNKNOWN)
         return Outcome(UNKNOWN) if found.error is None and found.value is None else found
 
