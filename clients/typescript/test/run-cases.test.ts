@@ -52,21 +52,21 @@ test("runs: an approval function must return a boolean", async () => {
 
 test("runs: a blocking call is reconciled with its validated types", async () => {
   const lines = [5n, 5, 2n ** 70n, 2 ** 60];
-    const asked: unknown[] = [];
-    const refund = { key: (a: Step) => a.order, reconcile: (a: Step) => asked.push(a.lines) && NOT_DONE, settleAfterMs: 0 };
-    const house = new Recorder(await client(), "support", { guards: { refund } });
-    const pay = (order: string, validated: unknown, execute: () => string): Promise<object> =>
-      house
-        .toolCall("s", {
-          id: order,
-          name: "refund",
-          arguments: { order, lines: "" },
-          validate: () => ({ order, lines: validated }),
-        })
-        .run(execute, (content) => ({ content, status: "ok" }));
-    await pay("A", lines, () => assert.fail("no response"));
-    const later = await pay("B", [], () => "sent");
-    assert.deepEqual(["output" in later, asked.slice(1)], [true, [lines]]);
+  const asked: unknown[] = [];
+  const refund = { key: (a: Step) => a.order, reconcile: (a: Step) => asked.push(a.lines) && NOT_DONE, settleAfterMs: 0 };
+  const house = new Recorder(await client(), "support", { guards: { refund } });
+  const pay = (order: string, validated: unknown, execute: () => string): Promise<object> =>
+    house
+      .toolCall("s", {
+        id: order,
+        name: "refund",
+        arguments: { order, lines: "" },
+        validate: () => ({ order, lines: validated }),
+      })
+      .run(execute, (content) => ({ content, status: "ok" }));
+  await pay("A", lines, () => assert.fail("no response"));
+  const later = await pay("B", [], () => "sent");
+  assert.deepEqual(["output" in later, asked.slice(1)], [true, [lines]]);
 });
 
 for (const scenario of CASES.scenarios) {
