@@ -5,6 +5,7 @@ import sys
 
 import bench_budget
 import bench_comparison
+import bench_conversations
 import bench_fleet
 import bench_guarded
 import bench_listing
@@ -36,6 +37,8 @@ if __name__ == "__main__":
             bench_servers.main(names)
         case ["steps", *steps]:
             bench_steps.main(*map(int, steps))
+        case ["turns", *arguments]:
+            bench_conversations.main(arguments)
         case [steps] if steps.isdecimal():
             bench_steps.main(int(steps))
         case arguments:
