@@ -11,7 +11,7 @@ from fastapi.responses import StreamingResponse
 from fastapi.staticfiles import StaticFiles
 
 from . import bank, chat
-from .agent import agent, db, house
+from .agent import db, house
 from .shop import ORDERS
 
 
@@ -19,7 +19,7 @@ from .shop import ORDERS
 async def lifespan(app: FastAPI) -> AsyncIterator[None]:
     db.budgets.set("label:user=*", "day", money="2")
     print("Approve refunds at", getattr(db, "dashboard_url", "your cluster's dashboard"), flush=True)
-    async with house.serving(agent):
+    async with house.serving():
         yield
 
 
@@ -56,6 +56,11 @@ async def send_message(customer: Customer, thread: Thread, message_id: Id, text:
     """Streams the answer as JSON lines. Repeating the request does not repeat the run."""
     lines = (json.dumps(event) + "\n" async for event in chat.send(customer, thread, message_id, text))
     return StreamingResponse(lines, media_type="application/x-ndjson")
+
+
+@app.post("/tickets/{ticket}/stop", status_code=204)
+def stop(customer: Customer, thread: Thread) -> None:
+    house.stop(thread, by=customer)
 
 
 @app.put("/tickets/{ticket}/messages/{message_id}/feedback", status_code=204)

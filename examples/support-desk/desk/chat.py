@@ -7,13 +7,13 @@ from dataclasses import dataclass
 
 from langchain.messages import AIMessage, HumanMessage
 from statehouse import QuotaExceeded
-from statehouse.runs import RunHandedBack, RunPaused
+from statehouse.runs import RunCancelled, RunHandedBack, RunPaused, SessionBusy
 
 from .agent import agent, house
 
-BUSY = "We are still working on your request. For anything else, please open a new ticket."
+QUEUE_FULL = "Too many messages are waiting. Please send this one later."
 OVER_BUDGET = "You have reached today's limit. Please come back tomorrow."
-NOTICES: dict[type, str] = {RunPaused: BUSY, RunHandedBack: BUSY, QuotaExceeded: OVER_BUDGET}
+NOTICES: dict[type, str] = {SessionBusy: QUEUE_FULL, QuotaExceeded: OVER_BUDGET}
 
 Event = dict[str, str]
 
@@ -37,13 +37,10 @@ async def send(customer: str, thread: str, message_id: str, text: str) -> AsyncI
 
     async def run() -> None:
         try:
-            # on_message="refuse" protects a run that waits, but not one that a worker is busy with.
-            statuses = await asyncio.to_thread(_statuses, thread)
-            if message_id not in statuses and {"running", "abandoned", "parked"} & set(statuses.values()):
-                events.put_nowait({"notice": BUSY})
-                return
             async for token in _tokens(customer, thread, message_id, text):
                 events.put_nowait({"token": token})
+        except (RunCancelled, RunHandedBack, RunPaused):
+            pass  # the page shows the run's status
         except Exception as error:
             notice = next((NOTICES[kind] for kind in NOTICES if isinstance(error, kind)), None)
             if notice is None:
@@ -61,28 +58,23 @@ async def send(customer: str, thread: str, message_id: str, text: str) -> AsyncI
 
 def transcript(thread: str) -> list[Turn]:
     """Returns a ticket's turns, oldest first."""
-    # Statuses are read first, so that a completed turn always has its answer.
-    statuses = _statuses(thread)
-    turns: list[Turn] = []
+    # Runs are read first, so that a completed turn always has its answer. A queued message is only in its run.
+    turns = {run.id: Turn(run.id, run.context.get("question", ""), run.status) for run in house.runs(thread)}
     for message in agent.get_state({"configurable": {"thread_id": thread}}).values.get("messages", []):
         if message.type == "human":
-            turns.append(Turn(message.id, message.text, statuses.get(message.id, "running")))
+            turn = turns.setdefault(message.id, Turn(message.id, "", "running"))
+            turn.question = message.text  # the run's copy is masked
         elif message.type == "ai":
-            turns[-1].answer = message.text
-    return turns
-
-
-def _statuses(thread: str) -> dict[str, str]:
-    return {run.id: run.status for run in house.runs(thread)}
+            turn.answer = message.text
+    return list(turns.values())
 
 
 async def _tokens(customer: str, thread: str, message_id: str, text: str) -> AsyncIterator[str]:
-    context = {"customer": customer}
-    options = {"run_id": message_id, "labels": {"user": customer}, "context": context}
+    options = {"run_id": message_id, "labels": {"user": customer}, "context": {"question": text}}
     async for chunk, _ in agent.astream(
         {"messages": [HumanMessage(text, id=message_id)]},
         {"configurable": {"thread_id": thread, "statehouse": options}},
-        context=context,
+        context={"customer": customer},
         stream_mode="messages",
     ):
         if isinstance(chunk, AIMessage) and chunk.text:

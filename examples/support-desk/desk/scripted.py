@@ -1,14 +1,16 @@
 """Stands in for a model, so that the desk runs without an API key."""
 
 import re
+import time
 from collections.abc import Iterator
-from typing import Any, Self
+from typing import Any
 from uuid import uuid4
 
 from langchain_core.language_models import BaseChatModel
 from langchain_core.language_models.chat_models import generate_from_stream
 from langchain_core.messages import AIMessage, AIMessageChunk, BaseMessage, UsageMetadata
 from langchain_core.outputs import ChatGenerationChunk, ChatResult
+from langchain_core.utils.function_calling import convert_to_openai_tool
 
 
 class ScriptedModel(BaseChatModel):
@@ -16,8 +18,8 @@ class ScriptedModel(BaseChatModel):
 
     model_name: str = "gpt-4o-mini"
 
-    def bind_tools(self, *tools: Any, **options: Any) -> Self:
-        return self
+    def bind_tools(self, tools: Any, **options: Any) -> Any:
+        return self.bind(tools=[convert_to_openai_tool(tool) for tool in tools])
 
     @property
     def _llm_type(self) -> str:
@@ -29,6 +31,7 @@ class ScriptedModel(BaseChatModel):
     def _stream(self, messages: list[BaseMessage], *unused: Any, **options: Any) -> Iterator[ChatGenerationChunk]:
         answer = reply(messages)
         for word in re.findall(r"\S+\s*", answer.text):
+            time.sleep(0.03)
             yield ChatGenerationChunk(message=AIMessageChunk(content=word))
         usage = UsageMetadata(input_tokens=900, output_tokens=40, total_tokens=940)
         last = AIMessageChunk(content="", tool_calls=answer.tool_calls, usage_metadata=usage)
@@ -51,6 +54,8 @@ def reply(messages: list[BaseMessage]) -> AIMessage:
         return _call("list_orders")
     if words.startswith("remember"):
         return _call("remember", fact=re.sub(r"(?i)^remember( that)?\W*", "", question))
+    if "terms" in words:
+        return AIMessage(" ".join(f"Clause {number} is subject to clause {number + 1}." for number in range(1, 1000)))
     if "about me" in words:
         return _call("recall")
     if "refund" in words or "order" in words:

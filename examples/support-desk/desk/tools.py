@@ -4,7 +4,7 @@ from hashlib import sha256
 from typing import Any
 
 from langchain.agents import create_agent
-from langchain.tools import ToolException, ToolRuntime, tool
+from langchain.tools import ToolRuntime, tool
 from statehouse.runs import NOT_DONE
 
 from . import bank
@@ -48,19 +48,6 @@ def ask_clerk(question: str) -> str:
     return str(state["messages"][-1].text)
 
 
-@tool
-def refund(order: str, amount: int, runtime: Runtime) -> str:
-    """Refunds an order. The amount is in USD."""
-    bought = ORDERS[runtime.context["customer"]].get(order)
-    if bought is None or not 0 < amount <= bought.price:
-        raise ToolException(f"This customer has no order {order} for which ${amount} can be refunded.")
-    bank.pay(order, amount)
-    return receipt(order, amount)
-
-
-refund.handle_tool_error = True  # the model gets the refusal, and can correct itself
-
-
 def is_large(arguments: dict[str, Any]) -> bool:
     """Whether a refund needs a person's approval."""
     return bool(arguments["amount"] > 50)
@@ -76,4 +63,4 @@ def receipt(order: str, amount: int) -> str:
     return f"We have refunded ${amount} for order {order}."
 
 
-TOOLS = [remember, recall, ask_clerk, refund]
+TOOLS = [remember, recall, ask_clerk]

@@ -14,7 +14,8 @@ def converse(rerun: Rerun) -> None:
     candidate = agent.copy({"checkpointer": InMemorySaver()})
     for turn in rerun.turns:
         config: RunnableConfig = {"configurable": {"thread_id": rerun.id, "statehouse": turn.options}}
-        candidate.invoke({"messages": [("user", turn.text)]}, config, context=turn.options["context"])
+        context = {"customer": turn.options["labels"]["user"]}
+        candidate.invoke({"messages": [("user", turn.text)]}, config, context=context)
 
 
 if __name__ == "__main__":

@@ -2,6 +2,7 @@
 
 import json
 import time
+from concurrent.futures import ThreadPoolExecutor
 from contextvars import Context
 from uuid import uuid4
 
@@ -23,16 +24,28 @@ class Ticket:
         response = self.put(message_id or uuid4(), text=text).raise_for_status()
         return [json.loads(line) for line in response.iter_lines()]
 
+    def queue(self, text):
+        """Returns the future of a message's events, once the message waits for its turn."""
+        events = ThreadPoolExecutor(1).submit(Context().run, self.say, text)
+        assert self.wait_for("queued")["question"] == text
+        return events
+
+    def stop(self):
+        self.web.post(f"{self.path}/stop", headers=self.headers).raise_for_status()
+
     def turns(self):
         return self.web.get(self.path, headers=self.headers).json()
 
     def answer(self):
+        return self.wait_for("completed")["answer"]
+
+    def wait_for(self, status):
         deadline = time.monotonic() + 120
-        while (turn := self.turns()[-1])["status"] != "completed":
+        while (turn := self.turns()[-1])["status"] != status:
             assert turn["status"] != "failed"
             assert time.monotonic() < deadline, turn
             time.sleep(0.1)
-        return turn["answer"]
+        return turn
 
 
 @pytest.fixture
@@ -58,31 +71,52 @@ def test_small_refund_streams_and_is_paid_once_across_tickets(web, customer):
 
 def test_large_refund_keeps_its_approval_through_another_message(ticket, customer, db):
     assert ticket.say(f"Refund {customer}-large") == []
-    [event] = ticket.say("Any news?")
-    assert "still working" in event["notice"]
-    assert [turn["status"] for turn in ticket.turns()] == ["paused"]
+    ticket.queue("Any news?")
+    assert [turn["status"] for turn in ticket.turns()] == ["paused", "queued"]
     assert bank.payments(f"{customer}-large") == []
 
     [request] = db.approvals("").pending()
     db.approvals("").approve(request, by="manager")
-    assert "refunded $120" in ticket.answer()
+    assert "I can look up" in ticket.answer()
+    assert "refunded $120" in ticket.turns()[0]["answer"]
     assert bank.payments(f"{customer}-large") == [120]
 
 
 def test_message_during_a_payment_does_not_displace_it(ticket, customer, monkeypatch):
-    events = []
-    monkeypatch.setattr(bank, "pay", lambda *_: events.extend(Context().run(ticket.say, "Any news?")))
+    monkeypatch.setattr(bank, "pay", lambda *_: Context().run(ticket.queue, "Any news?"))
     ticket.say(f"Refund {customer}-small")
-    assert "still working" in events[0]["notice"]
+    assert "I can look up" in ticket.answer()
+    assert "refunded $35" in ticket.turns()[0]["answer"]
+
+
+def test_stop_withdraws_the_approval_and_empties_the_queue(web, ticket, customer, db):
+    ticket.say(f"Refund {customer}-large")
+    queued = ticket.queue(f"Refund {customer}-small")
+    web.post(f"{ticket.path}/stop", headers={"X-Customer": "bob"})
+    assert [turn["status"] for turn in ticket.turns()] == ["paused", "queued"]
+
+    ticket.stop()
+    assert queued.result(120) == list(db.approvals("").pending()) == []
+    ticket.say("Hello")
+    assert [turn["status"] for turn in ticket.turns()] == ["cancelled", "cancelled", "completed"]
+    assert bank.payments(f"{customer}-large") == bank.payments(f"{customer}-small") == []
+
+
+def test_stop_lets_a_payment_finish(ticket, customer, monkeypatch):
+    pay = bank.pay
+    monkeypatch.setattr(bank, "pay", lambda *payment: (Context().run(ticket.stop), pay(*payment)))
+    assert ticket.say(f"Refund {customer}-small") == []
+    ticket.say(f"Refund {customer}-small")
     assert "refunded $35" in ticket.answer()
+    assert bank.payments(f"{customer}-small") == [35]
 
 
-def test_held_run_gives_a_notice_and_answers_later(ticket, customer):
+def test_held_run_answers_later(ticket, customer):
     from desk.agent import house
 
     house.hold(f"label:user={customer}", reason="audit")
-    [event] = ticket.say(f"Refund {customer}-small")
-    assert "still working" in event["notice"]
+    assert ticket.say(f"Refund {customer}-small") == []
+    ticket.wait_for("paused")
     house.lift(f"label:user={customer}")
     assert "refunded $35" in ticket.answer()
     assert bank.payments(f"{customer}-small") == [35]

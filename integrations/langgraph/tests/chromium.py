@@ -30,6 +30,11 @@ class Tab:
         self.send("Page.bringToFront")
         return self.send("Runtime.evaluate", expression=script, returnByValue=True).get("result", {}).get("value")
 
+    def reload(self):
+        self.evaluate("window.isOld = true")
+        self.send("Page.reload")
+        until(lambda: self.evaluate("!window.isOld"), lambda: "the page did not reload")
+
     def texts(self, selector):
         return self.evaluate(f"[...document.querySelectorAll({selector!r})].map(one => one.innerText)") or []
 

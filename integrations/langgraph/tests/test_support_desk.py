@@ -26,9 +26,9 @@ def run(folder, *command):
     return subprocess.run(command, cwd=folder, env=environment(), capture_output=True, text=True, timeout=600)
 
 
-def test_at_most_twelve_lines_mention_statehouse():
+def test_at_most_fifteen_lines_mention_statehouse():
     lines = [line for file in (DESK / "desk").rglob("*.py") for line in mentions(file.read_text())]
-    assert 0 < len(lines) <= 12, "\n".join(lines)
+    assert 0 < len(lines) <= 15, "\n".join(lines)
 
 
 @pytest.mark.long

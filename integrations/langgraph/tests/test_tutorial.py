@@ -108,6 +108,16 @@ def answer(web, ticket):
     return turn()["answer"]
 
 
+def leave(web, ticket, text, status):
+    """Sends a message, and disconnects once the ticket shows it with this status."""
+
+    def shown():
+        return [(turn["question"], turn["status"]) for turn in web.get(f"/tickets/{ticket}").json()]
+
+    with web.stream("PUT", f"/tickets/{ticket}/messages/{status}", json={"text": text}):
+        until(lambda: (text, status) in shown(), shown)
+
+
 def approve(db):
     [request] = db.approvals("").pending()
     db.approvals("").approve(request, by="manager")
@@ -152,6 +162,10 @@ def stream_the_answer(reader):
         first, _ = (web.put("/tickets/hello/messages/greeting", json={"text": quoted("Hello", 3)}) for _ in range(2))
         assert first.text.count('"token"') > 1
         assert [turn["status"] for turn in web.get("/tickets/hello").json()] == ["completed"]
+        leave(web, "terms", quoted("Read", 3), "running")
+        leave(web, "terms", quoted("Hello", 3), "queued")
+        web.post("/tickets/terms/stop").raise_for_status()
+        assert [turn["status"] for turn in web.get("/tickets/terms").json()] == ["cancelled", "cancelled"]
 
 
 def add_tools(reader):
@@ -178,11 +192,12 @@ def wait_for_approval(reader, db):
     reader.edit(6)
     with reader.server() as (desk, web):
         assert desk.say("large", quoted("Please", 6)) == ""
-        assert "still working" in desk.say("large", quoted("Any", 6))
+        leave(web, "large", quoted("Any", 6), "queued")
         assert payments(web, "A-101") == []
     with reader.server() as (_, web):
         approve(db)
-        assert answer(web, "large") == "We have refunded $120 for order A-101."
+        assert "I can look up" in answer(web, "large")
+        assert web.get("/tickets/large").json()[0]["answer"] == "We have refunded $120 for order A-101."
         assert payments(web, "A-101") == [120]
 
 

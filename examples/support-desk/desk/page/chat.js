@@ -1,8 +1,9 @@
-const POLL_MS = 1000;
+const POLL_MS = 500;
 const TIMEOUT_MS = 30_000;
 const WAITING = "A colleague is reviewing this. The answer will appear here.";
-const UNFINISHED = { paused: WAITING, parked: WAITING };
-const FINISHED = { completed: "", superseded: "", failed: "We could not answer this.", cancelled: "This request was cancelled." };
+const LOST = "The connection was lost. Please try again.";
+const UNFINISHED = { paused: WAITING, parked: WAITING, queued: "Queued behind your earlier message." };
+const FINISHED = { completed: "", superseded: "", failed: "We could not answer this.", cancelled: "Stopped." };
 
 const $ = (selector) => document.querySelector(selector);
 const newId = () => crypto.getRandomValues(new BigUint64Array(1))[0].toString(36);
@@ -11,14 +12,15 @@ const query = new URLSearchParams(location.search);
 const customer = query.get("customer") ?? "ada";
 const ticket = query.get("ticket") ?? newId();
 const ratings = new Map();
+const streams = new Map(); // by message id: the tokens so far, and the controller of the request
 let turns = [];
 let outgoing; // the message that the ticket does not show yet
 let timer;
+let refreshes = 0;
 
-async function request(path, body) {
+async function request(path, { method, body, signal = AbortSignal.timeout(TIMEOUT_MS) } = {}) {
   const headers = { "X-Customer": customer, "Content-Type": "application/json" };
-  const options = body ? { method: "PUT", body: JSON.stringify(body) } : { signal: AbortSignal.timeout(TIMEOUT_MS) };
-  const response = await fetch(path, { headers, ...options });
+  const response = await fetch(path, { method, headers, signal, body: JSON.stringify(body) });
   if (!response.ok) throw new Error(`${path}: HTTP ${response.status}`);
   return response;
 }
@@ -36,39 +38,57 @@ async function* jsonLines(response) {
 async function send(text) {
   // A message that is sent again keeps its id, in case the first attempt did arrive.
   const id = outgoing?.question === text ? outgoing.id : newId();
+  const stream = { tokens: "", controller: new AbortController() };
+  const { signal } = stream.controller;
+  streams.set(id, stream);
   outgoing = { id, question: text, answer: "", status: "running" };
   $("#text").value = $("#notice").textContent = "";
-  $("#send").disabled = true;
-  showTurns([...turns, outgoing]);
+  $("#send").disabled = true; // until the ticket has this message, so that the next cannot overtake it
+  showTurns();
+  refresh();
   try {
-    for await (const { token = "", notice = "" } of jsonLines(await request(`tickets/${ticket}/messages/${id}`, { text }))) {
-      outgoing.answer += token;
-      $("#notice").textContent = notice;
-      showTurns([...turns, outgoing]);
+    const response = await request(`tickets/${ticket}/messages/${id}`, { method: "PUT", body: { text }, signal });
+    for await (const { token = "", notice } of jsonLines(response)) {
+      stream.tokens += token;
+      if (notice) $("#notice").textContent = notice;
+      showTurns();
     }
   } catch {
-    $("#notice").textContent = "The connection was lost.";
+    if (outgoing?.id === id) $("#notice").textContent = LOST;
   }
-  $("#send").disabled = false;
   await refresh();
-  if (outgoing?.id === id) $("#text").value ||= text;
+  if (outgoing?.id !== id) return;
+  $("#text").value ||= text;
+  $("#send").disabled = false;
+  showTurns();
+}
+
+async function stop() {
+  $("#notice").textContent = "";
+  await request(`tickets/${ticket}/stop`, { method: "POST" }).catch(() => ($("#notice").textContent = LOST));
+  await refresh();
 }
 
 // Polls while a run is unfinished, because any worker may be the one that finishes it.
 async function refresh() {
+  const own = ++refreshes;
   try {
     const stored = await (await request(`tickets/${ticket}`)).json();
     showOrders(await (await request("orders")).json());
     $("#offline").hidden = true;
-    if ($("#send").disabled) return; // an answer is streaming
-    if (stored.some(({ id }) => id === outgoing?.id)) {
+    if (own !== refreshes) return; // a later request has newer data
+    turns = stored;
+    if (turns.some(({ id }) => id === outgoing?.id)) {
       if ($("#text").value === outgoing.question) $("#text").value = "";
+      if ($("#notice").textContent === LOST) $("#notice").textContent = "";
+      $("#send").disabled = false;
       outgoing = undefined;
     }
-    if (stored.at(-1)?.status === "completed" && JSON.stringify(stored) !== JSON.stringify(turns)) $("#notice").textContent = "";
-    turns = stored;
-    showTurns(turns);
-    if (turns.every(({ status }) => status in FINISHED)) return;
+    // A browser opens only six connections to a server. Queued messages must leave some for polling and Stop.
+    for (const { id, status } of turns) if (status === "queued") streams.get(id)?.controller.abort();
+    showTurns();
+    $("#stop").disabled = turns.every(({ status }) => status in FINISHED);
+    if ($("#stop").disabled && !$("#send").disabled) return;
   } catch {
     $("#offline").hidden = false;
   }
@@ -86,17 +106,18 @@ function feedbackButton(id, helpful) {
   const button = element("button", "", helpful ? "Helpful" : "Not helpful");
   button.ariaPressed = ratings.get(id) === helpful;
   button.onclick = async () => {
-    await request(`tickets/${ticket}/messages/${id}/feedback`, { helpful });
+    await request(`tickets/${ticket}/messages/${id}/feedback`, { method: "PUT", body: { helpful } });
     ratings.set(id, helpful);
     for (const one of button.parentElement.children) one.ariaPressed = one === button;
   };
   return button;
 }
 
-function showTurns(shown) {
+function showTurns() {
+  const shown = outgoing && $("#send").disabled ? [...turns, outgoing] : turns;
   const rows = shown.flatMap(({ id, question, answer, status }) => [
     element("p", "question", question),
-    element("p", "answer", answer),
+    element("p", "answer", status === "completed" ? answer : streams.get(id)?.tokens || answer),
     status === "completed"
       ? element("p", "feedback", feedbackButton(id, true), feedbackButton(id, false))
       : element("p", "status", FINISHED[status] ?? UNFINISHED[status] ?? "Working on it…"),
@@ -118,6 +139,7 @@ function showOrders(orders) {
 history.replaceState(null, "", `?${new URLSearchParams({ customer, ticket })}`);
 $("#customer").value = customer;
 $("#customer").onchange = $("#new-ticket").onclick = () => location.assign(`?customer=${$("#customer").value}`);
+$("#stop").onclick = stop;
 $("form").onsubmit = (event) => {
   event.preventDefault();
   send($("#text").value);
