@@ -189,3 +189,13 @@ def test_an_attached_subgraph_joins_its_callers_run_and_keeps_its_guards(shop, h
 def test_a_guard_that_matches_no_tool_is_refused(shop):
     with pytest.raises(GuardError, match="refnud matches no tool"):
         StatehouseMiddleware(shop.db, "support", guards={"refnud": Guard()}).attach(hand_built(shop, shop.tools()))
+
+
+def test_offline_rerun_pauses_where_a_tools_guarded_function_waited(shop):
+    house = StatehouseMiddleware(shop.db, "support", **shop.options(guards={}))
+    graph = house.attach(hand_built(shop, [guarded_refund(house, shop)]), "desk")
+    graph.invoke(said("pay A 5"), thread("s"))
+    house.stop("s")
+    with Recording.fetch(shop.db, "s").rerun() as run:
+        [pause] = graph.invoke(said("pay A 5"), thread(run.id))["__interrupt__"]
+    assert (pause.value["kind"], run.result.status) == ("approval", "same")

@@ -60,9 +60,13 @@ class RecordedSession:
         return datetime.fromisoformat(self._times[key].replace("Z", "+00:00"))
 
     def pause(self, step: str) -> Pause | None:
+        """Returns the pause of a call, or of a guarded function or a subagent's call that is unfinished inside it."""
         waits = [one for one in self.of_type(*WAITS) if step_of(one.key) == step]
         if not waits:
-            return self._interrupt(step)
+            inner = (step_of(one.key) for one in self.of_type("tool_called") if one.lane[1] == step)
+            pauses = (self.pause(one) for one in inner if f"{one}/result" not in self.log.events)
+            has_failed = f"{step}/error/0" in self.log.events
+            return None if has_failed else next(filter(None, pauses), None) or self._interrupt(step)
         call = self.log.events[f"{step}/called"].payload
         place = (waits[-1].payload["id"], self._session_id, call["name"], call["arguments"])
         return Pause("approval" if waits[-1].type == "approval_requested" else "outcome_unknown", *place)
