@@ -1,6 +1,7 @@
 """`Recorder.entry`, and how `serve` dispatches to entry points."""
 
 import asyncio
+import signal
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
@@ -9,7 +10,7 @@ from datetime import date
 import pytest
 from test_readme import EXAMPLE, PACKAGE
 
-from statehouse.runs import Recorder, RunConflict, RunNotRestorable, RunPaused, current_run, once_per_run
+from statehouse.runs import Recorder, RunConflict, RunHandedBack, RunNotRestorable, RunPaused, current_run, once_per_run
 from statehouse.runs._common import threads
 from statehouse.runs.binding import Answer, Declaration, RunScope
 
@@ -197,3 +198,31 @@ def test_example_of_the_conversations_guide(db, capsys):
     (example,) = EXAMPLE.findall((PACKAGE.parents[1] / "docs/conversations.md").read_text())
     exec(example, {"db": db})
     assert capsys.readouterr().out == "We have received: Where is my order?\n"
+
+
+def test_sigint_ends_the_wait_of_a_queued_caller(db):
+    house, handled = Recorder(db, "desk", on_message="queue"), []
+
+    @house.guard(key=once_per_run, approval=True)
+    def pay(amount: int) -> str:
+        return "paid"
+
+    @house.entry(session=lambda _: "s")
+    async def settle(amount: int) -> str:
+        return pay(amount)
+
+    async def main():
+        async with house.serving(settle):
+            with pytest.raises(RunPaused):
+                await settle(1)
+            waiting = asyncio.create_task(settle(2))
+            signal.raise_signal(signal.SIGINT)
+            with pytest.raises(RunHandedBack):
+                await asyncio.wait_for(waiting, 30)
+
+    previous = signal.signal(signal.SIGINT, lambda *_: handled.append(True))
+    try:
+        asyncio.run(main())
+    finally:
+        signal.signal(signal.SIGINT, previous)
+    assert (handled, [run.status for run in house.runs("s")]) == ([True], ["paused", "queued"])

@@ -395,7 +395,7 @@ class Run:
         request |= self.fence | self._worker.lease_request
         while answer["verdict"] == "queued":
             self.require_open()
-            if self.settings.is_draining:
+            if self.settings.is_draining or self.settings.is_interrupted:
                 raise self.hand_back()
             try:
                 with long_wait(WAIT_SECONDS) as seconds:

@@ -29,6 +29,8 @@ class Settings:
     workers: Workers = PROCESS
     loops: dict[object, bool] = field(default_factory=dict)
     """The recorder's serve loops, and whether each is shutting down."""
+    is_interrupted: bool = False
+    """Whether a serving process has received SIGINT, so that its callers must leave their queues."""
     has_guarded_functions: bool = False
     descriptions: dict[str, str] = field(default_factory=dict)
     """The descriptions of the tools that `guards` has matched."""

@@ -68,8 +68,14 @@ class ServeLoop:
         for settings in self._recorders.copy():
             if is_draining is None:
                 settings.loops.pop(self, None)
+                settings.is_interrupted = False
             else:
                 settings.loops[self] = is_draining
+
+    def interrupt(self) -> None:
+        """Ends the waits of queued callers, which could otherwise keep a web server from exiting for days."""
+        for settings in self._recorders.copy():
+            settings.is_interrupted = True
 
     async def poll(self, wait: float = 0.0) -> list[RunInfo]:
         """Returns the offered runs that this process is not executing."""

@@ -74,7 +74,10 @@ class Serving:
                 task.get_loop().call_soon_threadsafe(task.cancel)
 
             task.add_done_callback(_log_failure)
-            with _on_signal(signal.SIGTERM, begin_shutdown, only_if_handled=True):
+            with (
+                _on_signal(signal.SIGTERM, begin_shutdown, only_if_handled=True),
+                _on_signal(signal.SIGINT, lambda _: loop.interrupt(), only_if_handled=True),
+            ):
                 yield
 
     def _served(self, agent: Any) -> Callable[[], Sequence[EntryPoint]]:
@@ -125,7 +128,8 @@ def _log_failure(task: "asyncio.Task[None]") -> None:
 def _on_signal(number: int, action: Callable[[int], None], *, only_if_handled: bool = False) -> Iterator[None]:
     """Runs an action before the application's own handler. A second signal has its usual effect."""
     previous = signal.getsignal(number)
-    if threading.current_thread() is not threading.main_thread() or (only_if_handled and not callable(previous)):
+    is_handled = callable(previous) and previous is not signal.default_int_handler
+    if threading.current_thread() is not threading.main_thread() or (only_if_handled and not is_handled):
         yield
         return
 
