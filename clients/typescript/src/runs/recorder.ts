@@ -10,7 +10,7 @@ import type { Message, ModelRequest } from "./common/messages.js";
 import { type Hold, holdOf, type RunInfo, runInfo } from "./common/run-info.js";
 import { currentRerun } from "./core/active-rerun.js";
 import { AsideCall, asideCall } from "./core/aside-call.js";
-import { type CancelledRun, callInFlight, type PlacedHold, type StopOptions } from "./core/control.js";
+import { type CancelledRun, callInFlight, type PlacedHold, placedHold, type StopOptions } from "./core/control.js";
 import type { StoredSettings } from "./core/declaration.js";
 import { type FollowOptions, followRun, type RunUpdate } from "./core/follow.js";
 import { listRuns, newlyReady } from "./core/listing.js";
@@ -192,8 +192,7 @@ export class Recorder {
 
   /** Pauses the runs in `agent:NAME`, `tool:NAME` or `label:NAME=VALUE` until `lift`. It needs the operator role. */
   async hold(scope: string, { reason, by, signal }: StopOptions = {}): Promise<PlacedHold> {
-    const done = await callsOf(this.db).write("holds.set", { scope, reason, by }, { signal });
-    return { hold: holdOf(done.hold), commitTs: done.commit_ts, inFlight: done.in_flight.map(callInFlight) };
+    return placedHold(await callsOf(this.db).write("holds.set", { scope, reason, by }, { signal }));
   }
 
   /** Lifts a hold, which makes its runs ready. Returns false if the scope had none. */

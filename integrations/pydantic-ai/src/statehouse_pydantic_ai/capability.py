@@ -223,11 +223,11 @@ class StatehouseCapability(Recorder, AbstractCapability[Any]):
             RECORDED_RUN.reset(tokens[1])
 
     async def on_run_error(self, ctx: RunContext[Any], *, error: BaseException) -> AgentRunResult[Any]:
-        """Raises `RunPaused` for a pause in a hook, and for one of an attached agent that cannot return deferred calls."""
+        """Raises `RunPaused` for a pause in a hook, and for a hold or an attached agent's pause that it cannot return."""
         invocation = _invocation.get()
         if invocation and invocation.scope.is_outermost and (pauses := invocation.scope.pauses):
             lacks_type = isinstance(error, UserError) and "DeferredToolRequests" in str(error)
-            if signaled_pause(error) or (invocation.is_attached and lacks_type):
+            if signaled_pause(error) or (lacks_type and (invocation.is_attached or pauses[0].kind == "hold")):
                 raise RunPaused(pauses[0]) from None
         raise error
 

@@ -2,7 +2,8 @@
 
 import type { CallOptions } from "../../calls.js";
 import type * as contract from "../../contract.js";
-import type { Hold, RunInfo } from "../common/run-info.js";
+import { type Hold, holdOf, type RunInfo } from "../common/run-info.js";
+import { warn } from "../common/warn.js";
 
 /** Options of `cancel` and `hold`. */
 export interface StopOptions extends CallOptions {
@@ -34,6 +35,14 @@ export interface PlacedHold {
   /** The commit after which nothing in the scope is claimed. */
   readonly commitTs: number;
   readonly inFlight: readonly CallInFlight[];
+  /** The reasons for which the hold may not stop what it is meant to. They are also emitted as process warnings. */
+  readonly warnings?: readonly string[];
+}
+
+/** Converts the response of `holds.set`, and emits its warnings. */
+export function placedHold({ hold, commit_ts, in_flight, warnings = [] }: contract.PlacedHold): PlacedHold {
+  warnings.forEach(warn);
+  return { hold: holdOf(hold), commitTs: commit_ts, inFlight: in_flight.map(callInFlight), warnings };
 }
 
 /** Converts the server's form of a call. */

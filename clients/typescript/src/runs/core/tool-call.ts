@@ -333,7 +333,10 @@ export class ToolCall {
   private async unguarded<T>({ execute, describe }: Execution<T>): Promise<ToolOutcome<T>> {
     const { events } = this;
     this.repeatSeenError();
-    await events.append();
+    const pause = await events.beginUnguarded();
+    if (pause !== undefined) {
+      return { pause };
+    }
     let output: T;
     try {
       output = await events.inside(execute);

@@ -1,6 +1,7 @@
 /** Writes the events of one tool call, and runs code as that call. */
 
 import type { Params } from "../../calls.js";
+import { Refused } from "../../errors.js";
 import { type Reads, runningTool } from "../common/context.js";
 import { digest, toJson } from "../common/digest.js";
 import { isAltered } from "../common/masker.js";
@@ -68,6 +69,27 @@ export class ToolEvents {
       this.unsent = [];
     }
     return response;
+  }
+
+  /** Records the beginning of an unguarded call, and returns its pause if it is held. During an outage, it is not checked. */
+  beginUnguarded(): Promise<Pause | undefined> {
+    const { journal } = this;
+    const { fence, info } = this.run.ownership;
+    const run = { ...fence, agent: this.lane.agent, tool: this.call.name };
+    const write = { events: this.unsent.splice(0), labels: info.labels, run };
+    return journal.locked(async () => {
+      try {
+        await journal.submit(write);
+        return undefined;
+      } catch (error) {
+        const scope = error instanceof Refused && error.details.reason === "held" ? error.details.scope : undefined;
+        if (scope === undefined) {
+          throw error;
+        }
+        await journal.commit({ ...write, run: { ...run, held_by: scope } });
+        return this.pause("hold", scope);
+      }
+    });
   }
 
   /** Records the staged events and the tool's reads, with `guard.finish` if its parameters are given. */

@@ -1,5 +1,6 @@
 """Cancels, stops, retries, holds and follows runs from any process."""
 
+import logging
 from collections.abc import AsyncIterator, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime
@@ -16,6 +17,7 @@ from .._common.messages import Json, text_of
 from .._common.threads import in_thread
 
 _WAIT_SECONDS = 5.0
+_log = logging.getLogger("statehouse.runs")
 
 
 @dataclass(frozen=True)
@@ -45,6 +47,8 @@ class PlacedHold:
     hold: Hold
     commit_ts: int
     in_flight: Sequence[CallInFlight]
+    warnings: Sequence[str] = ()
+    """The reasons for which the hold may not stop what it is meant to. They are also logged."""
 
 
 @dataclass(frozen=True)
@@ -93,7 +97,10 @@ class RunControl:
     def hold(self, scope: str, *, reason: str | None = None, by: str | None = None) -> PlacedHold:
         """Pauses the runs in `agent:NAME`, `tool:NAME` or `label:NAME=VALUE` at their next step. Needs the operator role."""
         answer = self._db.execute("holds.set", {"scope": scope, "reason": reason, "by": by})
-        return PlacedHold(hold_of(answer["hold"]), answer["commit_ts"], _in_flight(answer))
+        warnings = tuple(answer.get("warnings", ()))
+        for warning in warnings:
+            _log.warning("%s", warning)
+        return PlacedHold(hold_of(answer["hold"]), answer["commit_ts"], _in_flight(answer), warnings)
 
     def lift(self, scope: str) -> bool:
         """Ends a hold, which makes its runs ready. Returns False if there was none."""

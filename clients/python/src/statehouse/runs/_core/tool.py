@@ -43,6 +43,7 @@ from .scope import Membership
 from .settings import StepRecorder
 from .shared_call import await_all, new_token
 from .steps import Flow, Invoke, NotStarted, Outcome, adrive, drive
+from .unguarded_start import record_start
 
 T = TypeVar("T")
 
@@ -262,8 +263,10 @@ class ToolCall:
         return ToolResult(log.seen_errors[self._key], "error") if self._key in log.seen_errors else None
 
     def _unguarded(self, describe: Describe) -> Flow:
-        if self._unsent:
-            self._append([])
+        called, self._unsent = self._unsent, []
+        caller = self._run.fence | {"agent": self._lane[0], "tool": self._call.name}
+        if hold := record_start(self._journal, called, self._run.labels(self._settings), caller):
+            return Outcome(self._pause("hold", hold))
         outcome = yield Invoke(self._enter())
         if self._key in self._run.stopped_calls and isinstance(outcome.error, Exception | None):
             return Outcome(error=self._run.stop)

@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds, which stop the claims and model requests of a scope: {@code agent:NAME}, {@code tool:NAME} or
+ * Holds, which stop the tool calls and model requests of a scope: {@code agent:NAME}, {@code tool:NAME} or
  * {@code label:NAME=VALUE}. A hold applies to all timelines of its namespace.
  */
 public final class HoldContract {
@@ -46,8 +46,11 @@ public final class HoldContract {
             @Nullable String run,
             String claimedAt) {}
 
-    /** Nothing in the hold's scope is claimed after {@code commit_ts}. {@code in_flight} has its calls as of that commit. */
-    public record PlacedHold(HoldInfo hold, long commitTs, List<CallInFlight> inFlight) {}
+    /**
+     * Nothing in the hold's scope is claimed after {@code commit_ts}. {@code in_flight} has its guarded calls as of that commit.
+     * {@code warnings} says why the hold may not stop what it is meant to.
+     */
+    public record PlacedHold(HoldInfo hold, long commitTs, List<CallInFlight> inFlight, @Omitted @Nullable List<String> warnings) {}
 
     /** The response to {@code holds.lift}. {@code lifted} is false if the scope had no hold. */
     public record LiftedHold(boolean lifted) {}

@@ -140,7 +140,8 @@ public final class RunLifecycleContract {
     public record RunFence(@NotEmpty String id, @NotEmpty String invocation) {}
 
     /**
-     * The run on whose behalf events are recorded. With {@code start}, their commit creates it; otherwise it is a fence.
+     * The run on whose behalf events are recorded. With {@code start}, their commit creates it. With {@code tool}, they
+     * precede a call of that unguarded tool, and only a hold refuses them. Otherwise it is a fence.
      * {@code agent} is the subagent that makes the request. A request that a hold refused is recorded by repeating it with
      * the hold's scope in {@code held_by}. A request that {@code is_in_guarded_call} passes a stop, so that the call can finish.
      */
@@ -149,6 +150,7 @@ public final class RunLifecycleContract {
             @NotEmpty String id,
             @NotEmpty String invocation,
             @Nullable RunStart start,
+            @Nullable String tool,
             @Nullable String agent,
             @NotEmpty @Nullable String heldBy,
             @Nullable Boolean isInGuardedCall) {}

@@ -51,7 +51,7 @@ public final class HoldsCommand {
 
     @Command(
             name = "set",
-            description = "Pauses the runs in a scope at their next model request or guarded call.",
+            description = "Pauses the runs in a scope at their next model request or tool call.",
             footer = {"", "Example:", "  statehousectl holds set tool:refund --reason 'wrong amounts'"})
     static final class Place extends CliCommand {
         @Parameters(index = "0", paramLabel = "SCOPE", description = SCOPE)
@@ -71,6 +71,9 @@ public final class HoldsCommand {
                     placed.json(),
                     scope + " is on hold from commit " + placed.value().commitTs());
             StopOptions.printInFlight(session, placed.value().inFlight());
+            for (String warning : Objects.requireNonNullElse(placed.value().warnings(), List.<String>of())) {
+                session.output().remark("Warning: " + warning);
+            }
         }
     }
 

@@ -180,14 +180,19 @@ public final class Recorder implements AutoCloseable {
     }
 
     /**
-     * Pauses the runs in a scope at their next model request or guarded call. Requires the operator role.
+     * Pauses the runs in a scope at their next model request or tool call. Requires the operator role. Logs a warning if the
+     * scope matches nothing that was recorded, or a tool that the hold may not stop.
      *
-     * @param scope {@code agent:NAME}, {@code label:NAME=VALUE}, or {@code tool:NAME} for a guarded tool
+     * @param scope {@code agent:NAME}, {@code label:NAME=VALUE} or {@code tool:NAME}
      * @param reason the reason, which is not masked
      * @return the commit, and the calls that were already in flight
      */
     public Stopped hold(String scope, String reason) {
-        return Stopped.of(settings.calls().execute("holds.set", Trees.object("scope", scope, "reason", reason)));
+        JsonObject placed = settings.calls().execute("holds.set", Trees.object("scope", scope, "reason", reason));
+        if (Trees.has(placed, "warnings")) {
+            placed.getAsJsonArray("warnings").forEach(warning -> Journals.LOG.log(System.Logger.Level.WARNING, warning.getAsString()));
+        }
+        return Stopped.of(placed);
     }
 
     /**

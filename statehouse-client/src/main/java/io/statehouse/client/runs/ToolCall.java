@@ -247,7 +247,12 @@ final class ToolCall {
     }
 
     private ToolResult runUnguarded(Callable<Json> execute) throws Exception {
-        append(null);
+        Write beginning = ownership.write(unsent);
+        unsent.clear();
+        String hold = UnguardedStart.record(run, tool, beginning);
+        if (hold != null) {
+            throw pause("hold", hold);
+        }
         ToolResult result;
         try {
             result = resultOf(execute);

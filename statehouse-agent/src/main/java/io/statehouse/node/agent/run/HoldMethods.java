@@ -1,5 +1,6 @@
 package io.statehouse.node.agent.run;
 
+import io.statehouse.proto.agent.HoldContract.CallInFlight;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.Keyspace;
@@ -74,10 +75,12 @@ public final class HoldMethods {
                     return throughGate(call, view, new KeyOperation.Put(key, hold.toJson()));
                 },
                 Function.identity());
+        List<CallInFlight> inFlight = CallsInFlight.ofScope(call, done.commitTs(), request.scope());
+        List<String> warnings = call.read(view -> HoldWarnings.of(call, view, request.scope(), !inFlight.isEmpty()));
         return new PlacedHold(
                 HoldScopes.describe(hold, done.wallMillis()),
                 done.commitTs().value(),
-                CallsInFlight.ofScope(call, done.commitTs(), request.scope()));
+                inFlight, warnings.isEmpty() ? null : warnings);
     }
 
     private static LiftedHold lift(MethodCall call, LiftHold request) {

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class RunRecording {
     private final RunCommits commits;
     private final MethodCall call;
+    private final @Nullable RecordEvents request;
     private final Recording recording;
     private final @Nullable Requested requested;
 
@@ -38,6 +39,7 @@ public final class RunRecording {
     public RunRecording(RunCommits commits, MethodCall call, @Nullable RecordEvents request) {
         this.commits = commits;
         this.call = call;
+        this.request = request;
         this.recording = Recording.of(call, request == null ? null : withoutRun(request));
         RecordingRun run = request == null ? null : request.run();
         if (request == null || run == null) {
@@ -68,7 +70,7 @@ public final class RunRecording {
     Recorded record() {
         return commit(
                 view -> {
-                    Decisions.Step.Proposed<Recorded> step = propose(view, List.of(), List.of());
+                    Decisions.Step.Proposed<Recorded> step = propose(view, UnguardedCalls.noteIfUnchecked(call, view, request), List.of());
                     return step.operations().isEmpty() ? MethodCall.answer(recording.unchanged()) : step;
                 },
                 (done, recorded) -> Objects.requireNonNull(recorded));
@@ -95,10 +97,14 @@ public final class RunRecording {
         if (requested == null) {
             return recording.propose(view, ownOperations, ownConditions);
         }
-        recording.requireSameBeginning(view);
         SessionChange change = new SessionChange(call, view, requested.sessionId);
         RecordingRun run = requested.run;
         RunStart start = run.start();
+        if (run.tool() != null && start == null && ownOperations.isEmpty()) {
+            UnguardedCalls.admit(change, run);
+            return recording.propose(change, ownOperations, ownConditions);
+        }
+        recording.requireSameBeginning(view);
         StoredRun stored;
         boolean isForced = start != null && Defaults.isTrue(start.force());
         if (start == null) {

@@ -28,6 +28,10 @@ public record Dimension(String kind, String name) {
     public static final Dimension AGENT = new Dimension("agent", "agent");
     public static final Dimension MODEL = new Dimension("model", "model");
     public static final Dimension TOOL = new Dimension("tool", "tool");
+
+    /** The unguarded tools whose calls began without a check for holds. */
+    public static final Dimension UNCHECKED = new Dimension("unchecked", "unchecked");
+
     static final Dimension ALL = new Dimension("all", "all");
     static final Dimension UNSETTLED = new Dimension("unsettled", "unsettled");
 

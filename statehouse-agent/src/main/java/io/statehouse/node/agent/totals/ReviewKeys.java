@@ -42,7 +42,8 @@ public final class ReviewKeys {
         return of(view, namespace, Dimension.AGENT.group(agent));
     }
 
-    private static List<Key> of(StateView view, String namespace, Group group) {
+    /** Returns the keys that hold, or have held, the totals of a group. */
+    public static List<Key> of(StateView view, String namespace, Group group) {
         Agent review = new Agent(namespace, ReservedKeys.RUN_REVIEW);
         return activeDays(view, review).stream()
                 .flatMap(day -> Stream.of(group.sumsKey(review, day), group.timesKey(review, day)))
