@@ -32,7 +32,7 @@ export interface RunFilter extends Period {
   scoreMax?: number | undefined;
   /** Text in one of the run's messages, ignoring case. */
   text?: string | undefined;
-  /** The newest (default), the most expensive or the slowest first. */
+  /** The newest (default), the most expensive or the slowest first. "cost" leaves out estimates, which "estimate" ranks. */
   sort?: contract.RunOrder | undefined;
   /** The maximum number of runs; by default, all. */
   limit?: number | undefined;
@@ -47,6 +47,8 @@ export interface CallSums {
   readonly tokensOut: number;
   /** An exact decimal, without the cost of `unpricedCalls`. */
   readonly costUsd: string;
+  /** The part of `costUsd` that is estimated. */
+  readonly estimatedUsd?: string;
   readonly estimatedCalls: number;
   readonly unpricedCalls: number;
 }
@@ -59,7 +61,7 @@ export interface RunSums extends CallSums {
   readonly p95Ms: number | undefined;
 }
 
-/** The sums of one agent, model, tool or label value, and of the days on which it was active. */
+/** The sums of one agent, model, tool, node or label value, and of the days on which it was active. */
 export interface GroupSums {
   readonly name: string;
   readonly sums: RunSums;

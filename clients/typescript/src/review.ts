@@ -140,6 +140,7 @@ function callSums(sums: contract.RunSums | contract.FoundRun): CallSums {
     tokensIn: sums.tokens_in,
     tokensOut: sums.tokens_out,
     costUsd: String(sums.cost_usd),
+    estimatedUsd: String(sums.estimated_usd ?? 0),
     estimatedCalls: sums.estimated_calls,
     unpricedCalls: sums.unpriced_calls,
   };

@@ -8,6 +8,7 @@
 export type { RunStatus } from "./contract.js";
 export { type CallInfo, currentCall, currentSession, locateSessionWith, toolSession } from "./runs/common/context.js";
 export { toJson, toJsonWith } from "./runs/common/digest.js";
+export { locateNodeWith } from "./runs/common/graph-node.js";
 export { type Mask, maskSecrets } from "./runs/common/masking.js";
 export {
   type Bill,

@@ -12,6 +12,7 @@ import {
   type AnyEntry,
   beforeRerun,
   GuardError,
+  locateNodeWith,
   locateSessionWith,
   type ModelRequest,
   RecordedError,
@@ -40,6 +41,7 @@ import {
 } from "./runs/invocations.js";
 import { followModels, runMainCall } from "./runs/models.js";
 import { protectTools } from "./runs/nested-tools.js";
+import { nodePath } from "./runs/node-path.js";
 import { checkPatches, patchFramework, requiringCharges } from "./runs/patches.js";
 import { RecordedModel } from "./runs/recorded-model.js";
 import { type Prepared, resumeServed, type ServedGraph } from "./runs/serve.js";
@@ -90,6 +92,7 @@ export class StatehouseMiddleware extends Recorder {
     super(db, agent, options);
     this.toolErrors = toolErrors;
     locateSessionWith(threadId);
+    locateNodeWith(nodePath);
     register(this);
     patchFramework();
     if (tools !== undefined) {

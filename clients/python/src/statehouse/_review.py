@@ -89,4 +89,5 @@ def _days(days: Sequence[_contract.DaySums]) -> dict[date, RunSums]:
 
 
 def _sums(kind: type[Sums], members: Mapping[str, Any]) -> Sums:
+    members = {**members, "estimated_usd": Decimal(members.get("estimated_usd", 0))}
     return kind(**with_decimal_cost({one.name: members[one.name] for one in fields(kind)}))

@@ -1,7 +1,7 @@
 """Value types for the totals, search, scores and export of recorded runs."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import date, datetime
 from decimal import Decimal
 from typing import Any, Literal, TypedDict
@@ -27,8 +27,9 @@ class RunFilter(TypedDict, total=False):
     score_max: float | Decimal | None
     text: str | None
     """Text in one of the run's messages, ignoring case."""
-    sort: Literal["time", "cost", "duration"] | None
-    """The newest (default), the most expensive or the slowest first."""
+    sort: Literal["time", "cost", "duration", "estimate"] | None
+    """The newest (default), the most expensive or the slowest first. "cost" leaves out estimates, and "estimate" ranks only
+    the runs that have any."""
     limit: int | None
     """The maximum number of runs; by default, all."""
 
@@ -45,6 +46,8 @@ class CallSums:
     cost_usd: Decimal
     estimated_calls: int
     unpriced_calls: int
+    estimated_usd: Decimal = field(default=Decimal(0), kw_only=True)
+    """The part of `cost_usd` that is estimated."""
 
 
 @dataclass(frozen=True)
@@ -59,7 +62,7 @@ class RunSums(CallSums):
 
 @dataclass(frozen=True)
 class GroupSums:
-    """The sums of one agent, model, tool or label value, and of the days on which it was active."""
+    """The sums of one agent, model, tool, node or label value, and of the days on which it was active."""
 
     name: str
     sums: RunSums

@@ -14,6 +14,7 @@ from ._common.abort import Abort
 from ._common.clients import location_of
 from ._common.digest import to_json
 from ._common.exports import publish
+from ._common.graph_node import locate_node_with
 from ._common.masking import mask_secrets
 from ._common.messages import (
     Json,
@@ -100,6 +101,7 @@ __all__ = [
     "hosted_tool_units",
     "in_thread",
     "is_intercepting",
+    "locate_node_with",
     "locate_session_with",
     "location_of",
     "lost_context_check",

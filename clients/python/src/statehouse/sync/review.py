@@ -26,7 +26,7 @@ class Runs:
         *,
         since: Day | None = None,
         until: Day | None = None,
-        by: Literal["agent", "model", "tool", "label"] | None = None,
+        by: Literal["agent", "model", "tool", "node", "label"] | None = None,
         label: str | None = None,
         limit: int | None = None,
     ) -> RunTotals:

@@ -90,7 +90,7 @@ export class AsideCall extends ModelStep {
     return {
       run: hasBegun ? owner.id : undefined,
       aside: true,
-      trace_id: this.traceId,
+      ...this.attribution,
       ...(info.attempt > 1 && !this.isFurther && { attempt: info.attempt }),
     };
   }

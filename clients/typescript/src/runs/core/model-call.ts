@@ -70,7 +70,7 @@ export class ModelCall extends ModelStep {
   }
 
   protected get common(): Fields {
-    return { run: this.owner.id, trace_id: this.traceId };
+    return { run: this.owner.id, ...this.attribution };
   }
 
   /** Opens the run. Returns a response of an earlier attempt, or records the request. */

@@ -3,6 +3,7 @@
 import { NotFound, QuotaExceeded, Refused } from "../../errors.js";
 import type { Json } from "../../json.js";
 import { digest } from "../common/digest.js";
+import { nodeFields } from "../common/graph-node.js";
 import { isAltered, maskFields, maskMessage, maskMessages } from "../common/masker.js";
 import { type Bill, errorText, type Message, type ModelReply, type ModelRequest, textPart } from "../common/messages.js";
 import { hasPlaceholder, orPlaceholder } from "../common/placeholders.js";
@@ -24,7 +25,7 @@ export abstract class ModelStep {
   protected readonly rerun = currentRerun.getStore();
   protected readonly enclosing = enclosingTools();
   protected readonly asked: Asked;
-  protected readonly traceId = activeTraceId();
+  protected readonly attribution: Fields = { trace_id: activeTraceId(), ...nodeFields() };
   protected readonly live: LiveCall | undefined;
   protected key = "";
   protected began = 0;

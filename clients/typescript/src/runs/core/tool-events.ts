@@ -4,6 +4,7 @@ import type { Params } from "../../calls.js";
 import { Refused } from "../../errors.js";
 import { type Reads, runningTool } from "../common/context.js";
 import { digest, toJson } from "../common/digest.js";
+import { nodeFields } from "../common/graph-node.js";
 import { isAltered } from "../common/masker.js";
 import { errorText, type ToolResult, toolMessage } from "../common/messages.js";
 import { hasPlaceholder, isPlaceholder } from "../common/placeholders.js";
@@ -31,7 +32,7 @@ export class ToolEvents {
   private readonly began = performance.now();
   private readonly reads: Reads = new Map();
   private readonly commits: string[] = [];
-  private readonly traceId = activeTraceId();
+  private readonly attribution: Fields = { trace_id: activeTraceId(), ...nodeFields() };
   private unsent: RunEvent[] = [];
 
   constructor(
@@ -47,7 +48,7 @@ export class ToolEvents {
     const key = `${this.key}/${suffix}`;
     if (!this.journal.log.events.has(key) && !this.unsent.some(({ payload }) => payload.key === key)) {
       const about = { tool_name: this.call.name, ...metadata };
-      const all = { run: this.run.id, call_id: this.call.id, trace_id: this.traceId, ...fields };
+      const all = { run: this.run.id, call_id: this.call.id, ...this.attribution, ...fields };
       this.unsent.push(newEvent(type, key, this.lane, all, about, [cause, `${this.key}/called`]));
     }
   }

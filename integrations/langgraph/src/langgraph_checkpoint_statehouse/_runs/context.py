@@ -1,9 +1,9 @@
-"""Locates the calling code in a graph: its session, and its branch within the run."""
+"""Locates the calling code in a graph: its session, its node, and its branch within the run."""
 
 from langchain_core.runnables.config import var_child_runnable_config
 from langgraph.runtime import get_runtime
 
-from statehouse.runs.binding import enclosing_session, guarded_session, locate_session_with
+from statehouse.runs.binding import enclosing_session, guarded_session, locate_node_with, locate_session_with
 
 
 def session() -> str:
@@ -31,6 +31,11 @@ def running_task() -> dict[str, int]:
     return {info.task_id: info.node_attempt} if info else {}
 
 
+def _node_path() -> list[str]:
+    """A namespace has a `NODE:TASK_ID` for each level, and a bare number where a task calls a further subgraph."""
+    return [level.partition(":")[0] for level in _namespace().split("|") if ":" in level]
+
+
 def _namespace() -> str:
     return str((var_child_runnable_config.get() or {}).get("configurable", {}).get("checkpoint_ns") or "")
 
@@ -41,3 +46,4 @@ def _thread_id() -> str | None:
 
 
 locate_session_with(_thread_id)
+locate_node_with(_node_path)

@@ -11,6 +11,7 @@ from ... import _ambient
 from ..._ids import new_id
 from ...exceptions import NotFound, QuotaExceeded, Refused
 from .._common.digest import digest, to_json
+from .._common.graph_node import node_fields
 from .._common.messages import Json, ModelReply, ModelRequest, error_text, text_part
 from .._common.placeholders import has_placeholder, or_placeholder
 from .._common.threads import holding, offload
@@ -46,7 +47,7 @@ class ModelCall:
         self._journal = self._settings.journals.get(session_id)
         self._lane, self._rerun = current_lane(self._settings), active_rerun_of(session_id)
         self._track, self._membership = (self._lane, branch), Membership(recorder, session_id)
-        self._outer, self._trace = running_tool(), trace_fields()
+        self._outer, self._trace = running_tool(), trace_fields() | node_fields()
         self._names: list[str] = []
         self._is_masked = False
         self._key = self._digest = ""

@@ -11,6 +11,7 @@ from typing import Any, TypeVar, cast
 
 from ...exceptions import Refused, StatehouseError
 from .._common.digest import digest, to_json
+from .._common.graph_node import node_fields
 from .._common.messages import Json, ToolResult, call_part, error_text, tool_message
 from .._common.placeholders import has_placeholder, or_placeholder
 from .._common.threads import holding, long_wait, offload
@@ -98,7 +99,7 @@ class ToolCall:
         self._cause: BaseException | None = None
         """The exception that has left the outcome unknown."""
         self._unsent: list[RunEvent] = []
-        self._trace = trace_fields()
+        self._trace = trace_fields() | node_fields()
         self._began = time.monotonic()
 
     def run(

@@ -32,10 +32,12 @@ public final class RunQuery {
     public enum Sort {
         /** The newest first; the default. */
         TIME,
-        /** The most expensive first. */
+        /** The most expensive first, not counting estimates. */
         COST,
         /** The slowest first. */
-        DURATION
+        DURATION,
+        /** Only the runs with an estimated cost, the highest estimate first. */
+        ESTIMATE
     }
 
     /**

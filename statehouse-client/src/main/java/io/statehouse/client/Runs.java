@@ -34,7 +34,9 @@ public final class Runs {
         /** One group for each model. */
         MODEL,
         /** One group for each tool. */
-        TOOL
+        TOOL,
+        /** One group for each node of a graph. */
+        NODE
     }
 
     /**

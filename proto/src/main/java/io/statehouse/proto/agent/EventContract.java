@@ -150,16 +150,16 @@ public final class EventContract {
 
     /**
      * The sums over {@code llm_request} and {@code llm_response} events, and the failed model calls of recorded runs.
-     * {@code cost_usd} includes an estimate for {@code estimated_calls}, and nothing for {@code unpriced_calls}.
+     * {@code cost_usd} includes {@code estimated_usd} for {@code estimated_calls}, and nothing for {@code unpriced_calls}.
      */
     public record TokenTotals(
             BigInteger in,
             BigInteger out,
             BigDecimal costUsd,
             @Omitted @Nullable Long estimatedCalls,
-            @Omitted @Nullable Long unpricedCalls) {
+            @Omitted @Nullable Long unpricedCalls, @Omitted @Nullable BigDecimal estimatedUsd) {
         public static final TokenTotals ZERO =
-                new TokenTotals(BigInteger.ZERO, BigInteger.ZERO, BigDecimal.ZERO, null, null);
+                new TokenTotals(BigInteger.ZERO, BigInteger.ZERO, BigDecimal.ZERO, null, null, null);
     }
 
     /** The sums over events. {@code types} counts them by type. */

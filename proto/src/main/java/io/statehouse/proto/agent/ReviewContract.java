@@ -39,14 +39,19 @@ public final class ReviewContract {
         AGENT,
         MODEL,
         TOOL,
-        LABEL
+        LABEL,
+        NODE
     }
 
-    /** The order of found runs: the newest, the most expensive or the slowest first. */
+    /**
+     * The order of found runs: the newest, the most expensive or the slowest first. {@code cost} leaves out estimates, and
+     * {@code estimate} ranks only the runs that have any.
+     */
     public enum RunOrder implements Word {
         TIME,
         COST,
-        DURATION
+        DURATION,
+        ESTIMATE
     }
 
     /** The kind of an exported call. */
@@ -65,7 +70,7 @@ public final class ReviewContract {
 
     /**
      * Exact sums. {@code errors} counts failed calls. The percentiles are within 10% or 1 ms; they describe completed and
-     * failed runs, or the calls of a model or tool.
+     * failed runs, or the calls of a model, tool or node. {@code estimated_usd} is the part of {@code cost_usd} that is estimated.
      */
     public record RunSums(
             long runs,
@@ -78,6 +83,7 @@ public final class ReviewContract {
             BigDecimal costUsd,
             long estimatedCalls,
             long unpricedCalls,
+            @Omitted @Nullable BigDecimal estimatedUsd,
             @Nullable Long p50Ms,
             @Nullable Long p95Ms) {}
 
@@ -91,9 +97,9 @@ public final class ReviewContract {
     public record UnsettledCalls(long calls, BigDecimal reservedUsd) {}
 
     /**
-     * The totals of a period, and of each of its days. Groups are sorted by cost, then by calls; {@code other} is the rest of
-     * the total. {@code labels} lists label names. With {@code is_partial}, some groups were not examined or did not fit, and
-     * count in {@code other}.
+     * The totals of a period, and of each of its days. Groups are sorted by their cost without estimates, then by calls.
+     * {@code other} is the rest of the total. {@code labels} lists label names. With {@code is_partial}, some groups were not
+     * examined or did not fit, and count in {@code other}.
      */
     public record RunTotals(
             String since,
@@ -148,6 +154,7 @@ public final class ReviewContract {
             BigDecimal costUsd,
             long estimatedCalls,
             long unpricedCalls,
+            @Omitted @Nullable BigDecimal estimatedUsd,
             List<String> tools,
             List<RunScore> scores,
             long firstSequence,
@@ -208,6 +215,7 @@ public final class ReviewContract {
             CallKind kind,
             @Nullable String model,
             @Nullable String tool,
+            @Nullable String node,
             String status,
             long tokensIn,
             long tokensOut,

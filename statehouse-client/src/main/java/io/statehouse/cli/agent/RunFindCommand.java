@@ -68,7 +68,7 @@ final class RunFindCommand extends CliCommand {
     @Nullable
     String text;
 
-    @Option(names = "--sort", paramLabel = "ORDER", description = "time (the default), cost or duration; descending.")
+    @Option(names = "--sort", paramLabel = "ORDER", description = "time (the default), cost (without estimates), estimate or duration; descending.")
     String sort = "time";
 
     @Option(names = "--limit", paramLabel = "N", description = "Stop after N runs. Default: 20.")
@@ -129,7 +129,7 @@ final class RunFindCommand extends CliCommand {
                 run.status().word(),
                 run.startedAt(),
                 SessionStats.seconds(Duration.ofMillis(run.durationMs())),
-                new Cost(run.costUsd(), run.estimatedCalls(), run.unpricedCalls()).text(),
+                Cost.of(run).text(),
                 DetailLines.labels(run.labels()),
                 run.scores().stream()
                         .map(one -> one.name() + "="

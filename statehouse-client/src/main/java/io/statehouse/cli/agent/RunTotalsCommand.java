@@ -34,7 +34,7 @@ final class RunTotalsCommand extends CliCommand {
     @Mixin
     PeriodOptions period = new PeriodOptions();
 
-    @Option(names = "--by", paramLabel = "GROUP", description = "day (the default), agent, model, tool or label:NAME.")
+    @Option(names = "--by", paramLabel = "GROUP", description = "day (the default), agent, model, tool, node or label:NAME.")
     String by = DAY;
 
     @Option(names = "--limit", paramLabel = "N", description = "Show the N most expensive groups. Default: 10.")
@@ -69,7 +69,7 @@ final class RunTotalsCommand extends CliCommand {
         }
         RunGrouping grouping = Word.find(RunGrouping.class, by);
         if (grouping == RunGrouping.LABEL || (grouping == null && !by.equals(DAY))) {
-            throw new UsageError("--by is '" + by + "'; use day, agent, model, tool, or a label as in label:user");
+            throw new UsageError("--by is '" + by + "'; use day, agent, model, tool, node, or a label as in label:user");
         }
         return new GetRunTotals(period.since, period.until, grouping, null, groups);
     }
@@ -102,7 +102,7 @@ final class RunTotalsCommand extends CliCommand {
                 sums.tokensIn().add(sums.tokensOut()).toString(),
                 seconds(sums.p50Ms()),
                 seconds(sums.p95Ms()),
-                new Cost(sums.costUsd(), sums.estimatedCalls(), sums.unpricedCalls()).text());
+                Cost.of(sums).text());
     }
 
     private static String seconds(@Nullable Long millis) {

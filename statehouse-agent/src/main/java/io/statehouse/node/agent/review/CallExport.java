@@ -150,7 +150,7 @@ final class CallExport {
                 counted.kind(),
                 counted.kind() == CallKind.MODEL ? counted.name() : null,
                 counted.kind() == CallKind.TOOL ? counted.name() : null,
-                counted.status(),
+                counted.node(), counted.status(),
                 counted.sums().count(Sums.Counter.TOKENS_IN),
                 counted.sums().count(Sums.Counter.TOKENS_OUT),
                 counted.sums().cost().stripTrailingZeros(),

@@ -135,8 +135,9 @@ final class RankedRuns {
         TreeSet<String> ranks = new TreeSet<>();
         for (String position : positions) {
             IndexedRun indexed = IndexedRun.find(view, review, position);
-            if (indexed != null) {
-                ranks.add((indexed.status() == RunStatus.RUNNING ? upToDate(indexed) : indexed).rank(order));
+            IndexedRun current = indexed != null && indexed.status() == RunStatus.RUNNING ? upToDate(indexed) : indexed;
+            if (current != null && current.isRankedBy(order)) {
+                ranks.add(current.rank(order));
             }
         }
         add(ranks.headSet(below, false).descendingIterator());
@@ -150,7 +151,7 @@ final class RankedRuns {
                 indexed.position(),
                 indexed.sessionId(),
                 indexed.status(),
-                IndexedRun.costRank(tally.sums().cost()),
+                IndexedRun.costRank(tally.sums().pricedCost()), IndexedRun.costRank(tally.sums().estimatedCost()),
                 run == null ? indexed.durationMs() : run.activeMillis(tally.lastCallMillis()),
                 indexed.tags());
     }

@@ -175,7 +175,7 @@ final class RunSearch {
                 sums.tokensOut(),
                 sums.costUsd(),
                 sums.estimatedCalls(),
-                sums.unpricedCalls(),
+                sums.unpricedCalls(), sums.estimatedUsd(),
                 List.copyOf(tally.tools()),
                 Scores.of(view, keys, run.hash()),
                 run.eventsBefore() + 1,

@@ -42,7 +42,7 @@ final class TotalsQuery {
     private static final Duration PHASE_TIME = Duration.ofSeconds(4);
 
     private static final Comparator<Map.Entry<String, Sums>> LARGEST_FIRST = Map.Entry.<String, Sums>comparingByValue(
-                    Comparator.comparing(Sums::cost)
+                    Comparator.comparing(Sums::pricedCost)
                             .thenComparingLong(Sums::calls)
                             .reversed())
             .thenComparing(Map.Entry.comparingByKey());
@@ -95,7 +95,8 @@ final class TotalsQuery {
                     case AGENT -> Dimension.AGENT;
                     case MODEL -> Dimension.MODEL;
                     case TOOL -> Dimension.TOOL;
-                    case LABEL -> throw Refusals.invalid("label", "missing; name the label to group by, such as user");
+                    case NODE -> Dimension.NODE;
+case LABEL -> throw Refusals.invalid("label", "missing; name the label to group by, such as user");
                 };
     }
 

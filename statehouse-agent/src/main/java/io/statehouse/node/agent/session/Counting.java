@@ -230,8 +230,8 @@ final class Counting {
             if (change.documentAfter(keys.runScores(hash)) != null) {
                 tags.add(IndexedRun.SCORED);
             }
-            long cost = IndexedRun.costRank(tally.sums().cost().add(added.cost()));
-            var after = new IndexedRun(position, change.sessionId(), run.status(), cost, run.activeMillis(0), tags);
+            Sums sums = Sums.total(List.of(tally.sums(), added));
+            var after = new IndexedRun(position, change.sessionId(), run.status(), IndexedRun.costRank(sums.pricedCost()), IndexedRun.costRank(sums.estimatedCost()), run.activeMillis(0), tags);
             totals.replaceRun(before, after, run.agent(), counted);
         }
 

@@ -1,5 +1,6 @@
 package io.statehouse.node.agent.session;
 
+import java.util.stream.Stream;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.totals.CountedCall;
 import io.statehouse.proto.agent.ReviewContract.CallKind;
@@ -38,6 +39,7 @@ final class DuplicateCalls {
                 .with("key", ownKey)
                 .with("agent", payload.text("agent"))
                 .with("run", payload.text("run"));
+        Stream.of("node", "subgraph").filter(payload::has).forEach(name -> note.with(name, payload.text(name)));
         change.addEvent(ownKey, new NewEvent(CountedCall.DUPLICATE, note.toNode(), null, event.metadata()));
     }
 

@@ -34,6 +34,7 @@ record NewEvent(String type, JsonNode payload, @Nullable JsonBytes large, Docume
     static final String ERROR = "error";
 
     static final String ESTIMATED_CALLS = "estimated_calls";
+    static final String ESTIMATED_USD = "estimated_usd";
     static final String UNPRICED_CALLS = "unpriced_calls";
 
     /** Types whose tokens and cost are counted. */
@@ -173,7 +174,7 @@ record NewEvent(String type, JsonNode payload, @Nullable JsonBytes large, Docume
                 .with("out", metadata.number("tokens_out"))
                 .with("cost_usd", metadata.has("cost_usd") ? metadata.node("cost_usd") : new JsonNumber("0"));
         return switch (costBasis()) {
-            case "estimated" -> usage.with(ESTIMATED_CALLS, 1);
+            case "estimated" -> usage.with(ESTIMATED_CALLS, 1).with(ESTIMATED_USD, usage.node("cost_usd"));
             case "unknown" -> usage.with(UNPRICED_CALLS, 1);
             default -> usage;
         };

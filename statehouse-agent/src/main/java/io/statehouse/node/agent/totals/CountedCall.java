@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param offset the position of its event among those of its commit
  * @param name the model or the tool
+ * @param node the graph node, after its subgraphs, as in {@code billing/pay}
  * @param durationMs 0 if unknown
  */
 public record CountedCall(
@@ -25,6 +26,7 @@ public record CountedCall(
         String status,
         @Nullable String run,
         @Nullable String agent,
+        @Nullable String node,
         Map<String, String> labels,
         Sums sums,
         @Nullable String costBasis,
@@ -84,6 +86,7 @@ public record CountedCall(
                     .add(Sums.Counter.COST, Objects.requireNonNullElse(cost, BigDecimal.ZERO))
                     .add(Sums.Counter.ESTIMATED_CALLS, "estimated".equals(basis) ? 1 : 0)
                     .add(Sums.Counter.UNPRICED_CALLS, UNKNOWN.equals(basis) ? 1 : 0);
+sums.add(Sums.Counter.ESTIMATED_COST, "estimated".equals(basis) ? sums.cost() : BigDecimal.ZERO);
         } else {
             sums.add(Sums.Counter.TOOL_CALLS, 1).add(Sums.Counter.TOOL_ERRORS, errors);
         }
@@ -93,7 +96,7 @@ public record CountedCall(
                 Group.counted(metadata.text(kind == CallKind.MODEL ? "model" : "tool_name")),
                 status,
                 Group.counted(payload.text("run")),
-                Group.counted(payload.text("agent")),
+                Group.counted(payload.text("agent")), nodeOf(payload),
                 labels,
                 sums,
                 basis,
@@ -108,6 +111,11 @@ public record CountedCall(
         return type.equals(DUPLICATE) || payload.flag("duplicate")
                 ? "duplicate"
                 : Objects.requireNonNullElse(Group.counted(payload.text("status")), "ok");
+    }
+
+    private static @Nullable String nodeOf(DocumentBuilder payload) {
+        String subgraph = payload.text("subgraph");
+        return Group.counted((subgraph.isEmpty() ? "" : subgraph + "/") + payload.text("node"));
     }
 
     /** Returns null for a number that cannot be a cost. */
@@ -126,7 +134,7 @@ public record CountedCall(
                 stored.optionalText("name"),
                 stored.text("status"),
                 stored.optionalText("run"),
-                stored.optionalText("agent"),
+                stored.optionalText("agent"), stored.optionalText("node"),
                 stored.object("labels").texts(),
                 sums,
                 stored.optionalText("basis"),
@@ -142,7 +150,7 @@ public record CountedCall(
                 .with("name", name)
                 .with("status", status)
                 .with("run", run)
-                .with("agent", agent)
+                .with("agent", agent).with("node", node)
                 .with("labels", storedLabels)
                 .with("sums", sums.toDocument())
                 .with("basis", costBasis)
@@ -153,10 +161,10 @@ public record CountedCall(
     public CountedCall withFirstLabel() {
         Map<String, String> first =
                 labels.entrySet().stream().limit(1).collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
-        return new CountedCall(offset, kind, name, status, run, agent, first, sums, costBasis, durationMs, traceId);
+        return new CountedCall(offset, kind, name, status, run, agent, node, first, sums, costBasis, durationMs, traceId);
     }
 
     public CountedCall ungrouped() {
-        return new CountedCall(offset, kind, null, status, run, null, Map.of(), sums, costBasis, durationMs, traceId);
+        return new CountedCall(offset, kind, null, status, run, null, null, Map.of(), sums, costBasis, durationMs, traceId);
     }
 }

@@ -20,7 +20,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A way to group totals: by agent, model or tool, or by the values of one label.
+ * A way to group totals: by agent, model, tool or graph node, or by the values of one label.
  *
  * @param name the name of the label, or else the kind
  */
@@ -28,6 +28,7 @@ public record Dimension(String kind, String name) {
     public static final Dimension AGENT = new Dimension("agent", "agent");
     public static final Dimension MODEL = new Dimension("model", "model");
     public static final Dimension TOOL = new Dimension("tool", "tool");
+    public static final Dimension NODE = new Dimension("node", "node");
 
     /** The unguarded tools whose calls began without a check for holds. */
     public static final Dimension UNCHECKED = new Dimension("unchecked", "unchecked");

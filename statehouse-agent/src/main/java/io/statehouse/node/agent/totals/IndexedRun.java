@@ -30,10 +30,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param position identifies the run, and sorts runs by their start
  * @param status the stored status
+ * @param costRank the cost without estimates
  * @param tags see {@link #labelTag} and {@link #SCORED}
  */
 public record IndexedRun(
-        String position, String sessionId, RunStatus status, long costRank, long durationMs, List<String> tags) {
+        String position, String sessionId, RunStatus status, long costRank, long estimateRank, long durationMs, List<String> tags) {
     static final String PREFIX = "index/";
 
     /** Followed by a position: the stored form of this record. */
@@ -89,7 +90,7 @@ public record IndexedRun(
                         position,
                         stored.text("session"),
                         Objects.requireNonNullElse(Word.find(RunStatus.class, stored.text("status")), RunStatus.FAILED),
-                        stored.number("cost"),
+                        stored.number("cost"), stored.number("estimate"),
                         stored.number("ms"),
                         stored.items("tags").stream()
                                 .map(tag -> ((JsonString) tag).value())
@@ -109,8 +110,14 @@ public record IndexedRun(
         return switch (order) {
             case TIME -> position;
             case COST -> HEX.toHexDigits(costRank) + "/" + position;
+            case ESTIMATE -> HEX.toHexDigits(estimateRank) + "/" + position;
             case DURATION -> HEX.toHexDigits(durationMs) + "/" + position;
         };
+    }
+
+    /** Returns whether an order includes the run. Most runs have no estimate, and need no key for it. */
+    public boolean isRankedBy(RunOrder order) {
+        return order != RunOrder.ESTIMATE || estimateRank > 0;
     }
 
     /** Returns all keys that list the run. */
@@ -121,7 +128,7 @@ public record IndexedRun(
             names.add(byTag(status.word()) + position);
         }
         if (status != RunStatus.RUNNING) {
-            Stream.of(RunOrder.COST, RunOrder.DURATION).forEach(order -> names.add(byRank(order, day()) + rank(order)));
+            Stream.of(RunOrder.COST, RunOrder.DURATION, RunOrder.ESTIMATE).filter(this::isRankedBy).forEach(order -> names.add(byRank(order, day()) + rank(order)));
         }
         return names.stream().map(review::key).toList();
     }
@@ -133,7 +140,7 @@ public record IndexedRun(
         DocumentBuilder stored = DocumentBuilder.empty()
                 .with("session", sessionId)
                 .with("status", status.word())
-                .with("cost", costRank)
+                .with("cost", costRank).with("estimate", estimateRank)
                 .with("ms", durationMs)
                 .with("tags", DocumentBuilder.strings(tags));
         List<KeyOperation> writes = new ArrayList<>();

@@ -26,6 +26,7 @@ public final class Sums {
         TOKENS_OUT("out"),
         COST("usd"),
         ESTIMATED_CALLS("est"),
+        ESTIMATED_COST("eusd"),
         UNPRICED_CALLS("unp");
 
         private final String stored;
@@ -87,6 +88,8 @@ public final class Sums {
             kept.amounts
                     .keySet()
                     .removeAll(Set.of(Counter.RUNS, Counter.FAILED_RUNS, Counter.TOOL_CALLS, Counter.TOOL_ERRORS));
+        } else if (dimension.equals(Dimension.NODE)) {
+            kept.amounts.keySet().removeAll(Set.of(Counter.RUNS, Counter.FAILED_RUNS));
         }
         return kept;
     }
@@ -97,6 +100,16 @@ public final class Sums {
 
     public BigDecimal cost() {
         return amount(Counter.COST);
+    }
+
+    /** Returns the part of the cost that consists of reservations. */
+    public BigDecimal estimatedCost() {
+        return amount(Counter.ESTIMATED_COST);
+    }
+
+    /** Returns the cost without estimates. */
+    public BigDecimal pricedCost() {
+        return cost().subtract(estimatedCost());
     }
 
     public long calls() {
@@ -128,7 +141,7 @@ public final class Sums {
                 amount(Counter.TOKENS_OUT).toBigInteger(),
                 cost().stripTrailingZeros(),
                 count(Counter.ESTIMATED_CALLS),
-                count(Counter.UNPRICED_CALLS),
+                count(Counter.UNPRICED_CALLS), estimatedCost().signum() == 0 ? null : estimatedCost().stripTrailingZeros(),
                 times.percentile(50),
                 times.percentile(95));
     }

@@ -36,11 +36,18 @@ public final class TotalsUpdate {
                     .forEach(group -> sums(group, day).add(call.sums()));
             if (call.name() != null) {
                 Group callee = (call.kind() == CallKind.MODEL ? Dimension.MODEL : Dimension.TOOL).group(call.name());
-                sums(callee, day).add(call.sums());
-                if (call.durationMs() > 0) {
-                    times(callee, day).add(call.durationMs(), 1);
-                }
+                addTimed(callee, day, call);
             }
+            if (call.node() != null) {
+                addTimed(Dimension.NODE.group(call.node()), day, call);
+            }
+        }
+    }
+
+    private void addTimed(Group group, LocalDate day, CountedCall call) {
+        sums(group, day).add(call.sums());
+        if (call.durationMs() > 0) {
+            times(group, day).add(call.durationMs(), 1);
         }
     }
 

@@ -249,4 +249,33 @@ class DailyTotalsTest extends ReviewFixture {
         assertThat(attempt("runs.score", "{'session_id':'s','name':'n','value':1e99999}"))
                 .contains("round it");
     }
+
+    @Test
+    void nodesAreTotaledWithinTheirSubgraphs() {
+        start("s", "r");
+        record("s", response("r", "1", "'node':'model'"), response("r", "2", "'node':'model','subgraph':'desk/billing'"),
+                step("tool_result", "t/result", "r", "'node':'pay'", "'tool_name':'pay'"));
+
+        assertThat(costs("'by':'node'")).containsExactly("desk/billing/model 2", "model 1", "pay 0");
+        assertThat(totals("'by':'node'").has("other")).isFalse();
+        assertExportMatchesTotals();
+    }
+
+    @Test
+    void estimatesAreSummedAndRankedApartFromPrices() {
+        Attempt priced = spend("priced", "0.1", user("ada"));
+        Attempt aborted = spend("aborted", "0.01", user("bo"));
+        record("aborted", step("error", "llm/x/error/0", "aborted", "", "'cost_usd':0.5,'cost_basis':'estimated'"));
+        assertThat(found("'sort':'cost'")).containsExactly("priced", "aborted");
+        assertThat(found("'sort':'estimate'")).containsExactly("aborted");
+
+        priced.release("completed");
+        aborted.release("failed");
+
+        assertThat(found("'sort':'cost'")).containsExactly("priced", "aborted");
+        assertThat(find("'sort':'estimate'")).singleElement().satisfies(run -> assertThat(run.decimal("estimated_usd")).isEqualTo("0.5"));
+        assertThat(costs("'label':'user'")).containsExactly("ada 0.1", "bo 0.51");
+        assertThat(sums().decimal("estimated_usd")).isEqualTo("0.5");
+        assertThat(call("events.get_session", "{'id':'aborted','summary':true}").toText()).contains("\"estimated_usd\":0.5");
+    }
 }

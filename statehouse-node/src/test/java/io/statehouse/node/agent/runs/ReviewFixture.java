@@ -105,7 +105,7 @@ abstract class ReviewFixture extends RunFixture {
     void assertExportMatchesTotals() {
         List<DocumentBuilder> rows = new Export().next();
         assertDays(totals(""), rows);
-        for (String column : List.of("agent", "model", "tool", "user")) {
+        for (String column : List.of("agent", "model", "tool", "node", "user")) {
             String by = column.equals("user") ? "'label':'user'" : "'by':'" + column + "'";
             List<DocumentBuilder> groups = items(totals(by + ",'limit':1000"), "groups");
             assertThat(texts(groups, "name"))

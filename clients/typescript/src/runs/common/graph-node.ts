@@ -1,0 +1,14 @@
+/** Names the node of a graph in which a step is made. */
+
+const locators = new Set<() => readonly string[]>();
+
+/** For bindings: registers a function that returns the nodes around the calling code, outermost first. */
+export function locateNodeWith(locate: () => readonly string[]): void {
+  locators.add(locate);
+}
+
+/** Returns the fields for the payloads of a step. Call it when the step begins, since a stream may end in another context. */
+export function nodeFields(): { node: string | undefined; subgraph: string | undefined } {
+  const path = [...locators].map((locate) => locate()).find((found) => found.length > 0) ?? [];
+  return { node: path.at(-1), subgraph: path.slice(0, -1).join("/") || undefined };
+}
