@@ -80,6 +80,9 @@ export const settle = (ns, { key, attempt, claim }, outcome) => execute(ns, "too
  */
 export const cancelRun = (ns, { session_id, id }, reason) => execute(ns, "runs.cancel", { session_id, id, by: by(), reason: reason || undefined });
 
+/** @type {(ns: string, session: string) => Promise<any>} */
+export const stopSession = (ns, session_id) => execute(ns, "runs.stop", { session_id, by: by() });
+
 /** @type {(ns: string, run: any) => Promise<any>} */
 export const retryRun = (ns, { session_id, id }) => execute(ns, "runs.retry", { session_id, id });
 

@@ -21,7 +21,7 @@ const NUMBER = /-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
 const SPACE = /[ \t\r\n]*/y;
 
 /** Response fields that hold a stored value. They remain text until they are displayed. */
-const VALUES = new Set(["json", "jsonPatch", "result", "payload", "output", "tool_input", "context", "input", "arguments"]);
+const VALUES = new Set(["json", "jsonPatch", "result", "payload", "output", "tool_input", "context", "input", "arguments", "settings"]);
 
 class Reader {
     /**

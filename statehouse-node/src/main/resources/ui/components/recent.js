@@ -1,6 +1,8 @@
 /** The messages that led to an approval request. */
+import { arranged } from "../conversations/arrange.js";
 import { sessionsAmong } from "../conversations/catalog.js";
 import { EventCache, firstSequenceOf } from "../conversations/events.js";
+import { RunCache } from "../conversations/runs.js";
 import { stepsOfEvents } from "../conversations/steps.js";
 import { lastMessages } from "../conversations/turns.js";
 import { useRequest } from "../hooks.js";
@@ -24,7 +26,9 @@ async function load(ns, { session: id, requested_at: requestedAt }, signal) {
     for (const size of session ? WINDOWS : []) {
         const count = Number(session.event_count);
         const events = await cache.range(Math.max(firstSequenceOf(session), count - size + 1), count, signal);
-        messages = lastMessages(stepsOfEvents(events).filter(step => step.ms <= Date.parse(requestedAt)));
+        const steps = stepsOfEvents(events).filter(step => step.ms <= Date.parse(requestedAt));
+        const runs = steps.some(step => step.node) ? await new RunCache(ns, id).since(steps[0].ms, signal) : [];
+        messages = lastMessages(arranged(steps, runs.filter(run => steps.some(step => step.run === run.id))));
         if (messages.some(({ role }) => role === "user")) {
             break;
         }

@@ -5,35 +5,15 @@ import { useRequest } from "../hooks.js";
 import { printable } from "../json.js";
 import { href } from "../router.js";
 import { html, useState } from "../vendor/preact.js";
-import { ActionError, Actor, NameField, useAction } from "./action.js";
+import { ActionError, NameField, useAction } from "./action.js";
 import { Ago } from "./controls.js";
+import { RESTORE, StatusChip, byAndReason, explain } from "./status.js";
 
 const LIVE_MS = 3_000;
 
-/** The scope of the hold under which a restored run waits. */
-export const RESTORE = "restore";
 const ENDED = /completed|cancelled|superseded/;
 
-/** @type {Record<string, string>} */
-export const STATUS_CHIPS = { running: "accent", ready: "accent", paused: "past", abandoned: "minus", parked: "minus", failed: "minus", completed: "plus" };
-
 export const runKey = (/** @type {string} */ ns, /** @type {any} */ run) => JSON.stringify([ns, run.session_id, run.id]);
-
-const byAndReason = (/** @type {any} */ { by, reason }) => [by && [" by ", html`<${Actor} name=${by} />`], reason && printable(`: ${reason}`)];
-
-/** Explains a run's status. Only a stalled run has `since`. */
-function explain(/** @type {any} */ { status, agent, crashes, since, hold, cancellation, error }) {
-    if (hold?.scope === RESTORE) {
-        return `The store was restored to ${hold.set_at}, and this run may repeat what happened after that. Once released, its guarded calls are reconciled before they execute.`;
-    }
-    if (hold || cancellation) {
-        return hold ? `Waits for the hold on ${printable(hold.scope)}.` : ["Cancelled", byAndReason(cancellation)];
-    }
-    if (status === "parked" || status === "abandoned") {
-        return status === "parked" ? `Its workers crashed ${crashes} times. Fix the cause, then retry.` : "Its worker is gone, and no other has taken it over.";
-    }
-    return since ? `No worker serves ${printable(agent)}, or all are busy.` : printable(error ?? "");
-}
 
 /** @param {{ value: string, onChange: (text: string) => void }} props */
 export const ReasonFields = ({ value, onChange }) =>
@@ -58,11 +38,11 @@ export function Run({ ns, known, isListed }) {
     };
     const fetched = useRequest(isFetched ? `run ${action.finished}` : "", load, isFinal ? 0 : LIVE_MS);
     const run = cancelled?.run ?? ((isFetched && fetched.data) || known);
-    const note = explain(run);
+    const note = explain(ns, run);
     const cancel = () => action.run(async () => setCancelled(await cancelRun(ns, run, reason?.trim() ?? "")));
     const release = run.hold?.scope === RESTORE && mayAct("OPERATOR", ns) && html`<button class="button" disabled=${action.isBusy} onClick=${() => action.run(() => releaseRestored(ns, run))}>Release</button>`;
     return html`<article class="card request" aria-label=${`Run ${printable(id ?? session_id)}`}>
-        <header><b class="mono">${printable(run.agent)}</b><span class=${`chip ${STATUS_CHIPS[run.status] ?? ""}`}>${run.status}</span></header>
+        <header><b class="mono">${printable(run.agent)}</b><${StatusChip} run=${run} /></header>
         <p class="soft">${id && "Run "}<span class="mono">${printable(id ?? "A paused call")}</span> in <a class="link" href=${href("conversation", { ns, id: session_id })}>${printable(session_id)}</a>, <${Ago} ms=${Date.parse(run.since ?? run.updated_at)} /></p>
         ${note && html`<p>${note}</p>`}${cancelled?.commit_ts && html`<${InFlight} ns=${ns} calls=${cancelled.in_flight} />`}
         <${ActionError} error=${action.error} />

@@ -3,7 +3,8 @@ import { printable } from "../json.js";
 import { href } from "../router.js";
 import { html } from "../vendor/preact.js";
 import { Ago } from "./controls.js";
-import { Hold, RESTORE, Run, runKey } from "./run.js";
+import { Hold, Run, runKey } from "./run.js";
+import { RESTORE } from "./status.js";
 
 /** @typedef {import("./attention.js").Entry} Entry */
 

@@ -1,18 +1,19 @@
 /** The steps of a conversation, from top to bottom. */
+import { preview } from "../conversations/messages.js";
 import { useKeys } from "../hooks.js";
 import { printable } from "../json.js";
 import { zone } from "../preferences.js";
 import { setQuery } from "../router.js";
 import { callCost } from "../cost.js";
 import { duration, plural, stamp } from "../time.js";
-import { html, useLayoutEffect, useMemo, useRef } from "../vendor/preact.js";
+import { html, useLayoutEffect, useMemo, useRef, useState } from "../vendor/preact.js";
 import { Approval } from "./approval.js";
 import { Data, Parts } from "./content.js";
 import { ToolCall } from "./toolcall.js";
 
 /** @typedef {import("../conversations/steps.js").Step} Step */
 
-const TITLES = new Map(Object.entries({ user: "User", assistant: "Assistant", system: "System", tool: "Tool", error: "Error", event: "Event" }));
+const TITLES = new Map(Object.entries({ user: "User", assistant: "Assistant", system: "System", tool: "Tool", error: "Error", event: "Event", stop: "Stopped", question: "Interrupt", answer: "Answer" }));
 
 /** The class and label of a step's status; a plain success has none. */
 const STATUSES = new Map(Object.entries({ error: ["minus", "error"], rejected: ["minus", "rejected"], conflict: ["minus", "conflict"], duplicate: ["", "duplicate, not used"], reused: ["accent", "stored result reused"], withdrawn: ["", "approval withdrawn"] }));
@@ -24,7 +25,7 @@ const FOLLOW_PX = 40;
 export const titleOf = (/** @type {string} */ role) => TITLES.get(role) ?? printable(role);
 
 /** Returns the display name of a step. Inside a tool, the "user" is the calling agent. */
-export const stepTitle = (/** @type {Step} */ { role, isNested }) => (isNested && role === "user" ? "Input to subagent" : titleOf(role));
+export const stepTitle = (/** @type {Step} */ { role, isNested, isInternal }) => (isInternal ? (role === "user" ? "Internal prompt" : "Internal call") : isNested && role === "user" ? "Input to subagent" : titleOf(role));
 
 const awaitsApproval = (/** @type {Step} */ step) => Boolean(step.approvalId) && !step.decision && !step.status;
 
@@ -48,14 +49,17 @@ function ToolBody({ ns, step }) {
 /** @param {{ ns: string, step: Step, isSelected: boolean }} props */
 function StepView({ ns, step, isSelected }) {
     const { id, role, name, agent, status, ms } = step;
+    const [isOpen, setOpen] = useState(false);
+    const node = step.node && html`<span class="chip" title="Graph node"><span class="cut mono">${printable(step.node)}</span></span>`;
+    const isFolded = step.isInternal && !isOpen && !isSelected;
     const isTool = role === "tool";
     const [chip, label] = STATUSES.get(status ?? (step.decision?.status === "withdrawn" ? "withdrawn" : "")) ?? (isTool && !status && !awaitsApproval(step) && !awaitsOutcome(step) ? ["", "no result yet"] : []);
-    const subject = name ?? (role === "assistant" || step.isNested ? agent : "");
-    return html`<li class=${`turn ${TITLES.has(role) ? `role-${role}` : ""} ${step.isNested ? "nested" : ""}`} id=${`step-${id}`} aria-current=${isSelected ? "true" : undefined}>
-        <header><b class="role">${stepTitle(step)}</b>${subject && html`<span class=${name ? "mono subject" : "soft"}>${printable(subject)}</span>`}${label && html`<span class=${`chip ${chip}`}>${label}</span>`}
-            <span class="grow" /><span class="faint number metrics">${metrics(step)}</span><span class="faint number">${stamp(ms, zone.value, Date.now()).replace(/\.\d+$/, "")}</span>
-            <button class="button small why-button" aria-expanded=${isSelected} onClick=${() => setQuery({ step: isSelected ? undefined : id })}>Why?</button></header>
-        ${isTool ? html`<${ToolBody} ns=${ns} step=${step} />` : step.parts.length > 0 ? html`<${Parts} parts=${step.parts} isMarkdown=${role === "assistant"} />` : html`<p class="faint">No content</p>`}
+    const subject = name ?? (!isFolded && (role === "assistant" || step.isNested) ? agent : "");
+    return html`<li class=${`turn ${TITLES.has(role) ? `role-${role}` : ""} ${step.isNested ? "nested" : ""} ${step.isInternal ? "internal" : ""}`} id=${`step-${id}`} aria-current=${isSelected ? "true" : undefined}>
+        <header>${step.isInternal ? html`<button class="fold" aria-expanded=${!isFolded} onClick=${() => setOpen(!isOpen)}>${stepTitle(step)}</button>` : html`<b class="role">${stepTitle(step)}</b>`}${subject && html`<span class=${name ? "mono subject" : "soft"}>${printable(subject)}</span>`}${node}${label && html`<span class=${`chip ${chip}`}>${label}</span>`}
+            <span class="grow cut soft">${isFolded && printable(preview(step.parts))}</span><span class="faint number metrics">${metrics(step)}</span><span class="faint number">${stamp(ms, zone.value, Date.now()).replace(/\.\d+$/, "")}</span>
+            ${step.refs.length > 0 && html`<button class="button small why-button" aria-expanded=${isSelected} onClick=${() => setQuery({ step: isSelected ? undefined : id })}>Why?</button>`}</header>
+        ${isFolded ? null : isTool ? html`<${ToolBody} ns=${ns} step=${step} />` : step.parts.length > 0 ? html`<${Parts} parts=${step.parts} isMarkdown=${role === "assistant"} />` : html`<p class="faint">${step.refs.length > 0 ? "No content" : "The message has not been recorded."}</p>`}
     </li>`;
 }
 
@@ -73,8 +77,9 @@ export function Transcript({ ns, steps, selected, onEarlier, linked, endings, no
     const ref = useRef(/** @type {any} */ (null));
     const isAtEnd = useRef(false);
     const move = (/** @type {number} */ by) => {
-        const index = selected ? steps.indexOf(selected) + by : by > 0 ? 0 : steps.length - 1;
-        setQuery({ step: steps[index]?.id ?? selected?.id }, false);
+        const stored = steps.filter(step => step.refs.length > 0);
+        const index = selected ? stored.indexOf(selected) + by : by > 0 ? 0 : stored.length - 1;
+        setQuery({ step: stored[index]?.id ?? selected?.id }, false);
     };
     useKeys({ j: { description: "next step", run: () => move(1) }, k: { description: "previous step", run: () => move(-1) } });
     useLayoutEffect(() => {
@@ -89,7 +94,7 @@ export function Transcript({ ns, steps, selected, onEarlier, linked, endings, no
         if (isAtEnd.current && !selected) {
             ref.current.scrollTop = ref.current.scrollHeight;
         }
-    }, [steps.at(-1)?.lastId]);
+    }, [steps.at(-1)?.lastId, steps.length]);
     const onScroll = () => {
         isAtEnd.current = ref.current.scrollHeight - ref.current.scrollTop - ref.current.clientHeight < FOLLOW_PX;
     };

@@ -1,8 +1,10 @@
 /** Lists and searches conversations: event sessions, which include recorded runs, and threads. */
 import { commits, eachOf, orNull, query, read } from "../api.js";
+import { parsePlain, stringifyPlain } from "../json.js";
 import { href, route } from "../router.js";
 import { EVENTS_AGENT, readEvents } from "./events.js";
-import { preview } from "./messages.js";
+import { inputOf } from "./input.js";
+import { asList, messagesOf, preview } from "./messages.js";
 import { stepsOfEvents, stepsOfItems } from "./steps.js";
 import { AGENTS_MAX, isMessageWrite, readThread, threadsAmong } from "./threads.js";
 
@@ -232,5 +234,22 @@ export async function findConversations(namespaces, filter, limit, signal) {
  */
 export async function openingLine({ ns, id, thread }, signal) {
     const steps = thread ? stepsOfItems((await readThread(thread, { limit: PREVIEW_ITEMS }, signal)).items) : stepsOfEvents(await readEvents(ns, id, 1, 1, signal));
-    return preview(steps.find(step => step.role === "user")?.parts ?? []);
+    const first = steps.find(step => step.role === "user");
+    // A graph's first event may belong to a node's own prompt.
+    const given = !thread && (!first || (first.node && !AGENT_NODE.test(first.node))) ? await firstInput(ns, id, signal) : undefined;
+    return preview(given?.map(part => (part.type === "data" && !part.label ? { type: "text", text: stringifyPlain(part.value) } : part)) ?? first?.parts ?? []);
+}
+
+/** The model node of LangChain's prebuilt agents. */
+const AGENT_NODE = /^model(_request)?$/;
+
+/**
+ * @param {string} ns
+ * @param {string} session_id
+ * @param {AbortSignal} signal
+ */
+async function firstInput(ns, session_id, signal) {
+    const [listed] = (await query(ns, "runs.list", { session_id, limit: 1 }, signal)).runs;
+    const run = listed && (await orNull(query(ns, "runs.get", { session_id, id: listed.id }, signal)));
+    return inputOf(run).at(-1) ?? asList(parsePlain(run?.input ?? "null")).flatMap(messagesOf).at(-1)?.parts;
 }

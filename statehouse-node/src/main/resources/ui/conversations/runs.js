@@ -1,7 +1,51 @@
 /** Lists runs, and finds the unfinished ones that read a version. */
-import { eachOf, query, read } from "../api.js";
+import { eachOf, orNull, query, read } from "../api.js";
 import { parsePlain } from "../json.js";
+import { inputOf } from "./input.js";
 import { asList } from "./messages.js";
+
+/** Returns a run's status, in which queued and stopped runs differ from paused and cancelled ones. */
+export const statusOf = (/** @type {any} */ run) => (run.is_queued && run.status === "paused" ? "queued" : run.cancellation?.is_stop ? "stopped" : run.status);
+
+export const isUnfinished = (/** @type {any} */ run) => !/completed|failed|cancelled|superseded/.test(run.status);
+
+/** The runs of one session. Inputs, and full pages of ended runs, are read only once. */
+export class RunCache {
+    #ended = { runs: /** @type {any[]} */ ([]), after: undefined };
+    #inputs = new Map();
+
+    /**
+     * @param {string} ns
+     * @param {string} id
+     */
+    constructor(ns, id) {
+        this.ns = ns;
+        this.id = id;
+    }
+
+    /**
+     * Returns the runs that are unfinished or have changed since a time, oldest first. `given` is each one's stored input.
+     *
+     * @param {number} ms
+     * @param {AbortSignal} signal
+     */
+    async since(ms, signal) {
+        let { runs, after } = this.#ended;
+        do {
+            const page = await query(this.ns, "runs.list", { session_id: this.id, after }, signal);
+            [runs, after] = [[...runs, ...page.runs], page.next];
+            if (after && !runs.some(isUnfinished)) {
+                this.#ended = { runs, after };
+            }
+        } while (after);
+        return eachOf(runs.filter(run => isUnfinished(run) || Date.parse(run.updated_at) >= ms), async run => {
+            if ((run.entry || run.is_queued || run.cancellation) && !this.#inputs.has(run.id)) {
+                this.#inputs.set(run.id, inputOf(await orNull(query(this.ns, "runs.get", { session_id: this.id, id: run.id }, signal))));
+            }
+            return { ...run, given: this.#inputs.get(run.id) };
+        });
+    }
+}
 
 /**
  * Reads pages of `runs.list` until it has the wanted number of runs.

@@ -1,5 +1,5 @@
 /** Builds the steps of a conversation from stored messages or from session events, pairing each tool call with its result. */
-import { firstText, isObject, messagesOf, partsOf, resultParts } from "./messages.js";
+import { asList, firstText, isObject, messagesOf, partsOf, resultParts } from "./messages.js";
 import { isScore } from "./turns.js";
 
 /** @typedef {import("./messages.js").Part} Part */
@@ -28,7 +28,7 @@ import { isScore } from "./turns.js";
  * @typedef {object} Step
  * @property {number} id the position of its first message or event; further steps of the same message add a fraction
  * @property {number} lastId the position of its last one
- * @property {string} role that of a message, or "tool", "error" or "event"
+ * @property {string} role that of a message, or "tool", "error", "stop", "event", or the "question" or "answer" of an interrupt
  * @property {Part[]} parts the message, or the tool's result
  * @property {number} ms
  * @property {Ref[]} refs what stores it, oldest first
@@ -40,6 +40,9 @@ import { isScore } from "./turns.js";
  * @property {string} [unknownKey] the ledger key of a call whose outcome was unknown
  * @property {string} [agent]
  * @property {boolean} [isNested] whether it happened inside a tool call, as a subagent's steps do
+ * @property {string} [node] the graph node, after its subgraphs
+ * @property {boolean} [isInternal] whether it belongs to a model call that the user does not see
+ * @property {Part[][]} [given] the user's messages, if a question preceded every model request
  * @property {string} [model]
  * @property {number} [tokensIn]
  * @property {number} [tokensOut]
@@ -146,6 +149,11 @@ function updateCall(step, { type, payload, metadata, sequence, ref, ms }) {
 
 const OF_CALLS = new Set(["tool_called", "approval_requested", "approval_decided", "tool_outcome_unknown", "tool_result"]);
 
+/** The id of the interrupt at a graph's breakpoint. */
+const BREAKPOINT = "breakpoint";
+
+const nodeOf = (/** @type {any} */ payload) => (payload?.v === 1 ? [firstText(payload.subgraph), firstText(payload.node)].filter(Boolean).join("/") : "");
+
 /** Events that appear only in the "Why?" panel. */
 const HIDDEN = new Set(["llm_request", "state_read"]);
 
@@ -168,11 +176,16 @@ function describe({ type, payload, metadata }) {
             return {
                 role: "assistant",
                 parts: contentOf(payload),
+                isInternal: payload?.aside === true,
                 status: payload?.duplicate === true ? "duplicate" : undefined,
                 ...usageOf(metadata),
             };
         case "error":
-            return { role: "error", parts: partsOf(payload?.error ?? payload), ...usageOf(metadata) };
+            return { ...(payload?.stopped === true ? { role: "stop", parts: partsOf("A stop ended this call.") } : { role: "error", parts: partsOf(payload?.error ?? payload) }), ...usageOf(metadata) };
+        case "interrupt_raised":
+            return { role: "question", parts: resultParts(payload?.id === BREAKPOINT ? "The graph reached a breakpoint." : payload?.value), given: asList(payload?.input).map(message => contentOf({ message })) };
+        case "interrupt_answered":
+            return { role: "answer", parts: resultParts(payload?.value ?? "Continued without a value.") };
         case "llm_duplicate":
             return { role: "event", name: "duplicate model call", parts: partsOf("Another worker made the same model call. The totals count both.") };
         case "gap":
@@ -194,7 +207,7 @@ export function stepsOfEvents(events) {
     for (const event of events.filter(one => !HIDDEN.has(one.type) && !isScore(one))) {
         const { sequence, type, payload, metadata, ms, ref } = event;
         /** @type {Step} */
-        const step = { id: sequence, lastId: sequence, role: "tool", parts: [], ms, refs: [ref], agent: firstText(payload?.agent), isNested: Boolean(payload?.parent), run: firstText(payload?.run), traceId: firstText(payload?.trace_id) };
+        const step = { id: sequence, lastId: sequence, role: "tool", parts: [], ms, refs: [ref], agent: firstText(payload?.agent), isNested: Boolean(payload?.parent) && payload.parent !== "aside", node: nodeOf(payload), run: firstText(payload?.run), traceId: firstText(payload?.trace_id) };
         const key = callOf(event);
         if (!OF_CALLS.has(type) && !(type === "error" && payload?.call_id && calls.has(key))) {
             steps.push({ ...step, ...describe(event) });

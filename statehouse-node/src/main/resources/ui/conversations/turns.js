@@ -43,12 +43,16 @@ export function turnsOf(steps, events) {
 export const isScore = (/** @type {import("./steps.js").SessionEvent} */ { type, payload }) => type === "score" && payload?.v === 1 && typeof payload.name === "string";
 
 /**
- * Returns the calls and the waits for approval among some steps, in milliseconds from the first.
+ * Returns the calls and the waits for an approval or an answer among some steps, in milliseconds from the first.
  *
  * @param {Step[]} steps
  */
 export function spansOf(steps) {
-    const spans = steps.filter(step => /^(assistant|tool|error)$/.test(step.role)).flatMap(step => {
+    const spans = steps.filter(step => /^(assistant|tool|error|stop|question)$/.test(step.role)).flatMap(step => {
+        if (step.role === "question") {
+            const answer = steps.find(one => one.role === "answer" && one.id > step.id);
+            return answer ? [{ step, isWait: true, start: step.ms, length: answer.ms - step.ms }] : [];
+        }
         // An event has the time of its commit, which follows the call that it reports.
         const end = step.endMs ?? step.ms;
         const length = step.durationMs ?? end - (step.decidedMs ?? step.ms);
@@ -66,7 +70,7 @@ export function spansOf(steps) {
  */
 export function lastMessages(steps) {
     const all = steps
-        .filter(({ role, isNested, status }) => (role === "user" || role === "assistant") && !isNested && !status)
+        .filter(({ role, isNested, isInternal, status }) => (role === "user" || role === "assistant") && !isNested && !isInternal && !status)
         .map(({ role, parts }) => ({ role, text: parts.flatMap(part => (part.type === "text" ? [part.text] : part.type === "image" ? ["[image]"] : [])).join("\n") }))
         .filter(({ text }) => text.trim());
     const asked = all.findLast(({ role }) => role === "user");

@@ -1,10 +1,14 @@
 /** One conversation: a session, such as a recorded run, or a thread that only a saver or session adapter stored. */
+import { mayAct, stopSession } from "../actions.js";
+import { ActionError, useAction } from "../components/action.js";
 import { DownloadTest } from "../components/download.js";
 import { Layout } from "../components/layout.js";
 import { Empty, ErrorState, LOAD_FAILURE, Loaded, Loading } from "../components/states.js";
 import { Transcript } from "../components/transcript.js";
 import { TurnEnd } from "../components/turn.js";
+import { arranged } from "../conversations/arrange.js";
 import { EventCache, firstSequenceOf, isRecorded } from "../conversations/events.js";
+import { RunCache, isUnfinished } from "../conversations/runs.js";
 import { stepsOfEvents, stepsOfItems } from "../conversations/steps.js";
 import { readThread, threadsAmong } from "../conversations/threads.js";
 import { turnsOf } from "../conversations/turns.js";
@@ -66,7 +70,7 @@ function Explanation(props) {
 
 /** @param {{ ns: string, id: string, steps: Step[], position: string | undefined, cache?: EventCache, onEarlier?: () => void, note?: string, linked?: Step, endings?: Map<Step | undefined, unknown> }} props */
 function Body({ ns, id, steps, position, cache, onEarlier, note, linked, endings }) {
-    const selected = stepAt(steps, Number(position));
+    const selected = stepAt(steps.filter(step => step.refs.length > 0).toSorted((one, other) => one.id - other.id), Number(position));
     return html`<div class=${`conversation ${selected ? "explained" : ""}`}><${Transcript} ...${{ ns, steps, selected, onEarlier, note, linked, endings }} />
         ${selected && html`<${Explanation} ...${{ ns, id, steps, cache }} step=${selected} hasEarlier=${Boolean(onEarlier)} />`}</div>`;
 }
@@ -96,20 +100,32 @@ function SessionPage({ ns, id, query }) {
     const onEarlier = first > firstSequenceOf(session.data) ? showEarlier : undefined;
     // A session that was erased and created again has other events under the same numbers.
     const cache = useMemo(() => new EventCache(ns, id), [session.data?.created_at]);
-    const events = useRequest(session.data ? JSON.stringify([session.data.created_at, first, count]) : "", signal => cache.range(first, count, signal));
-    const steps = useMemo(() => stepsOfEvents(events.data ?? []), [events.data]);
+    const runCache = useMemo(() => new RunCache(ns, id), [cache]);
+    const stop = useAction();
+    const load = async (/** @type {AbortSignal} */ signal) => {
+        const range = await cache.range(first, count, signal);
+        const found = await runCache.since(onEarlier ? (range[0]?.ms ?? 0) : 0, signal);
+        return { events: range, runs: found, revision: key + JSON.stringify(found.map(run => [run.id, run.status, run.updated_at, run.hold])) };
+    };
+    const key = session.data ? JSON.stringify([session.data.created_at, first, count, stop.finished]) : "";
+    // A run can change its status without an event.
+    const response = useRequest(key, load, LIVE_MS);
+    /** @type {Partial<Awaited<ReturnType<typeof load>>>} */
+    const { events = [], runs = [], revision } = response.data ?? {};
+    const steps = useMemo(() => arranged(stepsOfEvents(events), runs), [revision]);
     const isMissing = /NOT_FOUND/.test(session.problem?.kind ?? "");
     const endings = useMemo(() => {
-        const turns = turnsOf(steps, events.data ?? []);
+        const turns = turnsOf(steps, events);
         // A score without a run goes to the session's latest run, or else to the session.
         const unnamed = turns.some(turn => turn.run) ? undefined : turns.at(-1);
-        return new Map(turns.map(turn => [turn.steps.at(-1), html`<${TurnEnd} key=${`end ${turn.run || turn.steps[0].id}`} ...${{ ns, id, turn }} onScored=${session.retry}
-            isScorable=${Boolean(turn.run) || turn === unnamed} isPartial=${Boolean(onEarlier) && turn === turns[0]} />`]));
+        return new Map(turns.map(turn => [turn.steps.at(-1), html`<${TurnEnd} key=${`end ${turn.run || turn.steps[0].id}`} ...${{ ns, id, turn }} info=${runs.find(run => run.id === turn.run)} onScored=${session.retry}
+            isScorable=${(Boolean(turn.run) && turn.steps.some(step => step.refs.length > 0)) || turn === unnamed} isPartial=${Boolean(onEarlier) && turn === turns[0]} />`]));
     }, [steps]);
     const head = html`<${Title} ns=${ns} name=${session.data?.name || id} />${session.data && !isMissing && html`<${Totals} session=${session.data} />`}`;
-    const tools = session.data && !isMissing && html`<a class="button" href=${href("session", { ns, id })}>Raw events</a>${events.data?.some(isRecorded) && html`<a class="button" href=${href("runs", { ns, session: id })}>Runs</a><${DownloadTest} cache=${cache} count=${count} />`}`;
+    const stopButton = runs.some(isUnfinished) && mayAct("WRITER", ns) && html`<button class="button danger" title="Ends the running, waiting and queued turns. Guarded calls in flight finish." disabled=${stop.isBusy} onClick=${() => stop.run(() => stopSession(ns, id))}>Stop</button>`;
+    const tools = session.data && !isMissing && html`${stopButton}<a class="button" href=${href("session", { ns, id })}>Raw events</a>${events.some(isRecorded) && html`<a class="button" href=${href("runs", { ns, session: id })}>Runs</a><${DownloadTest} cache=${cache} count=${count} />`}`;
     return html`<${Layout} title=${id} head=${head} tools=${tools} link=${href("conversation", { ...query, ns })} words=${["session events", [id]]}>
-        ${isMissing ? html`<${NotFound} ns=${ns} id=${id} />` : html`<${Loaded} response=${session.problem ? session : events} isLive=${true}>${() => html`<${Body} ...${{ ns, id, steps, cache, onEarlier, endings }} linked=${stepAt(steps, Number(query.show))} position=${query.step} />`}<//>`}<//>`;
+        <${ActionError} error=${stop.error} />${isMissing ? html`<${NotFound} ns=${ns} id=${id} />` : html`<${Loaded} response=${session.problem ? session : response} isLive=${true}>${() => html`<${Body} ...${{ ns, id, steps, cache, onEarlier, endings }} linked=${stepAt(steps, Number(query.show))} position=${query.step} />`}<//>`}<//>`;
 }
 
 /** @param {{ steps: Step[], hasEarlier: boolean }} props */

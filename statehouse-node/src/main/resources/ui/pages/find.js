@@ -4,9 +4,9 @@ import { Ago, Namespaces, Select } from "../components/controls.js";
 import { Layout } from "../components/layout.js";
 import { useRows } from "../components/list.js";
 import { Period, selectedPeriod } from "../components/period.js";
-import { STATUS_CHIPS } from "../components/run.js";
 import { ScoreChip } from "../components/scores.js";
 import { Empty, ErrorState } from "../components/states.js";
+import { StatusChip } from "../components/status.js";
 import { totalCost } from "../cost.js";
 import { WAIT, useRequest } from "../hooks.js";
 import { printable } from "../json.js";
@@ -19,7 +19,7 @@ const PAGE = 50;
 const SHOWN_MAX = 1_000;
 const LABELS_SHOWN = 3;
 const SCORES_SHOWN = 3;
-const SORTS = [["", "Newest"], ["cost", "Most expensive"], ["duration", "Slowest"]];
+const SORTS = [["", "Newest"], ["cost", "Most expensive"], ["estimate", "Highest estimate"], ["duration", "Slowest"]];
 const STATUSES = ["", "completed", "failed", "running", "paused", "ready", "abandoned", "parked", "cancelled", "superseded"].map(id => [id, id || "Any"]);
 const RATINGS = [["", "Any"], ["thumbs=0", "Rated bad"], ["thumbs=1", "Rated good"]];
 const OTHER_SCORE = "=";
@@ -60,7 +60,7 @@ function Row({ ns, run, index, wanted }) {
     return html`<li><a class="row-conversation" data-index=${index} href=${href("conversation", { ns, id, show: match?.sequence ?? run.first_sequence })}>
         <span class="name"><b>${printable(id)}</b> <span class="faint">${printable([run.agent, ...labels].join(" · "))}</span></span>
         <span class="state">${run.scores.slice(0, SCORES_SHOWN).map((/** @type {any} */ score) => html`<${ScoreChip} score=${score} />`)}
-            ${status !== "completed" ? html`<span class=${`chip ${STATUS_CHIPS[status] ?? ""}`}>${status}</span>` : errors > 0 && html`<span class="chip minus">${plural(errors, "error")}</span>`}</span>
+            ${status !== "completed" ? html`<${StatusChip} run=${run} />` : errors > 0 && html`<span class="chip minus">${plural(errors, "error")}</span>`}</span>
         <span class="number cost">${[totalCost(run), duration(run.duration_ms)].filter(Boolean).join(" · ")}</span><span class="soft when"><${Ago} ms=${Date.parse(run.started_at)} /></span>
         <span class=${`soft opening ${match ? "whole" : ""}`} dir="auto"><${Excerpt} text=${match?.excerpt ?? JSON.parse(run.input ?? "null") ?? ""} wanted=${wanted} /></span></a></li>`;
 }

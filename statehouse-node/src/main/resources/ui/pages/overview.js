@@ -1,11 +1,11 @@
-/** Runs, cost, tokens, errors and duration per day, grouped by agent, model, tool or label. */
+/** Runs, cost, tokens, errors and duration per day, grouped by agent, model, tool, node or label. */
 import { query as agentQuery } from "../api.js";
 import { Namespaces, Select } from "../components/controls.js";
 import { DailyChart, Swatch } from "../components/daily.js";
 import { Layout } from "../components/layout.js";
 import { Period, selectedPeriod } from "../components/period.js";
 import { Empty, Loaded } from "../components/states.js";
-import { money, totalCost } from "../cost.js";
+import { money, pricedCost, rounded, totalCost } from "../cost.js";
 import { useRequest } from "../hooks.js";
 import { printable } from "../json.js";
 import { COLORS, dailySums, seriesOf } from "../review/series.js";
@@ -28,12 +28,12 @@ const tokensOf = (/** @type {any} */ sums) => BigInt(String(sums.tokens_in)) + B
 const callsOf = (/** @type {any} */ sums) => sums.model_calls + sums.tool_calls;
 const timeOf = (/** @type {number | null} */ ms) => (typeof ms === "number" ? duration(ms) : "–");
 
-/** Models and tools have calls, but no runs. */
+/** Models, tools and nodes have calls, but no runs. */
 const hasRuns = (/** @type {any} */ { by }) => by === "agent" || by === "label";
 
 /** @type {[string, (sums: any) => string][]} */
 const COLUMNS = [
-    ["Cost", sums => totalCost(sums) || money(0)],
+    ["Cost", sums => totalCost(sums, money) || money(0)],
     ["Runs", sums => digits(sums.runs)],
     ["Calls", sums => digits(callsOf(sums))],
     ["Tokens", sums => digits(String(tokensOf(sums)))],
@@ -44,8 +44,8 @@ const COLUMNS = [
 
 /** @param {View & { filter?: object, children: any }} props */
 function RunsLink({ ns, totals: { since, until, by, label }, only, filter, children }) {
-    // Runs cannot be filtered by model.
-    return only && by === "model"
+    // Runs cannot be filtered by model or node.
+    return only && (by === "model" || by === "node")
         ? children
         : html`<a class="link" href=${href("find", { ns, since, until, sort: "cost", ...(only && { [by]: label ? `${label}=${only.name}` : only.name }), ...filter })}>${children}</a>`;
 }
@@ -56,18 +56,20 @@ function Figures(view) {
     const { sums } = only ?? totals;
     const isOfRuns = !only || hasRuns(totals);
     const link = (/** @type {string} */ text, filter = {}) => isOfRuns && html`<${RunsLink} ...${view} filter=${filter}>${text}<//>`;
-    const [, cents, rest] = /^(.*\.\d\d)(.*)$/.exec(money(sums.cost_usd)) ?? [];
+    const hasEstimates = Number(sums.estimated_usd) > 0;
+    const headline = (/** @type {unknown} */ usd) => html`<span title=${money(usd)}>${rounded(usd)}</span>`;
     const figures = [
-        ["Cost", sums.unpriced_calls > 0 && Number(sums.cost_usd) === 0 ? "Unknown" : html`${cents}<small>${rest}</small>`, link("Most expensive runs")],
+        ["Cost", sums.unpriced_calls > 0 && Number(sums.cost_usd) === 0 ? "Unknown" : headline(pricedCost(sums)), link("Most expensive runs")],
+        ...(hasEstimates ? [["Estimates", headline(sums.estimated_usd), link("Highest estimates", { sort: "estimate" })]] : []),
         isOfRuns ? ["Runs", digits(sums.runs), link("Newest runs", { sort: undefined })] : ["Calls", digits(callsOf(sums))],
         ["Tokens", digits(String(tokensOf(sums))), `in ${plural(sums.model_calls, "model call")}`],
         ["Errors", digits(sums.errors), link(plural(sums.failed_runs, "failed run"), { status: "failed", sort: undefined })],
         ["Typical duration", timeOf(sums.p50_ms), link("Slowest runs", { sort: "duration" })],
     ];
     const notes = [
-        sums.estimated_calls > 0 && `The cost of ${plural(sums.estimated_calls, "call")} is estimated.`,
+        sums.estimated_calls > 0 && `The cost of ${plural(sums.estimated_calls, "call")} is estimated${hasEstimates ? " from budget reservations, and is not part of the cost chart or the ranking" : ""}.`,
         sums.unpriced_calls > 0 && `The cost leaves out ${plural(sums.unpriced_calls, "call")} without a known price.`,
-        !only && totals.unsettled.calls > 0 && `Another ${money(totals.unsettled.reserved_usd)} is reserved for ${plural(totals.unsettled.calls, "call")} in flight or cut off by a crash.`,
+        !only && totals.unsettled.calls > 0 && `Another ${rounded(totals.unsettled.reserved_usd)} is reserved for ${plural(totals.unsettled.calls, "call")} in flight or cut off by a crash.`,
         totals.is_partial && "There are too many groups to rank them all; choose a shorter period. The totals are complete.",
     ].filter(Boolean);
     return html`<ul class="figures">${figures.map(([title, value, more]) => html`<li class="card"><span class="label">${title}</span><b class="number">${value}</b><span class="soft">${more}</span></li>`)}</ul>
@@ -81,7 +83,8 @@ function Charts({ totals, only }) {
     const bars = (title, measure, more) => html`<${DailyChart} key=${title} title=${`${title} per day`} days=${days} series=${seriesOf(totals, measure, only)} format=${digits} ...${more} />`;
     const percentiles = [["Typical (p50)", "--bar", "p50_ms"], ["Slow (p95)", "--ink", "p95_ms"]].map(([name, color, field]) => ({ name, color, values: dailySums(totals, only ?? totals).map(sums => sums?.[field] ?? null) }));
     return html`<ul class="legend" aria-label="Legend">${seriesOf(totals, callsOf, only).map(({ name, color }) => html`<li class="cut"><${Swatch} color=${color} />${printable(name)}</li>`)}</ul>
-        <div class="charts">${totals.by !== "tool" && bars("Cost", sums => sums.cost_usd, { format: money, hasFractions: true })}
+        <div class="charts">${totals.by !== "tool" && bars("Cost", pricedCost, { format: money, hasFractions: true })}
+            ${totals.by !== "tool" && Number((only ?? totals).sums.estimated_usd) > 0 && bars("Estimates", sums => sums.estimated_usd ?? 0, { format: money, hasFractions: true })}
             ${hasRuns(totals) ? bars("Runs", sums => sums.runs) : bars("Calls", callsOf)}${totals.by !== "tool" && bars("Tokens", tokensOf)}${bars("Errors", sums => sums.errors)}
             <${DailyChart} key="duration" title=${`Duration of ${!only || hasRuns(totals) ? "runs" : "calls"}`} days=${days} series=${percentiles} format=${duration} isLines=${true} /></div>`;
 }
@@ -123,7 +126,7 @@ export function Overview({ query }) {
     const byLabel = [...new Set([...labels.filter(name => name !== "agent"), ...(label ? [label] : [])])].map(name => [`label:${name}`, name === "user" ? "User" : `Label ${printable(name)}`]);
     return html`<${Layout} title="Overview" head=${html`<h1>Overview</h1><${Namespaces} value=${ns} />`} link=${href("overview", { ...query, ...period, ns, days: undefined })} words=${["runs totals", [], { ...period, by: grouping }]}>
         <div class="form criteria"><${Period} />
-            <${Select} label="Group by" value=${grouping} options=${[["agent", "Agent"], ["model", "Model"], ["tool", "Tool"], ...byLabel]} onChange=${(/** @type {string} */ by) => setQuery({ by, only: undefined })} />
+            <${Select} label="Group by" value=${grouping} options=${[["agent", "Agent"], ["model", "Model"], ["tool", "Tool"], ["node", "Graph node"], ...byLabel]} onChange=${(/** @type {string} */ by) => setQuery({ by, only: undefined })} />
             <${Select} label="Show" value=${only?.name} options=${[["", "All"], ...groups.filter(({ name }) => name).map(({ name }) => [name, printable(name)])]} onChange=${(/** @type {string} */ name) => setQuery({ only: name })} /></div>
         <div class="column"><${Loaded} response=${response}>${(/** @type {any} */ totals) => html`<${Body} ...${{ ns, totals, only }} />`}<//></div><//>`;
 }

@@ -5,7 +5,7 @@ import { Ago, Namespaces } from "../components/controls.js";
 import { Layout } from "../components/layout.js";
 import { Pages } from "../components/list.js";
 import { Empty, Loaded } from "../components/states.js";
-import { money } from "../cost.js";
+import { rounded } from "../cost.js";
 import { useQuery, useRequest } from "../hooks.js";
 import { parsePlain, printable } from "../json.js";
 import { STATUSES, byImportance, findingsOf, summaryOf } from "../review/reruns.js";
@@ -36,7 +36,7 @@ function Reports({ ns, after }) {
     return html`<${Loaded} response=${response}>${(/** @type {{ reports: any[], cursor: string | null }} */ { reports, cursor }) => html`${reports.length === 0
         ? html`<${Empty}><h2>No reruns in ${printable(ns)}</h2><p>A rerun gives recorded conversations to a new prompt or model, and reports where the agent would act differently. Start one from the Python or TypeScript client, and its report appears here.</p><//>`
         : html`<ul class="card results">${reports.map(report => html`<li><a class="row-conversation" href=${href("reruns", { ns, id: report.id })}><b class="name">${nameOf(report)}</b><span class="state"><${Counts} report=${report} /></span>
-            <span class="soft number cost">${money(report.cost_usd)}</span><span class="soft when"><${Ago} ms=${Date.parse(report.updated_at)} /></span><span class="soft opening">${describe(report)}</span></a></li>`)}</ul>`}<${Pages} next=${cursor} />`}<//>`;
+            <span class="soft number cost">${rounded(report.cost_usd)}</span><span class="soft when"><${Ago} ms=${Date.parse(report.updated_at)} /></span><span class="soft opening">${describe(report)}</span></a></li>`)}</ul>`}<${Pages} next=${cursor} />`}<//>`;
 }
 
 /**
@@ -64,7 +64,7 @@ function Results({ ns, query, report, cases, cursor, onRefresh }) {
     const missing = finishedOf(report) - cases.length;
     const view = (/** @type {string} */ title, /** @type {string | undefined} */ all) => html`<button aria-pressed=${!query.finding && query.all === all} onClick=${() => setQuery({ all, finding: undefined })}>${title}</button>`;
     return html`<section class="card request summary"><header><h2>${nameOf(report)}</h2><${Counts} report=${report} /></header>
-            <p class="soft">${describe(report)} · ${money(report.cost_usd)} · <${Ago} ms=${Date.parse(report.updated_at)} /></p>
+            <p class="soft">${describe(report)} · ${rounded(report.cost_usd)} · <${Ago} ms=${Date.parse(report.updated_at)} /></p>
             <ul>${summaryOf(cases).map(({ finding, count }) => html`<li><a class="link" aria-current=${finding === query.finding ? "true" : undefined} href=${href("reruns", { ...query, finding })}><b>${digits(count)} of ${plural(report.conversations, "conversation")}</b> ${printable(finding)}</a></li>`)}</ul>
             ${isUnfinished(report) && html`<p>${digits(finishedOf(report))} of ${plural(report.conversations * report.repeats, "rerun")} finished. The rest are running or were interrupted. <button class="link" onClick=${onRefresh}>Refresh</button></p>`}
             ${cursor || query.after ? html`<p>This page summarizes ${digits(cases.length)} of the results.</p><${Pages} next=${cursor} />` : missing > 0 && html`<p class="soft">Not shown: ${plural(missing, "result")} whose conversation was erased or is not stored here.</p>`}</section>

@@ -31,11 +31,11 @@ function Holds({ ns }) {
         action.run(async () => setPlaced(await setHold(ns, scope.trim(), reason.trim())));
     };
     return html`<aside class="attention" aria-label="Holds"><section class="group"><h2>Holds</h2>
-        <p class="soft">A hold pauses runs at their next model request or guarded call, until an operator lifts it.</p>
+        <p class="soft">A hold pauses runs at their next model request or tool call, until an operator lifts it.</p>
         ${mayAct("OPERATOR", ns) && html`<form class="card request" onSubmit=${submit}>
             <input class="field" required value=${scope} placeholder="agent:NAME, tool:NAME or label:NAME=VALUE" aria-label="Scope" onInput=${(/** @type {any} */ event) => setScope(event.currentTarget.value)} />
             <div class="form"><${ReasonFields} value=${reason} onChange=${setReason} /><button class="button danger" disabled=${action.isBusy}>Hold</button></div>
-            <${ActionError} error=${action.error} />${placed && html`<${InFlight} ns=${ns} calls=${placed.in_flight} />`}</form>`}
+            <${ActionError} error=${action.error} />${placed?.warnings?.map((/** @type {string} */ text) => html`<p class="bad" role="alert">Warning: ${printable(text)}.</p>`)}${placed && html`<${InFlight} ns=${ns} calls=${placed.in_flight} />`}</form>`}
         ${holds.map(({ key, item, isListed }) => html`<${Hold} key=${key} ns=${ns} hold=${item} isListed=${isListed} />`)}</section></aside>`;
 }
 

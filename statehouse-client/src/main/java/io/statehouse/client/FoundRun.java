@@ -1,6 +1,5 @@
 package io.statehouse.client;
 
-import java.util.Objects;
 import io.statehouse.proto.agent.ReviewContract;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -8,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +53,8 @@ public record FoundRun(
         List<String> tools,
         List<Score> scores,
         @Nullable String input,
-        @Nullable String excerpt, BigDecimal estimatedUsd) {
+        @Nullable String excerpt,
+        BigDecimal estimatedUsd) {
     /**
      * Creates a value whose {@code estimatedUsd} is zero.
      *
@@ -78,26 +79,46 @@ public record FoundRun(
      * @param excerpt in a text search, the text around the first match
      */
     public FoundRun(
-        String sessionId,
-        String id,
-        String agent,
-        String status,
-        Map<String, String> labels,
-        Instant startedAt,
-        Duration duration,
-        long modelCalls,
-        long toolCalls,
-        long errors,
-        BigInteger tokensIn,
-        BigInteger tokensOut,
-        BigDecimal costUsd,
-        long estimatedCalls,
-        long unpricedCalls,
-        List<String> tools,
-        List<Score> scores,
-        @Nullable String input,
-        @Nullable String excerpt) {
-        this(sessionId, id, agent, status, labels, startedAt, duration, modelCalls, toolCalls, errors, tokensIn, tokensOut, costUsd, estimatedCalls, unpricedCalls, tools, scores, input, excerpt, BigDecimal.ZERO);
+            String sessionId,
+            String id,
+            String agent,
+            String status,
+            Map<String, String> labels,
+            Instant startedAt,
+            Duration duration,
+            long modelCalls,
+            long toolCalls,
+            long errors,
+            BigInteger tokensIn,
+            BigInteger tokensOut,
+            BigDecimal costUsd,
+            long estimatedCalls,
+            long unpricedCalls,
+            List<String> tools,
+            List<Score> scores,
+            @Nullable String input,
+            @Nullable String excerpt) {
+        this(
+                sessionId,
+                id,
+                agent,
+                status,
+                labels,
+                startedAt,
+                duration,
+                modelCalls,
+                toolCalls,
+                errors,
+                tokensIn,
+                tokensOut,
+                costUsd,
+                estimatedCalls,
+                unpricedCalls,
+                tools,
+                scores,
+                input,
+                excerpt,
+                BigDecimal.ZERO);
     }
 
     static FoundRun of(ReviewContract.FoundRun run) {
@@ -122,6 +143,7 @@ public record FoundRun(
                         .map(one -> new Score(one.name(), one.value().doubleValue(), one.comment(), one.author()))
                         .toList(),
                 run.input(),
-                run.match() == null ? null : run.match().excerpt(), Objects.requireNonNullElse(run.estimatedUsd(), BigDecimal.ZERO));
+                run.match() == null ? null : run.match().excerpt(),
+                Objects.requireNonNullElse(run.estimatedUsd(), BigDecimal.ZERO));
     }
 }

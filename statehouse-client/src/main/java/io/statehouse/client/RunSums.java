@@ -1,10 +1,10 @@
 package io.statehouse.client;
 
-import java.util.Objects;
 import io.statehouse.proto.agent.ReviewContract;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +36,8 @@ public record RunSums(
         long estimatedCalls,
         long unpricedCalls,
         @Nullable Duration p50,
-        @Nullable Duration p95, BigDecimal estimatedUsd) {
+        @Nullable Duration p95,
+        BigDecimal estimatedUsd) {
     /**
      * Creates a value whose {@code estimatedUsd} is zero.
      *
@@ -54,19 +55,32 @@ public record RunSums(
      * @param p95 the 95th percentile, or null if nothing has ended
      */
     public RunSums(
-        long runs,
-        long failedRuns,
-        long modelCalls,
-        long toolCalls,
-        long errors,
-        BigInteger tokensIn,
-        BigInteger tokensOut,
-        BigDecimal costUsd,
-        long estimatedCalls,
-        long unpricedCalls,
-        @Nullable Duration p50,
-        @Nullable Duration p95) {
-        this(runs, failedRuns, modelCalls, toolCalls, errors, tokensIn, tokensOut, costUsd, estimatedCalls, unpricedCalls, p50, p95, BigDecimal.ZERO);
+            long runs,
+            long failedRuns,
+            long modelCalls,
+            long toolCalls,
+            long errors,
+            BigInteger tokensIn,
+            BigInteger tokensOut,
+            BigDecimal costUsd,
+            long estimatedCalls,
+            long unpricedCalls,
+            @Nullable Duration p50,
+            @Nullable Duration p95) {
+        this(
+                runs,
+                failedRuns,
+                modelCalls,
+                toolCalls,
+                errors,
+                tokensIn,
+                tokensOut,
+                costUsd,
+                estimatedCalls,
+                unpricedCalls,
+                p50,
+                p95,
+                BigDecimal.ZERO);
     }
 
     static RunSums of(ReviewContract.RunSums sums) {
@@ -82,7 +96,8 @@ public record RunSums(
                 sums.estimatedCalls(),
                 sums.unpricedCalls(),
                 duration(sums.p50Ms()),
-                duration(sums.p95Ms()), Objects.requireNonNullElse(sums.estimatedUsd(), BigDecimal.ZERO));
+                duration(sums.p95Ms()),
+                Objects.requireNonNullElse(sums.estimatedUsd(), BigDecimal.ZERO));
     }
 
     private static @Nullable Duration duration(@Nullable Long millis) {

@@ -68,7 +68,7 @@ class DashboardReviewCase extends BrowserCase {
         assertThat(browser.eval(HAS_CHART_LIBRARY)).isEqualTo("false");
         browser.click("nav a", "Overview");
         browser.await("By agent");
-        assertThat(textOf(".figures")).contains("$1,200.7031", "3,000", "1 failed run");
+        assertThat(textOf(".figures")).contains("$1,200.70\n", "3,000", "1 failed run");
 
         choose("Group by", "tool");
         browser.await("Calls per day");

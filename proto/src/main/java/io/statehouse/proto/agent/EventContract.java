@@ -157,7 +157,8 @@ public final class EventContract {
             BigInteger out,
             BigDecimal costUsd,
             @Omitted @Nullable Long estimatedCalls,
-            @Omitted @Nullable Long unpricedCalls, @Omitted @Nullable BigDecimal estimatedUsd) {
+            @Omitted @Nullable Long unpricedCalls,
+            @Omitted @Nullable BigDecimal estimatedUsd) {
         public static final TokenTotals ZERO =
                 new TokenTotals(BigInteger.ZERO, BigInteger.ZERO, BigDecimal.ZERO, null, null, null);
     }

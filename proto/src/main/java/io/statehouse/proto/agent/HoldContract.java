@@ -1,5 +1,6 @@
 package io.statehouse.proto.agent;
 
+import io.statehouse.proto.agent.Wire.Omitted;
 import io.statehouse.proto.agent.AgentMethod.Access;
 import io.statehouse.proto.agent.Wire.NotEmpty;
 import java.util.List;
@@ -50,7 +51,11 @@ public final class HoldContract {
      * Nothing in the hold's scope is claimed after {@code commit_ts}. {@code in_flight} has its guarded calls as of that commit.
      * {@code warnings} says why the hold may not stop what it is meant to.
      */
-    public record PlacedHold(HoldInfo hold, long commitTs, List<CallInFlight> inFlight, @Omitted @Nullable List<String> warnings) {}
+    public record PlacedHold(
+            HoldInfo hold,
+            long commitTs,
+            List<CallInFlight> inFlight,
+            @Omitted @Nullable List<String> warnings) {}
 
     /** The response to {@code holds.lift}. {@code lifted} is false if the scope had no hold. */
     public record LiftedHold(boolean lifted) {}

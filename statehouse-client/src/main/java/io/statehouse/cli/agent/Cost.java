@@ -1,13 +1,13 @@
 package io.statehouse.cli.agent;
 
-import io.statehouse.proto.agent.ReviewContract.FoundRun;
-import io.statehouse.proto.agent.ReviewContract.RunSums;
 import static java.util.Objects.requireNonNullElse;
 
 import io.statehouse.cli.output.Money;
 import io.statehouse.cli.output.Plural;
 import io.statehouse.proto.agent.EventContract.MetadataInfo;
 import io.statehouse.proto.agent.EventContract.TokenTotals;
+import io.statehouse.proto.agent.ReviewContract.FoundRun;
+import io.statehouse.proto.agent.ReviewContract.RunSums;
 import io.statehouse.proto.agent.RunContract;
 import java.math.BigDecimal;
 
@@ -16,16 +16,25 @@ record Cost(BigDecimal usd, BigDecimal estimatedUsd, long estimatedCalls, long u
     static final Cost NONE = new Cost(BigDecimal.ZERO, BigDecimal.ZERO, 0, 0);
 
     static Cost of(RunSums sums) {
-        return new Cost(sums.costUsd(), requireNonNullElse(sums.estimatedUsd(), BigDecimal.ZERO), sums.estimatedCalls(), sums.unpricedCalls());
+        return new Cost(
+                sums.costUsd(),
+                requireNonNullElse(sums.estimatedUsd(), BigDecimal.ZERO),
+                sums.estimatedCalls(),
+                sums.unpricedCalls());
     }
 
     static Cost of(FoundRun run) {
-        return new Cost(run.costUsd(), requireNonNullElse(run.estimatedUsd(), BigDecimal.ZERO), run.estimatedCalls(), run.unpricedCalls());
+        return new Cost(
+                run.costUsd(),
+                requireNonNullElse(run.estimatedUsd(), BigDecimal.ZERO),
+                run.estimatedCalls(),
+                run.unpricedCalls());
     }
 
     static Cost of(TokenTotals totals) {
         return new Cost(
-                totals.costUsd(), requireNonNullElse(totals.estimatedUsd(), BigDecimal.ZERO),
+                totals.costUsd(),
+                requireNonNullElse(totals.estimatedUsd(), BigDecimal.ZERO),
                 requireNonNullElse(totals.estimatedCalls(), 0L),
                 requireNonNullElse(totals.unpricedCalls(), 0L));
     }
@@ -33,20 +42,27 @@ record Cost(BigDecimal usd, BigDecimal estimatedUsd, long estimatedCalls, long u
     static Cost of(MetadataInfo metadata) {
         String basis = metadata.extra() == null ? null : metadata.extra().get(RunContract.COST_BASIS);
         BigDecimal usd = requireNonNullElse(metadata.costUsd(), BigDecimal.ZERO);
-        return new Cost(usd, "estimated".equals(basis) ? usd : BigDecimal.ZERO,
+        return new Cost(
+                usd,
+                "estimated".equals(basis) ? usd : BigDecimal.ZERO,
                 "estimated".equals(basis) ? 1 : 0,
                 "unknown".equals(basis) ? 1 : 0);
     }
 
     Cost plus(Cost other) {
-        return new Cost(usd.add(other.usd), estimatedUsd.add(other.estimatedUsd), estimatedCalls + other.estimatedCalls, unpricedCalls + other.unpricedCalls);
+        return new Cost(
+                usd.add(other.usd),
+                estimatedUsd.add(other.estimatedUsd),
+                estimatedCalls + other.estimatedCalls,
+                unpricedCalls + other.unpricedCalls);
     }
 
     /** Formats the cost. An unknown cost is never shown as zero. */
     String text() {
         BigDecimal priced = usd.subtract(estimatedUsd);
         boolean isMixed = priced.signum() > 0 && estimatedUsd.signum() > 0;
-        String known = (isMixed ? Money.of(priced) + " + " + Money.of(estimatedUsd) : Money.of(usd)) + (estimatedCalls > 0 ? " estimated" : "");
+        String known = (isMixed ? Money.of(priced) + " + " + Money.of(estimatedUsd) : Money.of(usd))
+                + (estimatedCalls > 0 ? " estimated" : "");
         if (unpricedCalls == 0) {
             return known;
         }

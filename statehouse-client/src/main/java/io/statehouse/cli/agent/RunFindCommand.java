@@ -68,7 +68,10 @@ final class RunFindCommand extends CliCommand {
     @Nullable
     String text;
 
-    @Option(names = "--sort", paramLabel = "ORDER", description = "time (the default), cost (without estimates), estimate or duration; descending.")
+    @Option(
+            names = "--sort",
+            paramLabel = "ORDER",
+            description = "time (the default), cost (without estimates), estimate or duration; descending.")
     String sort = "time";
 
     @Option(names = "--limit", paramLabel = "N", description = "Stop after N runs. Default: 20.")

@@ -34,7 +34,10 @@ final class RunTotalsCommand extends CliCommand {
     @Mixin
     PeriodOptions period = new PeriodOptions();
 
-    @Option(names = "--by", paramLabel = "GROUP", description = "day (the default), agent, model, tool, node or label:NAME.")
+    @Option(
+            names = "--by",
+            paramLabel = "GROUP",
+            description = "day (the default), agent, model, tool, node or label:NAME.")
     String by = DAY;
 
     @Option(names = "--limit", paramLabel = "N", description = "Show the N most expensive groups. Default: 10.")
@@ -69,7 +72,8 @@ final class RunTotalsCommand extends CliCommand {
         }
         RunGrouping grouping = Word.find(RunGrouping.class, by);
         if (grouping == RunGrouping.LABEL || (grouping == null && !by.equals(DAY))) {
-            throw new UsageError("--by is '" + by + "'; use day, agent, model, tool, node, or a label as in label:user");
+            throw new UsageError(
+                    "--by is '" + by + "'; use day, agent, model, tool, node, or a label as in label:user");
         }
         return new GetRunTotals(period.since, period.until, grouping, null, groups);
     }

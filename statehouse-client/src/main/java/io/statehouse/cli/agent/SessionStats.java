@@ -86,7 +86,11 @@ final class SessionStats {
         Cost cost = Cost.of(tokens);
         return cost.estimatedCalls() + cost.unpricedCalls() == 0
                 ? line
-                : line.number("estimated_calls", cost.estimatedCalls()).number("unpriced_calls", cost.unpricedCalls()).json("estimated_usd", cost.estimatedUsd().stripTrailingZeros().toPlainString());
+                : line.number("estimated_calls", cost.estimatedCalls())
+                        .number("unpriced_calls", cost.unpricedCalls())
+                        .json(
+                                "estimated_usd",
+                                cost.estimatedUsd().stripTrailingZeros().toPlainString());
     }
 
     static String seconds(Duration time) {

@@ -190,7 +190,8 @@ public final class Recorder implements AutoCloseable {
     public Stopped hold(String scope, String reason) {
         JsonObject placed = settings.calls().execute("holds.set", Trees.object("scope", scope, "reason", reason));
         if (Trees.has(placed, "warnings")) {
-            placed.getAsJsonArray("warnings").forEach(warning -> Journals.LOG.log(System.Logger.Level.WARNING, warning.getAsString()));
+            placed.getAsJsonArray("warnings")
+                    .forEach(warning -> Journals.LOG.log(System.Logger.Level.WARNING, warning.getAsString()));
         }
         return Stopped.of(placed);
     }

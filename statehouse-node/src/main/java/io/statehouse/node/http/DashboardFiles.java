@@ -17,6 +17,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpMethod;
 import org.eclipse.jetty.http.HttpStatus;
@@ -66,6 +67,7 @@ final class DashboardFiles {
             "components/search.js",
             "components/stalled.js",
             "components/states.js",
+            "components/status.js",
             "components/timebar.js",
             "components/toolcall.js",
             "components/transcript.js",
@@ -73,8 +75,10 @@ final class DashboardFiles {
             "components/value.js",
             "components/why.js",
             "components/writer.js",
+            "conversations/arrange.js",
             "conversations/catalog.js",
             "conversations/events.js",
+            "conversations/input.js",
             "conversations/langgraph.js",
             "conversations/messages.js",
             "conversations/ranges.js",
@@ -151,6 +155,7 @@ final class DashboardFiles {
     private static final String READ_ONLY = "@READ_ONLY@";
     private static final String TOKEN_FILE = "@TOKEN_FILE@";
     private static final String TRACE_URL = "@TRACE_URL@";
+    private static final Pattern DOC_COMMENT = Pattern.compile("(?ms)^ */\\*\\*.*?\\*/");
     private static final int HASH_BYTES = 8;
     private static final int REDIRECT_DEPTH_MAX = 100;
     private static final String IMMUTABLE = "public, max-age=31536000, immutable";
@@ -206,11 +211,22 @@ final class DashboardFiles {
     /** Returns a file as it is served. Preact's hooks import a package name, which would need an inline import map. */
     static byte[] content(String name) {
         byte[] file = read(name);
+        if (name.endsWith(".js") && !name.startsWith("vendor/")) {
+            return withoutDocComments(file);
+        }
         if (!name.equals("vendor/hooks.module.js")) {
             return file;
         }
         return new String(file, StandardCharsets.UTF_8)
                 .replace("from\"preact\"", "from\"./preact.module.js\"")
+                .getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Blanks the JSDoc comments that begin a line. Line numbers in stack traces still match the source. */
+    private static byte[] withoutDocComments(byte[] module) {
+        return DOC_COMMENT
+                .matcher(new String(module, StandardCharsets.UTF_8))
+                .replaceAll(comment -> "\n".repeat((int) comment.group().lines().count() - 1))
                 .getBytes(StandardCharsets.UTF_8);
     }
 

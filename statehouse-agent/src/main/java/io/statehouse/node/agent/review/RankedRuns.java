@@ -151,7 +151,8 @@ final class RankedRuns {
                 indexed.position(),
                 indexed.sessionId(),
                 indexed.status(),
-                IndexedRun.costRank(tally.sums().pricedCost()), IndexedRun.costRank(tally.sums().estimatedCost()),
+                IndexedRun.costRank(tally.sums().pricedCost()),
+                IndexedRun.costRank(tally.sums().estimatedCost()),
                 run == null ? indexed.durationMs() : run.activeMillis(tally.lastCallMillis()),
                 indexed.tags());
     }

@@ -96,7 +96,7 @@ final class TotalsQuery {
                     case MODEL -> Dimension.MODEL;
                     case TOOL -> Dimension.TOOL;
                     case NODE -> Dimension.NODE;
-case LABEL -> throw Refusals.invalid("label", "missing; name the label to group by, such as user");
+                    case LABEL -> throw Refusals.invalid("label", "missing; name the label to group by, such as user");
                 };
     }
 

@@ -154,7 +154,13 @@ public final class CarriedStops {
             return List.of();
         }
         var after = new IndexedRun(
-                before.position(), sessionId, run.status(), before.costRank(), before.estimateRank(), run.activeMillis(0), before.tags());
+                before.position(),
+                sessionId,
+                run.status(),
+                before.costRank(),
+                before.estimateRank(),
+                run.activeMillis(0),
+                before.tags());
         var totals = new TotalsUpdate(review());
         totals.replaceRun(before, after, run.agent(), Group.counted(run.effectiveLabels()));
         return totals.operations();

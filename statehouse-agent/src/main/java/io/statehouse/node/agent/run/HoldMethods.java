@@ -1,6 +1,5 @@
 package io.statehouse.node.agent.run;
 
-import io.statehouse.proto.agent.HoldContract.CallInFlight;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.Keyspace;
@@ -12,6 +11,7 @@ import io.statehouse.node.agent.tool.CallsInFlight;
 import io.statehouse.node.decision.Decisions;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.proto.agent.HoldContract;
+import io.statehouse.proto.agent.HoldContract.CallInFlight;
 import io.statehouse.proto.agent.HoldContract.HoldInfo;
 import io.statehouse.proto.agent.HoldContract.HoldList;
 import io.statehouse.proto.agent.HoldContract.LiftHold;
@@ -80,7 +80,8 @@ public final class HoldMethods {
         return new PlacedHold(
                 HoldScopes.describe(hold, done.wallMillis()),
                 done.commitTs().value(),
-                inFlight, warnings.isEmpty() ? null : warnings);
+                inFlight,
+                warnings.isEmpty() ? null : warnings);
     }
 
     private static LiftedHold lift(MethodCall call, LiftHold request) {

@@ -1,14 +1,15 @@
 package io.statehouse.node.agent.run;
 
-import java.util.List;
-import io.statehouse.node.agent.totals.ReviewKeys;
-import java.time.LocalDate;
+import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.totals.Dimension;
 import io.statehouse.node.agent.totals.Group;
+import io.statehouse.node.agent.totals.ReviewKeys;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.view.StateView;
-import io.statehouse.node.agent.method.MethodCall;
+import java.time.LocalDate;
+import java.util.List;
+
 /** Finds the reasons for which a hold may not stop what its operator expects. The daily totals are the evidence. */
 final class HoldWarnings {
     /** An unchecked call is reported for this many days, including its own. */
@@ -23,14 +24,21 @@ final class HoldWarnings {
         boolean isTool = group.dimension().equals(Dimension.TOOL);
         if (isTool) {
             LocalDate end = ReviewKeys.day(call.nowMillis(view)).plusDays(1);
-            var unchecked = Dimension.UNCHECKED.group(group.name()).read(view, review, end.minusDays(RECENT_DAYS).datesUntil(end).toList());
+            var unchecked = Dimension.UNCHECKED
+                    .group(group.name())
+                    .read(
+                            view,
+                            review,
+                            end.minusDays(RECENT_DAYS).datesUntil(end).toList());
             if (!unchecked.isEmpty()) {
                 return List.of("the hold may not stop " + scope + ": on " + unchecked.lastKey()
                         + " it ran without a guard, on a client older than 0.4 or during an outage;"
                         + " upgrade those clients, guard the tool, or hold its agent");
             }
         }
-        if (hasCallsInFlight || Group.counted(group.name()) == null || !ReviewKeys.of(view, call.namespace(), group).isEmpty()) {
+        if (hasCallsInFlight
+                || Group.counted(group.name()) == null
+                || !ReviewKeys.of(view, call.namespace(), group).isEmpty()) {
             return List.of();
         }
         return List.of(scope + " matches no " + (isTool ? "finished call" : "run") + " recorded in namespace "

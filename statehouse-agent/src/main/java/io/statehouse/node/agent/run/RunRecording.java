@@ -70,7 +70,8 @@ public final class RunRecording {
     Recorded record() {
         return commit(
                 view -> {
-                    Decisions.Step.Proposed<Recorded> step = propose(view, UnguardedCalls.noteIfUnchecked(call, view, request), List.of());
+                    Decisions.Step.Proposed<Recorded> step =
+                            propose(view, UnguardedCalls.noteIfUnchecked(call, view, request), List.of());
                     return step.operations().isEmpty() ? MethodCall.answer(recording.unchanged()) : step;
                 },
                 (done, recorded) -> Objects.requireNonNull(recorded));

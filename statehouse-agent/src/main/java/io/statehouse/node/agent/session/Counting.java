@@ -231,7 +231,14 @@ final class Counting {
                 tags.add(IndexedRun.SCORED);
             }
             Sums sums = Sums.total(List.of(tally.sums(), added));
-            var after = new IndexedRun(position, change.sessionId(), run.status(), IndexedRun.costRank(sums.pricedCost()), IndexedRun.costRank(sums.estimatedCost()), run.activeMillis(0), tags);
+            var after = new IndexedRun(
+                    position,
+                    change.sessionId(),
+                    run.status(),
+                    IndexedRun.costRank(sums.pricedCost()),
+                    IndexedRun.costRank(sums.estimatedCost()),
+                    run.activeMillis(0),
+                    tags);
             totals.replaceRun(before, after, run.agent(), counted);
         }
 

@@ -1,11 +1,11 @@
 package io.statehouse.node.agent.session;
 
-import java.util.stream.Stream;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.totals.CountedCall;
 import io.statehouse.proto.agent.ReviewContract.CallKind;
 import io.statehouse.proto.agent.RunContract;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Counts a model call whose event has the key of another worker's call for the same request.

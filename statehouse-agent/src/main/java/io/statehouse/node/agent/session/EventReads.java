@@ -166,7 +166,8 @@ final class EventReads {
                 tokens.decimal("out").toBigInteger(),
                 tokens.decimal("cost_usd"),
                 tokens.has(NewEvent.ESTIMATED_CALLS) ? tokens.number(NewEvent.ESTIMATED_CALLS) : null,
-                tokens.has(NewEvent.UNPRICED_CALLS) ? tokens.number(NewEvent.UNPRICED_CALLS) : null, tokens.has(NewEvent.ESTIMATED_USD) ? tokens.decimal(NewEvent.ESTIMATED_USD) : null);
+                tokens.has(NewEvent.UNPRICED_CALLS) ? tokens.number(NewEvent.UNPRICED_CALLS) : null,
+                tokens.has(NewEvent.ESTIMATED_USD) ? tokens.decimal(NewEvent.ESTIMATED_USD) : null);
     }
 
     private static ReadPoint point(@Nullable String at) {

@@ -86,7 +86,7 @@ public record CountedCall(
                     .add(Sums.Counter.COST, Objects.requireNonNullElse(cost, BigDecimal.ZERO))
                     .add(Sums.Counter.ESTIMATED_CALLS, "estimated".equals(basis) ? 1 : 0)
                     .add(Sums.Counter.UNPRICED_CALLS, UNKNOWN.equals(basis) ? 1 : 0);
-sums.add(Sums.Counter.ESTIMATED_COST, "estimated".equals(basis) ? sums.cost() : BigDecimal.ZERO);
+            sums.add(Sums.Counter.ESTIMATED_COST, "estimated".equals(basis) ? sums.cost() : BigDecimal.ZERO);
         } else {
             sums.add(Sums.Counter.TOOL_CALLS, 1).add(Sums.Counter.TOOL_ERRORS, errors);
         }
@@ -96,7 +96,8 @@ sums.add(Sums.Counter.ESTIMATED_COST, "estimated".equals(basis) ? sums.cost() : 
                 Group.counted(metadata.text(kind == CallKind.MODEL ? "model" : "tool_name")),
                 status,
                 Group.counted(payload.text("run")),
-                Group.counted(payload.text("agent")), nodeOf(payload),
+                Group.counted(payload.text("agent")),
+                nodeOf(payload),
                 labels,
                 sums,
                 basis,
@@ -134,7 +135,8 @@ sums.add(Sums.Counter.ESTIMATED_COST, "estimated".equals(basis) ? sums.cost() : 
                 stored.optionalText("name"),
                 stored.text("status"),
                 stored.optionalText("run"),
-                stored.optionalText("agent"), stored.optionalText("node"),
+                stored.optionalText("agent"),
+                stored.optionalText("node"),
                 stored.object("labels").texts(),
                 sums,
                 stored.optionalText("basis"),
@@ -150,7 +152,8 @@ sums.add(Sums.Counter.ESTIMATED_COST, "estimated".equals(basis) ? sums.cost() : 
                 .with("name", name)
                 .with("status", status)
                 .with("run", run)
-                .with("agent", agent).with("node", node)
+                .with("agent", agent)
+                .with("node", node)
                 .with("labels", storedLabels)
                 .with("sums", sums.toDocument())
                 .with("basis", costBasis)
@@ -161,10 +164,12 @@ sums.add(Sums.Counter.ESTIMATED_COST, "estimated".equals(basis) ? sums.cost() : 
     public CountedCall withFirstLabel() {
         Map<String, String> first =
                 labels.entrySet().stream().limit(1).collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
-        return new CountedCall(offset, kind, name, status, run, agent, node, first, sums, costBasis, durationMs, traceId);
+        return new CountedCall(
+                offset, kind, name, status, run, agent, node, first, sums, costBasis, durationMs, traceId);
     }
 
     public CountedCall ungrouped() {
-        return new CountedCall(offset, kind, null, status, run, null, null, Map.of(), sums, costBasis, durationMs, traceId);
+        return new CountedCall(
+                offset, kind, null, status, run, null, null, Map.of(), sums, costBasis, durationMs, traceId);
     }
 }

@@ -34,7 +34,13 @@ import org.jspecify.annotations.Nullable;
  * @param tags see {@link #labelTag} and {@link #SCORED}
  */
 public record IndexedRun(
-        String position, String sessionId, RunStatus status, long costRank, long estimateRank, long durationMs, List<String> tags) {
+        String position,
+        String sessionId,
+        RunStatus status,
+        long costRank,
+        long estimateRank,
+        long durationMs,
+        List<String> tags) {
     static final String PREFIX = "index/";
 
     /** Followed by a position: the stored form of this record. */
@@ -90,7 +96,8 @@ public record IndexedRun(
                         position,
                         stored.text("session"),
                         Objects.requireNonNullElse(Word.find(RunStatus.class, stored.text("status")), RunStatus.FAILED),
-                        stored.number("cost"), stored.number("estimate"),
+                        stored.number("cost"),
+                        stored.number("estimate"),
                         stored.number("ms"),
                         stored.items("tags").stream()
                                 .map(tag -> ((JsonString) tag).value())
@@ -128,7 +135,9 @@ public record IndexedRun(
             names.add(byTag(status.word()) + position);
         }
         if (status != RunStatus.RUNNING) {
-            Stream.of(RunOrder.COST, RunOrder.DURATION, RunOrder.ESTIMATE).filter(this::isRankedBy).forEach(order -> names.add(byRank(order, day()) + rank(order)));
+            Stream.of(RunOrder.COST, RunOrder.DURATION, RunOrder.ESTIMATE)
+                    .filter(this::isRankedBy)
+                    .forEach(order -> names.add(byRank(order, day()) + rank(order)));
         }
         return names.stream().map(review::key).toList();
     }
@@ -140,7 +149,8 @@ public record IndexedRun(
         DocumentBuilder stored = DocumentBuilder.empty()
                 .with("session", sessionId)
                 .with("status", status.word())
-                .with("cost", costRank).with("estimate", estimateRank)
+                .with("cost", costRank)
+                .with("estimate", estimateRank)
                 .with("ms", durationMs)
                 .with("tags", DocumentBuilder.strings(tags));
         List<KeyOperation> writes = new ArrayList<>();

@@ -141,7 +141,8 @@ public final class Sums {
                 amount(Counter.TOKENS_OUT).toBigInteger(),
                 cost().stripTrailingZeros(),
                 count(Counter.ESTIMATED_CALLS),
-                count(Counter.UNPRICED_CALLS), estimatedCost().signum() == 0 ? null : estimatedCost().stripTrailingZeros(),
+                count(Counter.UNPRICED_CALLS),
+                estimatedCost().signum() == 0 ? null : estimatedCost().stripTrailingZeros(),
                 times.percentile(50),
                 times.percentile(95));
     }

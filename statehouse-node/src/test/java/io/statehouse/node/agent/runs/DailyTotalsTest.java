@@ -253,7 +253,10 @@ class DailyTotalsTest extends ReviewFixture {
     @Test
     void nodesAreTotaledWithinTheirSubgraphs() {
         start("s", "r");
-        record("s", response("r", "1", "'node':'model'"), response("r", "2", "'node':'model','subgraph':'desk/billing'"),
+        record(
+                "s",
+                response("r", "1", "'node':'model'"),
+                response("r", "2", "'node':'model','subgraph':'desk/billing'"),
                 step("tool_result", "t/result", "r", "'node':'pay'", "'tool_name':'pay'"));
 
         assertThat(costs("'by':'node'")).containsExactly("desk/billing/model 2", "model 1", "pay 0");
@@ -273,9 +276,12 @@ class DailyTotalsTest extends ReviewFixture {
         aborted.release("failed");
 
         assertThat(found("'sort':'cost'")).containsExactly("priced", "aborted");
-        assertThat(find("'sort':'estimate'")).singleElement().satisfies(run -> assertThat(run.decimal("estimated_usd")).isEqualTo("0.5"));
+        assertThat(find("'sort':'estimate'"))
+                .singleElement()
+                .satisfies(run -> assertThat(run.decimal("estimated_usd")).isEqualTo("0.5"));
         assertThat(costs("'label':'user'")).containsExactly("ada 0.1", "bo 0.51");
         assertThat(sums().decimal("estimated_usd")).isEqualTo("0.5");
-        assertThat(call("events.get_session", "{'id':'aborted','summary':true}").toText()).contains("\"estimated_usd\":0.5");
+        assertThat(call("events.get_session", "{'id':'aborted','summary':true}").toText())
+                .contains("\"estimated_usd\":0.5");
     }
 }
