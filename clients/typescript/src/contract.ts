@@ -230,11 +230,12 @@ export type RunStart = {
   readonly force?: boolean | undefined;
 };
 
-/** The run on whose behalf events are recorded. With `start`, their commit creates it; otherwise it is a fence. `agent` is the subagent that makes the request. A request that a hold refused is recorded by repeating it with the hold's scope in `held_by`. A request that `is_in_guarded_call` passes a stop, so that the call can finish. */
+/** The run on whose behalf events are recorded. With `start`, their commit creates it. With `tool`, they precede a call of that unguarded tool, and only a hold refuses them. Otherwise it is a fence. `agent` is the subagent that makes the request. A request that a hold refused is recorded by repeating it with the hold's scope in `held_by`. A request that `is_in_guarded_call` passes a stop, so that the call can finish. */
 export type RecordingRun = {
   readonly id: string;
   readonly invocation: string;
   readonly start?: RunStart | undefined;
+  readonly tool?: string | undefined;
   readonly agent?: string | undefined;
   readonly held_by?: string | undefined;
   readonly is_in_guarded_call?: boolean | undefined;
@@ -531,13 +532,14 @@ export type CreateSession = {
 /** Whether a session has an open pause, has an abandoned run or ends with an `error` event, or neither. */
 export type SessionStatus = "paused" | "failed" | "ok";
 
-/** The sums over `llm_request` and `llm_response` events, and the failed model calls of recorded runs. `cost_usd` includes an estimate for `estimated_calls`, and nothing for `unpriced_calls`. */
+/** The sums over `llm_request` and `llm_response` events, and the failed model calls of recorded runs. `cost_usd` includes `estimated_usd` for `estimated_calls`, and nothing for `unpriced_calls`. */
 export type TokenTotals = {
   readonly in: number;
   readonly out: number;
   readonly cost_usd: number;
   readonly estimated_calls?: number;
   readonly unpriced_calls?: number;
+  readonly estimated_usd?: number;
 };
 
 /** The status and totals of a session. */
@@ -989,11 +991,12 @@ export type CallInFlight = {
   readonly claimed_at: string;
 };
 
-/** Nothing in the hold's scope is claimed after `commit_ts`. `in_flight` has its calls as of that commit. */
+/** Nothing in the hold's scope is claimed after `commit_ts`. `in_flight` has its guarded calls as of that commit. `warnings` says why the hold may not stop what it is meant to. */
 export type PlacedHold = {
   readonly hold: HoldInfo;
   readonly commit_ts: number;
   readonly in_flight: Array<CallInFlight>;
+  readonly warnings?: Array<string>;
 };
 
 /** Acquires all the resources or none. With `take_over`, fences their current holders. */
@@ -1326,6 +1329,7 @@ export type ExportedCall = {
   readonly kind: CallKind;
   readonly model: string | null;
   readonly tool: string | null;
+  readonly node: string | null;
   readonly status: string;
   readonly tokens_in: number;
   readonly tokens_out: number;
@@ -1353,8 +1357,8 @@ export type ScoreFilter = {
   readonly max?: number | JsonText | undefined;
 };
 
-/** The order of found runs: the newest, the most expensive or the slowest first. */
-export type RunOrder = "time" | "cost" | "duration";
+/** The order of found runs: the newest, the most expensive or the slowest first. `cost` leaves out estimates, and `estimate` ranks only the runs that have any. */
+export type RunOrder = "time" | "cost" | "duration" | "estimate";
 
 /** Finds up to `limit` runs (default 50) that match all filters. `text` searches messages, ignoring case. */
 export type FindRuns = {
@@ -1402,6 +1406,7 @@ export type FoundRun = {
   readonly cost_usd: number;
   readonly estimated_calls: number;
   readonly unpriced_calls: number;
+  readonly estimated_usd?: number;
   readonly tools: Array<string>;
   readonly scores: Array<RunScore>;
   readonly first_sequence: number;
@@ -1563,7 +1568,7 @@ export type StoppedRuns = {
 };
 
 /** The grouping of daily totals. */
-export type RunGrouping = "agent" | "model" | "tool" | "label";
+export type RunGrouping = "agent" | "model" | "tool" | "label" | "node";
 
 /** Reads daily totals, and those of the top `limit` groups (default 10). `label` names the label to group by. */
 export type GetRunTotals = {
@@ -1574,7 +1579,7 @@ export type GetRunTotals = {
   readonly limit?: number | undefined;
 };
 
-/** Exact sums. `errors` counts failed calls. The percentiles are within 10% or 1 ms; they describe completed and failed runs, or the calls of a model or tool. */
+/** Exact sums. `errors` counts failed calls. The percentiles are within 10% or 1 ms; they describe completed and failed runs, or the calls of a model, tool or node. `estimated_usd` is the part of `cost_usd` that is estimated. */
 export type RunSums = {
   readonly runs: number;
   readonly failed_runs: number;
@@ -1586,6 +1591,7 @@ export type RunSums = {
   readonly cost_usd: number;
   readonly estimated_calls: number;
   readonly unpriced_calls: number;
+  readonly estimated_usd?: number;
   readonly p50_ms: number | null;
   readonly p95_ms: number | null;
 };
@@ -1609,7 +1615,7 @@ export type UnsettledCalls = {
   readonly reserved_usd: number;
 };
 
-/** The totals of a period, and of each of its days. Groups are sorted by cost, then by calls; `other` is the rest of the total. `labels` lists label names. With `is_partial`, some groups were not examined or did not fit, and count in `other`. */
+/** The totals of a period, and of each of its days. Groups are sorted by their cost without estimates, then by calls. `other` is the rest of the total. `labels` lists label names. With `is_partial`, some groups were not examined or did not fit, and count in `other`. */
 export type RunTotals = {
   readonly since: string;
   readonly until: string;

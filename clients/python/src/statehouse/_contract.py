@@ -224,10 +224,11 @@ class RunStart(TypedDict):
     force: NotRequired[bool | None]
 
 class RecordingRun(TypedDict):
-    """The run on whose behalf events are recorded. With `start`, their commit creates it; otherwise it is a fence. `agent` is the subagent that makes the request. A request that a hold refused is recorded by repeating it with the hold's scope in `held_by`. A request that `is_in_guarded_call` passes a stop, so that the call can finish."""
+    """The run on whose behalf events are recorded. With `start`, their commit creates it. With `tool`, they precede a call of that unguarded tool, and only a hold refuses them. Otherwise it is a fence. `agent` is the subagent that makes the request. A request that a hold refused is recorded by repeating it with the hold's scope in `held_by`. A request that `is_in_guarded_call` passes a stop, so that the call can finish."""
     id: str
     invocation: str
     start: NotRequired[RunStart | None]
+    tool: NotRequired[str | None]
     agent: NotRequired[str | None]
     held_by: NotRequired[str | None]
     is_in_guarded_call: NotRequired[bool | None]
@@ -504,8 +505,9 @@ TokenTotals = TypedDict("TokenTotals", {
     "cost_usd": "Decimal | float",
     "estimated_calls": "NotRequired[int]",
     "unpriced_calls": "NotRequired[int]",
+    "estimated_usd": "NotRequired[Decimal | float]",
 })
-"""The sums over `llm_request` and `llm_response` events, and the failed model calls of recorded runs. `cost_usd` includes an estimate for `estimated_calls`, and nothing for `unpriced_calls`."""
+"""The sums over `llm_request` and `llm_response` events, and the failed model calls of recorded runs. `cost_usd` includes `estimated_usd` for `estimated_calls`, and nothing for `unpriced_calls`."""
 
 class SessionSummary(TypedDict):
     """The status and totals of a session."""
@@ -907,10 +909,11 @@ class CallInFlight(TypedDict):
     claimed_at: str
 
 class PlacedHold(TypedDict):
-    """Nothing in the hold's scope is claimed after `commit_ts`. `in_flight` has its calls as of that commit."""
+    """Nothing in the hold's scope is claimed after `commit_ts`. `in_flight` has its guarded calls as of that commit. `warnings` says why the hold may not stop what it is meant to."""
     hold: HoldInfo
     commit_ts: int
     in_flight: list[CallInFlight]
+    warnings: NotRequired[list[str]]
 
 class AcquireLease(TypedDict):
     """Acquires all the resources or none. With `take_over`, fences their current holders."""
@@ -1208,6 +1211,7 @@ class ExportedCall(TypedDict):
     kind: CallKind
     model: str | None
     tool: str | None
+    node: str | None
     status: str
     tokens_in: int
     tokens_out: int
@@ -1232,8 +1236,8 @@ class ScoreFilter(TypedDict):
     min: NotRequired[Decimal | float | None]
     max: NotRequired[Decimal | float | None]
 
-RunOrder = Literal["time", "cost", "duration"]
-"""The order of found runs: the newest, the most expensive or the slowest first."""
+RunOrder = Literal["time", "cost", "duration", "estimate"]
+"""The order of found runs: the newest, the most expensive or the slowest first. `cost` leaves out estimates, and `estimate` ranks only the runs that have any."""
 
 class FindRuns(TypedDict):
     """Finds up to `limit` runs (default 50) that match all filters. `text` searches messages, ignoring case."""
@@ -1278,6 +1282,7 @@ class FoundRun(TypedDict):
     cost_usd: Decimal | float
     estimated_calls: int
     unpriced_calls: int
+    estimated_usd: NotRequired[Decimal | float]
     tools: list[str]
     scores: list[RunScore]
     first_sequence: int
@@ -1416,7 +1421,7 @@ class StoppedRuns(TypedDict):
     """The runs that were stopped, oldest first."""
     runs: list[RunInfo]
 
-RunGrouping = Literal["agent", "model", "tool", "label"]
+RunGrouping = Literal["agent", "model", "tool", "label", "node"]
 """The grouping of daily totals."""
 
 class GetRunTotals(TypedDict):
@@ -1428,7 +1433,7 @@ class GetRunTotals(TypedDict):
     limit: NotRequired[int | None]
 
 class RunSums(TypedDict):
-    """Exact sums. `errors` counts failed calls. The percentiles are within 10% or 1 ms; they describe completed and failed runs, or the calls of a model or tool."""
+    """Exact sums. `errors` counts failed calls. The percentiles are within 10% or 1 ms; they describe completed and failed runs, or the calls of a model, tool or node. `estimated_usd` is the part of `cost_usd` that is estimated."""
     runs: int
     failed_runs: int
     model_calls: int
@@ -1439,6 +1444,7 @@ class RunSums(TypedDict):
     cost_usd: Decimal | float
     estimated_calls: int
     unpriced_calls: int
+    estimated_usd: NotRequired[Decimal | float]
     p50_ms: int | None
     p95_ms: int | None
 
@@ -1459,7 +1465,7 @@ class UnsettledCalls(TypedDict):
     reserved_usd: Decimal | float
 
 class RunTotals(TypedDict):
-    """The totals of a period, and of each of its days. Groups are sorted by cost, then by calls; `other` is the rest of the total. `labels` lists label names. With `is_partial`, some groups were not examined or did not fit, and count in `other`."""
+    """The totals of a period, and of each of its days. Groups are sorted by their cost without estimates, then by calls. `other` is the rest of the total. `labels` lists label names. With `is_partial`, some groups were not examined or did not fit, and count in `other`."""
     since: str
     until: str
     sums: RunSums

@@ -321,7 +321,10 @@ test("calls are totaled by node and subgraph", async (t) => {
   await say(house.attach(graph), "pay A");
   const { groups, other } = await db.runs.totals({ by: "node" });
   const calls = Object.fromEntries(groups.map(({ name, sums }) => [name, [sums.modelCalls, sums.toolCalls]]));
-  assert.deepEqual([calls, other], [{ triage: [1, 0], "billing/model": [2, 0], "billing/tools": [0, 1], close: [0, 1] }, undefined]);
+  assert.deepEqual(
+    [calls, other],
+    [{ triage: [1, 0], "billing/model": [2, 0], "billing/tools": [0, 1], close: [0, 1] }, undefined],
+  );
   t.mock.method(process, "emitWarning", () => undefined);
   assert.deepEqual((await house.hold("tool:pay")).warnings, []);
   assert.match((await house.hold("tool:pya")).warnings[0], /matches no/);

@@ -57,13 +57,12 @@ export function arranged(recorded, runs) {
     for (let index = steps.length - 2; index >= 0; index--) {
         steps[index].run ||= steps[index].isInternal ? steps[index + 1].run : "";
     }
-    const byRun = Map.groupBy(steps, step => step.run);
     /** @type {Map<Step | undefined, Step[]>} */
     const before = new Map();
     /** @type {Step | undefined} */
     let next;
     for (const [index, run] of [...runs.entries()].toReversed()) {
-        const own = byRun.get(run.id) ?? [];
+        const own = steps.filter(step => step.run === run.id);
         const outer = own.filter(step => !step.isNested);
         const given = run.given?.length ? run.given : (outer.find(step => step.given?.length)?.given ?? []);
         const opening = userSteps(outer, given);

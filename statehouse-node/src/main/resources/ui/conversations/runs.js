@@ -5,7 +5,7 @@ import { inputOf } from "./input.js";
 import { asList } from "./messages.js";
 
 /** Returns a run's status, in which queued and stopped runs differ from paused and cancelled ones. */
-export const statusOf = (/** @type {any} */ run) => (run.is_queued && run.status === "paused" ? "queued" : run.cancellation?.is_stop ? "stopped" : run.status);
+export const statusOf = (/** @type {any} */ run) => (run.is_queued ? "queued" : run.cancellation?.is_stop ? "stopped" : run.status);
 
 export const isUnfinished = (/** @type {any} */ run) => !/completed|failed|cancelled|superseded/.test(run.status);
 

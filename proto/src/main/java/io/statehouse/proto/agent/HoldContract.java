@@ -1,8 +1,8 @@
 package io.statehouse.proto.agent;
 
-import io.statehouse.proto.agent.Wire.Omitted;
 import io.statehouse.proto.agent.AgentMethod.Access;
 import io.statehouse.proto.agent.Wire.NotEmpty;
+import io.statehouse.proto.agent.Wire.Omitted;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

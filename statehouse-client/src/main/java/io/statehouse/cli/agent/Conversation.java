@@ -53,7 +53,7 @@ final class Conversation {
                 line("tool result", tool + status(payload) + ": " + String.join(" ", message(payload)));
             case "error" ->
                 new Turn(
-                        "error",
+                        JsonText.field(payload, "stopped").equals("true") ? "stopped" : "error",
                         Stream.concat(JsonText.text(payload, "error").lines(), usage(metadata).stream())
                                 .toList());
             case "state_read" ->

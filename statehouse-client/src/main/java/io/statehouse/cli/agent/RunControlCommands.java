@@ -111,7 +111,7 @@ final class RunControlCommands {
                 RunInfo run = page.value().run();
                 if (run != null && run.status() != status) {
                     status = run.status();
-                    session.output().remark("Run " + Printable.of(id) + ": " + status.word());
+                    session.output().remark("Run " + Printable.of(id) + ": " + RunStatusText.of(run));
                 }
                 after = page.value().after();
                 isDone = page.value().done();

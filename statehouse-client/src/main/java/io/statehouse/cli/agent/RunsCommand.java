@@ -30,6 +30,7 @@ import picocli.CommandLine.Parameters;
             RunsCommand.ListAll.class,
             RunsCommand.Show.class,
             RunControlCommands.Follow.class,
+            RunStopCommand.class,
             RunControlCommands.Cancel.class,
             RunControlCommands.Retry.class,
             RestoredRunCommands.ListAll.class,
@@ -96,7 +97,7 @@ public final class RunsCommand {
                     run.sessionId(),
                     run.id(),
                     run.agent(),
-                    run.status().word(),
+                    RunStatusText.of(run),
                     Long.toString(run.attempt()),
                     run.updatedAt(),
                     DetailLines.labels(run.labels()));
@@ -140,7 +141,7 @@ public final class RunsCommand {
                     .add("Run", run.id())
                     .add("Session", run.sessionId())
                     .add("Agent", run.agent())
-                    .add("Status", run.status().word())
+                    .add("Status", RunStatusText.of(run))
                     .add("Error", run.error())
                     .add("Attempt", Long.toString(run.attempt()))
                     .add("Crashes", run.crashes() == 0 ? null : Long.toString(run.crashes()))
@@ -159,9 +160,17 @@ public final class RunsCommand {
             if (run.hold() != null) {
                 lines.add("Paused for", "hold " + run.hold().scope())
                         .add("Reason", run.hold().reason());
+            } else if (run.status() == RunStatus.PAUSED && pauses.isEmpty()) {
+                lines.add(
+                        "Paused for",
+                        Boolean.TRUE.equals(run.isQueued())
+                                ? "the session's earlier turns"
+                                : "the application's own interrupt");
             }
             if (run.cancellation() != null) {
-                lines.add("Cancelled by", run.cancellation().by())
+                lines.add(
+                                RunStatusText.isStopped(run) ? "Stopped by" : "Cancelled by",
+                                run.cancellation().by())
                         .add("Reason", run.cancellation().reason());
             }
             return lines.toList();

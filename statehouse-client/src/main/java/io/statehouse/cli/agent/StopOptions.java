@@ -8,7 +8,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options and the report that {@code runs cancel} and {@code holds set} share. */
+/** The options and the report that {@code runs cancel}, {@code runs stop} and {@code holds set} share. */
 final class StopOptions {
     @Option(names = "--reason", paramLabel = "TEXT", description = "The reason to record.")
     @Nullable

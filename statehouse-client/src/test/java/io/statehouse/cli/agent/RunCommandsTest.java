@@ -133,6 +133,31 @@ class RunCommandsTest {
     }
 
     @Test
+    void stopEndsThePausedRunOfASession() {
+        run.start("ada", "Refund me");
+        run.release("paused");
+        assertThat(shell.run("runs", "show", "chat", "r1").out()).contains("the application's own interrupt");
+
+        assertThat(shell.run("runs", "stop", "chat", "--by", "dana").out()).endsWith("Stopped 1 run: r1\n");
+
+        assertThat(shell.run("runs", "show", "chat", "r1").out()).contains("stopped", "Stopped by: dana");
+        assertThat(shell.run("runs", "stop", "chat").out()).startsWith("Nothing to stop");
+    }
+
+    @Test
+    void holdOnAnUnknownNameWarns() {
+        assertThat(shell.run("holds", "set", "agent:suport").err()).contains("Warning: agent:suport matches no run");
+    }
+
+    @Test
+    void estimateIsShownApartFromThePrice() {
+        recordModelEvent("llm_response", "llm/d/0/response", Map.of("cost_usd", 0.01));
+        recordModelEvent("error", "llm/d/1/error/0", Map.of("cost_usd", 0.25, "cost_basis", "estimated"));
+
+        assertThat(shell.run("runs", "totals", "--by", "node").out()).contains("NODE", "$0.01 + $0.25 estimated");
+    }
+
+    @Test
     void doctorReportsAStalledRunUntilItIsCancelled() {
         run.start("ada", "Refund me");
         run.crash();
