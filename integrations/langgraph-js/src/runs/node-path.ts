@@ -4,9 +4,9 @@ import { configurable } from "./invocations.js";
 
 /** Returns the names of the running nodes, outermost first. */
 export function nodePath(): string[] {
-  // A namespace has a NODE:TASK_ID for each level, and a bare number where a task calls a further subgraph.
+  // A namespace's levels are NODE or NODE:TASK_ID, or a number where a task calls a further subgraph.
   return String(configurable().checkpoint_ns ?? "")
     .split("|")
-    .filter((level) => level.includes(":"))
-    .map((level) => level.slice(0, level.indexOf(":")));
+    .filter((level) => /\D/.test(level))
+    .map((level) => level.replace(/:.*/, ""));
 }

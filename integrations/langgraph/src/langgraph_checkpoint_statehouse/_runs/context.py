@@ -32,8 +32,8 @@ def running_task() -> dict[str, int]:
 
 
 def _node_path() -> list[str]:
-    """A namespace has a `NODE:TASK_ID` for each level, and a bare number where a task calls a further subgraph."""
-    return [level.partition(":")[0] for level in _namespace().split("|") if ":" in level]
+    """A namespace's levels are `NODE` or `NODE:TASK_ID`, or a number where a task calls a further subgraph."""
+    return [level.partition(":")[0] for level in _namespace().split("|") if level and not level.isdigit()]
 
 
 def _namespace() -> str:
