@@ -42,7 +42,7 @@ test("runs without events keep their place", () => {
 });
 
 test("each binding's stored input is read", () => {
-    const forms = [{ __input: { messages: [["user", "hi"]] } }, { "@input": { messages: [{ "@message": "human", data: { content: "hi" } }] } }, { input: [{ role: "user", content: "hi" }] }, { user_prompt: "hi" }];
-    assert.deepEqual(forms.flatMap(given).map(preview), ["hi", "hi", "hi", "hi"]);
+    const forms = [{ __input: { messages: [["user", "hi"]] } }, { "@input": { messages: [{ "@message": "human", data: { content: "hi" } }] } }, { input: [{ role: "user", content: "hi" }] }, { user_prompt: "hi" }, { prompt: { messages: [{ role: "user", parts: [{ type: "text", content: "hi" }] }] } }];
+    assert.deepEqual(forms.flatMap(given).map(preview), forms.map(() => "hi"));
     assert.equal(given({ __input: { invoice: "A" } })[0][0].value.invoice, "A");
 });

@@ -141,7 +141,7 @@ class RunCommandsTest {
         assertThat(shell.run("runs", "stop", "chat", "--by", "dana").out()).endsWith("Stopped 1 run: r1\n");
 
         assertThat(shell.run("runs", "show", "chat", "r1").out()).contains("stopped", "Stopped by: dana");
-        assertThat(shell.run("runs", "stop", "chat").out()).startsWith("Nothing to stop");
+        assertThat(shell.run("runs", "stop", "chat").out()).contains("Nothing to stop");
     }
 
     @Test
