@@ -5,7 +5,6 @@
  * `langgraph-checkpoint-statehouse/middleware`.
  */
 
-export type { RunStatus } from "./contract.js";
 export { type CallInfo, currentCall, currentSession, locateSessionWith, toolSession } from "./runs/common/context.js";
 export { toJson, toJsonWith } from "./runs/common/digest.js";
 export { locateNodeWith } from "./runs/common/graph-node.js";
@@ -34,7 +33,10 @@ export {
   RunLost,
   RunNotRestorable,
   type RunOptions,
+  type RunStatus,
+  RunStopped,
   RunSuperseded,
+  SessionBusy,
 } from "./runs/common/run-info.js";
 export type { Usage } from "./runs/common/usage.js";
 export { isRerun, outsideReruns } from "./runs/core/active-rerun.js";
@@ -44,6 +46,7 @@ export type { Declaration, StoredSettings } from "./runs/core/declaration.js";
 export type { Dialog } from "./runs/core/dialog.js";
 export { hasEnclosingGuard, isInsideRun, refuseIfGuarded, refuseInRerun } from "./runs/core/enclosing.js";
 export type { FollowOptions, RunUpdate } from "./runs/core/follow.js";
+export type { ModelAbort } from "./runs/core/model-abort.js";
 export type { ModelCall } from "./runs/core/model-call.js";
 export { type ModelStep, replyOrPlaceholder } from "./runs/core/model-step.js";
 export type { RunInput } from "./runs/core/ownership.js";

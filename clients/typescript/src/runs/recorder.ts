@@ -2,12 +2,11 @@
 
 import { type CallOptions, pause } from "../calls.js";
 import { callsOf, type Statehouse } from "../client.js";
-import type { RunStatus } from "../contract.js";
 import type { Json } from "../json.js";
 import { namedSession, observeReads } from "./common/context.js";
 import { maskMessages } from "./common/masker.js";
 import type { Message, ModelRequest } from "./common/messages.js";
-import { type Hold, holdOf, type RunInfo, runInfo } from "./common/run-info.js";
+import { type Hold, holdOf, type RunInfo, type RunStatus, runInfo } from "./common/run-info.js";
 import { currentRerun } from "./core/active-rerun.js";
 import { AsideCall, asideCall } from "./core/aside-call.js";
 import { type CancelledRun, callInFlight, type PlacedHold, placedHold, type StopOptions } from "./core/control.js";
@@ -51,6 +50,8 @@ export interface AcquiredRun {
   readonly settings?: StoredSettings | undefined;
   /** The question of the first delivery, if the invocation repeats an answer. */
   readonly answered?: string | undefined;
+  /** Whether the invocation has waited for an earlier turn, which a history that was loaded before lacks. */
+  readonly wasQueued?: boolean | undefined;
 }
 
 /** Options of `serve` without an agent. The types of the callbacks depend on each run's entry point. */
@@ -60,7 +61,7 @@ export type ServeAllOptions = ServeOptions<any, any, any>;
 /** Records and guards the runs of one agent. Share one among all its conversations. */
 export class Recorder {
   readonly guards: ReadonlyMap<string, Guard>;
-  readonly onMessage: "supersede" | "refuse";
+  readonly onMessage: "supersede" | "refuse" | "queue" | "interrupt";
   private readonly db: Statehouse;
   private readonly settings: Settings;
   private readonly registry: Registry;
@@ -175,14 +176,24 @@ export class Recorder {
 
   /** Returns the runs of a session, oldest first, or without a session this agent's unfinished runs. */
   async runs(sessionId?: string, o: { status?: RunStatus | undefined } & CallOptions = {}): Promise<RunInfo[]> {
-    const filter = { session_id: sessionId, agent: sessionId === undefined ? this.agent : undefined, status: o.status };
-    return listRuns(callsOf(this.db), filter, o);
+    const status = o.status === "queued" ? "paused" : o.status;
+    const filter = { session_id: sessionId, agent: sessionId === undefined ? this.agent : undefined, status };
+    return (await listRuns(callsOf(this.db), filter, o)).filter((run) => run.status === (o.status ?? run.status));
   }
 
   /** Ends a run and withdraws its approvals. Its worker throws `RunCancelled` at its next model call or guarded call. */
   async cancel(sessionId: string, runId: string, { reason, by, signal }: StopOptions = {}): Promise<CancelledRun> {
     const done = await callsOf(this.db).write("runs.cancel", { session_id: sessionId, id: runId, reason, by }, { signal });
     return { run: runInfo(done.run), commitTs: done.commit_ts ?? undefined, inFlight: done.in_flight.map(callInFlight) };
+  }
+
+  /**
+   * Ends a session's unfinished and queued runs, and returns them. Their callers get `RunStopped`.
+   *
+   * Their model calls are aborted on whichever worker has them, and their guarded calls in flight finish.
+   */
+  async stop(sessionId: string, { reason, by, signal }: StopOptions = {}): Promise<RunInfo[]> {
+    return (await callsOf(this.db).write("runs.stop", { session_id: sessionId, reason, by }, { signal })).runs.map(runInfo);
   }
 
   /** Makes a parked, abandoned or failed run ready for `serve`. */
@@ -235,8 +246,8 @@ export class Recorder {
   }
 
   /**
-   * For bindings: starts or acquires a scope's run before its first step, waiting while another worker owns it. Returns
-   * undefined in a rerun, and if the scope is a lane of an enclosing run. Throws `RunPaused` or `RunSuperseded`.
+   * For bindings: starts or acquires a scope's run before its first step, waiting for its turn or its owner. Returns
+   * undefined in a rerun, and if the scope is a lane of an enclosing run. Throws `RunPaused`, `SessionBusy` or `RunSuperseded`.
    */
   async acquire(scope: RunScope, sessionId: string, input?: RunInput): Promise<AcquiredRun | undefined> {
     const run = currentRerun.getStore() ? undefined : scope.runOf(this.settings, sessionId);
@@ -245,8 +256,8 @@ export class Recorder {
     }
     const step = { input, isRequired: this.settings.reserve !== undefined };
     await run.exclusively(() => run.open(this.settings.journals.get(sessionId), step));
-    const { info, previous, stored, answered } = run.ownership;
-    return { run: info, previous, settings: stored, answered };
+    const { info, previous, stored, answered, wasQueued } = run.ownership;
+    return { run: info, previous, settings: stored, answered, wasQueued };
   }
 
   /** For bindings: applies this recorder's guards to a whole invocation, also before its own first step. */

@@ -1,11 +1,15 @@
 /** The description of a run, its options, and the errors that end an attempt at it. */
 
-import type { HoldInfo, RunStatus, RunInfo as StoredRun } from "../../contract.js";
+import type { HoldInfo, RunInfo as StoredRun } from "../../contract.js";
 import { Fenced, StatehouseError } from "../../errors.js";
 import type { Json } from "../../json.js";
 import { canonical, toJson } from "./digest.js";
 
 const CONTEXT_BYTES_MAX = 64 << 10;
+
+/** The state of a run. A queued run waits for its turn, and a stopped one is cancelled. */
+export type RunStatus =
+  "running" | "paused" | "ready" | "abandoned" | "completed" | "failed" | "superseded" | "parked" | "cancelled" | "queued";
 
 /** Options of one run. A resumed run gets its stored labels and context back. */
 export interface RunOptions {
@@ -44,7 +48,8 @@ export interface RunInfo {
   readonly hold?: Hold | undefined;
   /** The name of the entry point at which the run began. */
   readonly entry?: string | undefined;
-  readonly cancellation?: Pick<Hold, "by" | "reason"> | undefined;
+  /** `isStop` is set if `stop` or an interrupting message has ended the run. */
+  readonly cancellation?: (Pick<Hold, "by" | "reason"> & { readonly isStop?: boolean }) | undefined;
 }
 
 /** Stops the model calls and guarded calls in a scope: `agent:NAME`, `tool:NAME` or `label:NAME=VALUE`. */
@@ -72,7 +77,18 @@ export class RunCancelled extends RunLost {
   }
 }
 
-/** This worker is shutting down, and another one that serves the agent will continue the run. Use `follow` to get its result. */
+/** The run was ended by `stop` or by an interrupting message. This is not a failure. */
+export class RunStopped extends RunCancelled {
+  override name = "RunStopped";
+  override message = `run ${this.runId} of session ${this.sessionId} was stopped`;
+}
+
+/** A message was refused, because its session has a running run or a full queue. Nothing was stored. */
+export class SessionBusy extends StatehouseError {
+  override name = "SessionBusy";
+}
+
+/** Another worker will continue the run, usually because this one is shutting down. Use `follow` to get its result. */
 export class RunHandedBack extends RunLost {
   override name = "RunHandedBack";
 
@@ -109,7 +125,7 @@ export function runInfo(run: StoredRun): RunInfo {
     id: run.id,
     sessionId: run.session_id,
     agent: run.agent,
-    status: run.status,
+    status: run.is_queued ? "queued" : run.status,
     labels: run.labels,
     context: run.context,
     version: run.version ?? undefined,
@@ -121,7 +137,11 @@ export function runInfo(run: StoredRun): RunInfo {
     crashes: run.crashes,
     entry: run.entry,
     hold: run.hold && holdOf(run.hold),
-    cancellation: run.cancellation && { by: run.cancellation.by ?? undefined, reason: run.cancellation.reason ?? undefined },
+    cancellation: run.cancellation && {
+      by: run.cancellation.by ?? undefined,
+      reason: run.cancellation.reason ?? undefined,
+      ...(run.cancellation.is_stop && { isStop: true }),
+    },
   };
 }
 

@@ -5,7 +5,7 @@ import type * as contract from "../../contract.js";
 import { type Hold, holdOf, type RunInfo } from "../common/run-info.js";
 import { warn } from "../common/warn.js";
 
-/** Options of `cancel` and `hold`. */
+/** Options of `cancel`, `stop` and `hold`. */
 export interface StopOptions extends CallOptions {
   reason?: string | undefined;
   /** The person or system that decided. */

@@ -22,6 +22,8 @@ export interface Declaration {
   answer?: { readonly value: unknown; readonly question: string } | undefined;
   /** Set if the run can be handed back before its first model request. */
   isSelfContained?: boolean | undefined;
+  /** True queues it behind a running run by default, and false exempts it, as for a fork. Undefined follows `onMessage`. */
+  takesTurns?: boolean | undefined;
 }
 
 /** For bindings: the settings with which a run began. `lost` names those that could not be stored. */

@@ -1,4 +1,4 @@
-/** Stops an attempt at a step boundary: for a hand-back, a cancellation, a hold on its model calls, or an outage. */
+/** Stops an attempt at a step boundary: for a hand-back, a cancellation, a stop, a hold on its model calls, or an outage. */
 
 import { pause } from "../../calls.js";
 
@@ -17,6 +17,7 @@ export interface Enclosing {
   readonly run: { readonly halt: Halt };
   /** Set if the call is guarded. */
   readonly entered: object | undefined;
+  readonly isOver?: boolean;
   violation?: Error;
 }
 
@@ -28,6 +29,25 @@ export class Halt {
   readonly listeners = new Set<((error: Error) => void) | undefined>();
   /** The keys of the tool calls that enclose a stopped step. */
   private readonly stopped = new Set<string | undefined>();
+  private readonly stopping = new AbortController();
+
+  /** Aborts with `RunStopped` when the run is stopped. */
+  get stopSignal(): AbortSignal {
+    return this.stopping.signal;
+  }
+
+  /** Halts the attempt, and also aborts its model calls. Only the first stop counts. */
+  stop(error: Error): void {
+    if (!this.stopSignal.aborted) {
+      this.error = error;
+      this.stopping.abort(error);
+    }
+  }
+
+  /** Returns whether a guarded call of this run encloses a step. A stop spares it, or the call's outcome would be unknown. */
+  isInGuardedCall(enclosing: readonly Enclosing[]): boolean {
+    return enclosing.some(({ run, entered, isOver }) => run.halt === this && entered !== undefined && !isOver);
+  }
 
   /** Throws a step's error. The halt's own waits for the parallel steps, since the framework would abort them. */
   async raise(error: unknown, enclosing: readonly Enclosing[]): Promise<never> {

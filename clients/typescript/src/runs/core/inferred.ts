@@ -2,6 +2,7 @@
 
 import { dropOldest } from "../common/context.js";
 import { endsInUserMessage } from "../common/messages.js";
+import { GuardError } from "../guards/guard.js";
 import type { RunInput } from "./ownership.js";
 import { DROPPED, inBackground, Run } from "./run.js";
 import { findRun, isResuming } from "./scope.js";
@@ -18,6 +19,11 @@ export function runOfStep(settings: Settings, session: string, input?: RunInput)
   if (found instanceof Run) {
     return found;
   }
+  // The steps of a waiting invocation could not be told from those of the running one.
+  if (settings.onMessage === "queue" || settings.onMessage === "interrupt") {
+    const remedy = "make the call inside a function from house.entry";
+    throw new GuardError(`the framework does not report the end of this call, so onMessage cannot apply; ${remedy}`);
+  }
   const runs = latest.get(settings) ?? new Map<string, Run>();
   const last = runs.get(session);
   const isNewTurn = endsInUserMessage(input);
@@ -27,7 +33,14 @@ export function runOfStep(settings: Settings, session: string, input?: RunInput)
   if (last !== undefined && !last.isBusy) {
     inBackground(last.suspend(DROPPED));
   }
-  const run = new Run(settings, session, { ...found, isResuming: isResuming(), isInferred: true, mayBeDropped: true });
+  const declared = { ...found.declared, takesTurns: false };
+  const run = new Run(settings, session, {
+    ...found,
+    declared,
+    isResuming: isResuming(),
+    isInferred: true,
+    mayBeDropped: true,
+  });
   if (last?.suspended === "paused" && input === undefined && !run.invocation.isResuming) {
     // The next call of the same plan must not complete the run that its sibling has paused.
     run.pauses = last.pauses;

@@ -1,6 +1,5 @@
 /** Records one model call, charges it to the budgets, and reuses a recorded response in a resumed run. */
 
-import { isDeepStrictEqual } from "node:util";
 import { Refused } from "../../errors.js";
 import { newId } from "../../ids.js";
 import type { Json } from "../../json.js";
@@ -168,18 +167,12 @@ export class ModelCall extends ModelStep {
 
   private origin(): OriginNote | undefined {
     const { request, owner, asked, settings } = this;
-    const { history, context, tools } = owner.invocation.origin ?? {};
     const { instructions = "" } = request;
     const masked = [
       ...(isAltered(asked.messages, request.messages) ? ["messages"] : []),
       ...(isAltered(settings.masked(instructions), instructions) ? ["instructions"] : []),
     ];
-    const note: OriginNote = {
-      ...(history !== undefined && { history }),
-      ...(tools !== undefined && { tools }),
-      ...(context !== undefined && { context: isDeepStrictEqual(context, owner.ownership.info.context) ? "stored" : "other" }),
-      ...(masked.length > 0 && { masked }),
-    };
+    const note: OriginNote = { ...owner.ownership.originNote, ...(masked.length > 0 && { masked }) };
     return Object.keys(note).length > 0 ? note : undefined;
   }
 }

@@ -14,6 +14,7 @@ import { type Fields, type Lane, newEvent, type RunEvent, type Setup } from "../
 import type { Journal, Write } from "../events/journal.js";
 import { currentRerun, type LiveCall } from "./active-rerun.js";
 import { enclosingTools } from "./frames.js";
+import { ModelAbort } from "./model-abort.js";
 import { requestEvents } from "./request-events.js";
 import type { Run } from "./run.js";
 import type { Asked } from "./run-path.js";
@@ -21,6 +22,8 @@ import type { Settings } from "./settings.js";
 
 /** One model call. Use `run`; a streaming binding calls `begin` and then `finish` or `fail`. */
 export abstract class ModelStep {
+  /** Ends the call if its run is stopped. `run` applies it, except for the provider's signal. */
+  readonly abort: ModelAbort;
   protected readonly journal: Journal;
   protected readonly rerun = currentRerun.getStore();
   protected readonly enclosing = enclosingTools();
@@ -42,6 +45,7 @@ export abstract class ModelStep {
     protected readonly request: ModelRequest,
   ) {
     this.journal = settings.journals.get(owner.sessionId);
+    this.abort = new ModelAbort(owner.halt, this.enclosing);
     this.model = request.model;
     owner.members.add(settings);
     this.rerun?.join(settings);
@@ -73,10 +77,10 @@ export abstract class ModelStep {
     }
     let response: T;
     try {
-      response = await invoke();
+      response = await this.abort.race(invoke);
     } catch (error) {
       await this.fail(error, billOf?.(error));
-      return this.owner.halt.raise(error, this.enclosing);
+      return this.abort.raise(error);
     }
     const other = await this.finish(replyOrPlaceholder(() => describe(response)));
     return other === undefined ? response : restore(other);
@@ -90,6 +94,7 @@ export abstract class ModelStep {
 
   /** Records that the call failed. Without a bill, it is charged as reserved unless the error shows that it was free. */
   async fail(error: unknown, bill?: Bill): Promise<void> {
+    this.abort.close();
     if (this.live !== undefined) {
       await this.live.fail(error, bill);
     } else if (this.settle()) {
@@ -104,10 +109,12 @@ export abstract class ModelStep {
     } else if (!this.isSettled && this.rerun === undefined) {
       await this.recordFailure(error, bill);
       this.model = model;
+      this.abort.isSent = false;
       const { ownership } = this.owner;
       await this.journal
         .locked(async () => this.isSettled || this.submit({ events: [], run: ownership.isOwned ? ownership.fence : undefined }))
         .catch((refusal: unknown) => Promise.reject(ownership.isOwned ? ownership.failed(refusal) : refusal));
+      this.abort.isSent = true;
     }
   }
 
@@ -126,6 +133,7 @@ export abstract class ModelStep {
   protected settle(): boolean {
     const isOpen = !this.isSettled && this.rerun === undefined;
     this.isSettled = true;
+    this.abort.close();
     return isOpen;
   }
 
@@ -145,7 +153,8 @@ export abstract class ModelStep {
   /** Records a request, with a reservation if it needs one. Call it inside the journal's lock. */
   protected async submit(given: Write): Promise<void> {
     const { ownership, halt } = this.owner;
-    const write = { ...given, run: given.run && { ...given.run, agent: this.lane.agent }, labels: ownership.info.labels };
+    const place = { agent: this.lane.agent, is_in_guarded_call: halt.isInGuardedCall(this.enclosing) || undefined };
+    const write = { ...given, run: given.run && { ...given.run, ...place }, labels: ownership.info.labels };
     try {
       if (this.settings.reserve !== undefined && this.reservation === undefined) {
         await this.reserve(write);
@@ -230,7 +239,7 @@ export abstract class ModelStep {
 
   private async recordFailure(
     error: unknown,
-    bill: Bill = { state: mayBeBilled(error) ? "partial" : "unsent" },
+    bill: Bill = { state: (this.abort.error ? this.abort.isSent : mayBeBilled(error)) ? "partial" : "unsent" },
   ): Promise<void> {
     const { journal } = this;
     const charge = await chargeOf(this.settings, this.model, bill);
@@ -241,7 +250,13 @@ export abstract class ModelStep {
 
   private errorEvent(error: unknown, { usage, metadata }: Charge): RunEvent {
     const key = `${this.key}/error/${this.journal.log.errors(this.key)}`;
-    const fields = { ...this.common, error: this.settings.masked<string>(errorText(error)), usage };
+    const stop = this.abort.error;
+    const fields = {
+      ...this.common,
+      error: this.settings.masked<string>(errorText(stop ?? error)),
+      usage,
+      stopped: stop && true,
+    };
     return newEvent("error", key, this.lane, fields, metadata, [this.key]);
   }
 }

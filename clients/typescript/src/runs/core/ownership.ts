@@ -1,5 +1,6 @@
 /** Starts, acquires and releases the record of a run. */
 
+import { isDeepStrictEqual } from "node:util";
 import { onAbort } from "../../aborts.js";
 import { pause } from "../../calls.js";
 import type { AcquireMode, AcquireRun, ReleaseStatus, RunStart, RunStatus } from "../../contract.js";
@@ -11,20 +12,25 @@ import { errorText, type ModelRequest } from "../common/messages.js";
 import {
   RunCancelled,
   RunConflict,
+  RunHandedBack,
   type RunInfo,
   RunLost,
   RunNotRestorable,
   type RunOptions,
+  RunStopped,
   RunSuperseded,
   runInfo,
+  SessionBusy,
 } from "../common/run-info.js";
 import { isUnreachable, type Journal, type Write } from "../events/journal.js";
+import type { Origin, OriginNote } from "../events/origin.js";
 import { type Acquisition, SERVER_WAIT_MS } from "../events/protocol.js";
 import { type Pause, RunPaused } from "../guards/guard.js";
 import { type Declaration, type DeclaredMembers, membersOf, type StoredSettings } from "./declaration.js";
 import { Dialog } from "./dialog.js";
 import type { Halt } from "./halt.js";
 import type { Settings } from "./settings.js";
+import { ORIGIN, originSetting, type TurnRule, turnRule } from "./turns.js";
 import { Worker } from "./worker.js";
 
 const BACKGROUND_PREFIX = "statehouse-background-";
@@ -45,7 +51,7 @@ export interface OwnershipOptions extends RunOptions {
   readonly supersede?: "agent" | "session" | undefined;
   /** @internal Set for a subagent that continues after its caller's run has completed. */
   readonly isBackground?: boolean | undefined;
-  /** Ends the wait for a run that another worker owns. */
+  /** Ends the wait for a run that another worker owns, or in the queue. A queued message is then left to `serve`. */
   readonly signal?: AbortSignal | undefined;
   /** Where the framework keeps the conversation, and the context that it was given. `serve` gets them as `Origin`. */
   readonly origin?:
@@ -58,6 +64,7 @@ export interface OwnershipOptions extends RunOptions {
 /** The part of a model request by which the server recognizes a repeated invocation. */
 export type RunInput = Pick<ModelRequest, "messages" | "instructions" | "summaries">;
 
+type Verdict = Exclude<Acquisition, { verdict: "wait" | "queued" }>;
 type InputDigests = Pick<RunStart, "input" | "history" | "instructions">;
 
 /** Returns the digests of a run's input, from the real values. */
@@ -82,6 +89,12 @@ export class Ownership {
   stored: StoredSettings = { values: {}, lost: [] };
   /** The question of the first delivery, if this invocation repeats an answer. */
   answered: string | undefined;
+  /** The beginning of a run that may have been queued, once it has been acquired. */
+  origin: Origin | undefined;
+  /** Whether this invocation has waited for its turn. */
+  wasQueued = false;
+  private readonly rule: TurnRule;
+  private firstRequest: RunInput | undefined;
   private answer: AcquireRun["answer"];
   private readonly declared: DeclaredMembers;
   private ending = new AbortController();
@@ -102,6 +115,7 @@ export class Ownership {
     this.isNamed = options.runId !== undefined;
     const { declared = {} } = options;
     this.declared = membersOf(this.isNamed ? declared : { ...declared, input: undefined }, masked);
+    this.rule = turnRule(settings.onMessage, declared.takesTurns);
     const answer = this.isNamed ? declared.answer : undefined;
     this.answer = answer && { digest: digest(toJson(answer.value)), question: answer.question };
     this.worker = Worker.of(journals.calls, leaseMs);
@@ -155,8 +169,21 @@ export class Ownership {
     };
   }
 
-  identify(digests: InputDigests): void {
-    this.digests = digests;
+  /** How the run was invoked. A worker that serves a queued run knows that only from its settings. */
+  get originNote(): OriginNote {
+    const { origin } = this.options;
+    const { history, context, tools } = origin ?? this.origin ?? {};
+    const isStored = origin ? isDeepStrictEqual(context, this.info.context) : context === "stored";
+    return {
+      ...(history !== undefined && { history }),
+      ...(tools !== undefined && { tools }),
+      ...(context !== undefined && { context: isStored ? "stored" : "other" }),
+    };
+  }
+
+  /** `request` is given if the run begins at a model request. */
+  identify(digests: InputDigests, request: RunInput | undefined): void {
+    [this.digests, this.firstRequest] = [digests, request];
   }
 
   /** Notes that the run's start has been stored or buffered. */
@@ -164,11 +191,11 @@ export class Ownership {
     if (!this.isOwned) {
       // Any later acquisition by this invocation is of this same run.
       [this.isOwned, this.isNamed] = [true, true];
-      this.worker.add();
+      this.worker.add(this.invocation, () => this.cancelled(this.info.id, true));
     }
   }
 
-  /** Acquires or starts a run, waiting while another worker owns it. Throws `RunPaused` or `RunSuperseded`. */
+  /** Acquires or starts a run, waiting for its turn or its owner. Throws `RunPaused`, `SessionBusy` or `RunSuperseded`. */
   async acquire(mode: Mode, mayWait = true): Promise<void> {
     const { journal } = this;
     await journal.locked(() => journal.flush());
@@ -181,7 +208,7 @@ export class Ownership {
       throw new RunLost(`run ${this.info.id} is no longer ready`, "FENCED");
     }
     if (answer.verdict === "cancelled") {
-      throw this.cancelled(answer.run.id);
+      throw this.cancelled(answer.run.id, answer.run.cancellation?.is_stop);
     }
     if (answer.verdict === "paused" && !answer.pause && answer.run?.hold) {
       throw this.held(answer.run.hold.scope);
@@ -196,7 +223,9 @@ export class Ownership {
     }
     this.info = runInfo(answer.run);
     this.previous ??= answer.previous ?? undefined;
-    this.stored = { values: {}, lost: [], ...Object(answer.run.settings) };
+    const { values: { [ORIGIN]: origin, ...values } = {}, lost = [] }: Partial<StoredSettings> = Object(answer.run.settings);
+    this.stored = { values, lost: lost.filter((name) => name !== ORIGIN) };
+    this.origin = origin as Origin | undefined;
     this.answered ??= answer.answered;
     this.answer = undefined;
     this.own();
@@ -210,7 +239,7 @@ export class Ownership {
     const { id, sessionId } = this.info;
     const now = await this.settings.journals.calls.read("runs.get", { session_id: sessionId, id });
     if (now.status === "cancelled") {
-      throw new RunCancelled(sessionId, id);
+      throw new (now.cancellation?.is_stop ? RunStopped : RunCancelled)(sessionId, id);
     }
     if (now.status === "superseded" || now.attempt > this.info.attempt) {
       throw new RunLost(`run ${id} of session ${sessionId} was superseded, or another worker has taken it over`, "FENCED");
@@ -229,7 +258,9 @@ export class Ownership {
     const { journal } = this;
     this.own();
     this.settings.journals.defer(journal, 0);
-    const call = { method: "runs.acquire", params: this.request(mode) };
+    // If the server queued the run, `serve` would execute it a second time.
+    const params = { ...this.request(mode), on_running: undefined, ...turnRule(this.settings.onMessage, false) };
+    const call = { method: "runs.acquire", params };
     await journal.locked(() => journal.append({ events: [], call, canWait: true }));
   }
 
@@ -239,7 +270,10 @@ export class Ownership {
       this.worker.retire();
     }
     if (error instanceof Fenced && error.details.cause === "cancelled") {
-      return this.cancelled(this.info.id);
+      return this.cancelled(this.info.id, "is_stop" in error.details);
+    }
+    if (error instanceof Refused && error.details.reason === "session_busy") {
+      return new SessionBusy(error.message);
     }
     if (error instanceof Refused && (error.details.reason === "other_input" || error.details.reason === "other_entry")) {
       return new RunConflict(`in session ${this.info.sessionId}, ${error.message}`);
@@ -260,10 +294,11 @@ export class Ownership {
   }
 
   async release(status: FinalStatus, error: unknown, pauses: readonly Pause[]): Promise<void> {
-    if (!this.isOwned) {
-      return;
-    }
-    const { journal, worker } = this;
+    await (this.isOwned && this.sendRelease(status, error, pauses));
+  }
+
+  private async sendRelease(status: FinalStatus, error?: unknown, pauses: readonly Pause[] = []): Promise<void> {
+    const { journal, worker, invocation } = this;
     const text = status === "failed" ? String(this.settings.masked(errorText(error))).slice(0, ERROR_CHARS_MAX) : undefined;
     const awaits = status === "paused" && pauses.length > 0 ? awaitedCalls(pauses, journal.id) : undefined;
     const call = { method: "runs.release", params: { session_id: journal.id, ...this.fence, status, error: text, awaits } };
@@ -273,13 +308,60 @@ export class Ownership {
     const { ending } = this;
     this.ending = new AbortController();
     await this.settings.journals.track(released).finally(() => {
-      worker.remove();
+      worker.remove(invocation);
       ending.abort();
     });
   }
 
   /** Returns the first verdict that is not to wait. */
-  private async admission(mode: Mode, mayWait: boolean): Promise<Exclude<Acquisition, { verdict: "wait" }>> {
+  private async admission(mode: Mode, mayWait: boolean): Promise<Verdict> {
+    const first = await this.awaitOwner(mode, mayWait);
+    if (first.verdict !== "queued") {
+      return first;
+    }
+    const answer = await this.awaitTurn(first.run.id);
+    if (answer.verdict !== "skipped") {
+      return answer;
+    }
+    // Another worker took the queued run while this one had no lease.
+    return this.isNamed ? this.admission(mode, mayWait) : Promise.reject(this.handedBack());
+  }
+
+  /** Waits in the queue. A caller that leaves hands its message over to `serve`. */
+  private async awaitTurn(id: string): Promise<Verdict> {
+    [this.info, this.wasQueued] = [{ ...this.info, id }, true];
+    const [{ worker, info }, waiter] = [this, newId()];
+    const [{ journals, ownedRuns, leaseMs }, { signal }] = [this.settings, this.options];
+    const caller = { session_id: info.sessionId, agent: info.agent, ...this.fence, worker: worker.id, lease_ms: leaseMs };
+    const params = { ...caller, mode: "new", is_waiting: true, wait_ms: SERVER_WAIT_MS };
+    // The lease shows that the caller is still there. A stop arrives as a verdict.
+    worker.add(waiter, () => undefined);
+    ownedRuns.queued++;
+    try {
+      while (!ownedRuns.isDraining) {
+        const answer = await journals.calls.execute<Acquisition>(
+          "runs.acquire",
+          params,
+          { signal },
+          { serverWaitMs: SERVER_WAIT_MS },
+        );
+        if (answer.verdict !== "queued" && answer.verdict !== "wait") {
+          return answer;
+        }
+      }
+      throw this.handedBack();
+    } catch (error) {
+      await this.sendRelease("ready").catch(() => worker.retire());
+      signal?.throwIfAborted();
+      throw isUnreachable(error) ? this.handedBack() : this.failed(error);
+    } finally {
+      ownedRuns.queued--;
+      // By then, a run that has got its turn is owned, and its heartbeats continue without a gap.
+      setImmediate(() => worker.remove(waiter));
+    }
+  }
+
+  private async awaitOwner(mode: Mode, mayWait: boolean): Promise<Exclude<Acquisition, { verdict: "wait" }>> {
     let answer = await this.requestAdmission(mode, 0);
     if (answer.verdict !== "wait") {
       return answer;
@@ -305,6 +387,7 @@ export class Ownership {
     this.options.signal?.throwIfAborted();
     const params = {
       ...this.request(mode),
+      ...(mode === "new" && this.rule.on_running && { settings: this.settingsForQueue() }),
       answer: mode === "continue" ? this.answer : undefined,
       wait_ms: waitMs,
       if_ready: (mode === "resume" && this.options.isServed) || undefined,
@@ -328,7 +411,20 @@ export class Ownership {
     }
   }
 
-  private cancelled(id: string): Error {
+  private settingsForQueue(): RunStart["settings"] {
+    const origin = this.options.origin && originSetting(this.originNote, this.firstRequest);
+    return membersOf({ settings: { ...this.options.declared?.settings, [ORIGIN]: origin } }, this.settings.masked).settings;
+  }
+
+  private handedBack(): Error {
+    this.halt.error ??= new RunHandedBack(this.info.sessionId, this.info.id);
+    return this.halt.error;
+  }
+
+  private cancelled(id: string, isStop = false): Error {
+    if (isStop) {
+      this.halt.stop(new RunStopped(this.info.sessionId, id));
+    }
     this.halt.error ??= new RunCancelled(this.info.sessionId, id);
     return this.halt.error;
   }
@@ -345,9 +441,9 @@ export class Ownership {
 
   private spec(): RunStart {
     const { agent, labels, context, version } = this.info;
-    const { journals, leaseMs, onMessage } = this.settings;
+    const { journals, leaseMs } = this.settings;
     this.worker = this.isOwned ? this.worker : Worker.of(journals.calls, leaseMs);
-    const policy = { supersede: this.options.supersede, on_message: onMessage };
+    const policy = { supersede: this.options.supersede, ...this.rule };
     const owner = { worker: this.worker.id, lease_ms: leaseMs };
     return { agent, labels, context: context ?? undefined, version, ...this.digests, ...this.declared, ...policy, ...owner };
   }

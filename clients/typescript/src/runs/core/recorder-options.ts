@@ -36,10 +36,11 @@ export interface RecorderOptions {
   /** How long after its last heartbeat a worker's runs can be taken over. Default: 15,000. */
   leaseMs?: number | undefined;
   /**
-   * The effect of a new message on its session's paused run. "supersede", the default, ends that run and withdraws its
-   * approvals. "refuse" throws `RunPaused`.
+   * The treatment of a message during an unfinished run. "queue" waits for that run, "interrupt" stops it, and "refuse" throws
+   * `RunPaused` or `SessionBusy`. "supersede", the default, ends a paused run; an entry point's message also waits for a
+   * running one.
    */
-  onMessage?: "supersede" | "refuse" | undefined;
+  onMessage?: "supersede" | "refuse" | "queue" | "interrupt" | undefined;
   /** The application's release, which is stored with each run. */
   version?: string | undefined;
 }
@@ -78,8 +79,8 @@ export function settingsOf(calls: Calls, agent: string, options: RecorderOptions
   if (!(Number.isFinite(leaseMs) && leaseMs > 0)) {
     throw new TypeError(`leaseMs is '${leaseMs}'; it must be a positive number`);
   }
-  if (onMessage !== "supersede" && onMessage !== "refuse") {
-    throw new TypeError(`onMessage is '${onMessage}'; it must be 'supersede' or 'refuse'`);
+  if (!["supersede", "queue", "refuse", "interrupt"].includes(onMessage)) {
+    throw new TypeError(`onMessage is '${onMessage}'; it must be 'supersede', 'queue', 'refuse' or 'interrupt'`);
   }
   if (version !== undefined && typeof version !== "string") {
     throw new TypeError(`version is '${version}'; it must be a string`);

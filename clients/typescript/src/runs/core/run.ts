@@ -117,6 +117,9 @@ export class Run {
 
   /** Throws if the run must stop before the next step. A hand-back waits for a guarded tool, whose outcome it would hide. */
   checkBoundary(enclosing: readonly Enclosing[], mayHandBack = true): void {
+    if (this.halt.stopSignal.aborted && this.halt.isInGuardedCall(enclosing)) {
+      return;
+    }
     const isBoundary = mayHandBack && enclosing.every(({ run, entered }) => run === this && entered === undefined);
     if (isBoundary && this.settings.ownedRuns.isDraining && this.canHandBack) {
       this.halt.error ??= new RunHandedBack(this.sessionId, this.id);
@@ -259,7 +262,7 @@ export class Run {
   private modeOf(journal: Journal, { input, asked }: FirstStep): Mode {
     const { isResuming, isContinuation } = this.invocation;
     // A framework that continues from its own checkpoint may do so in the middle of any conversation of the run.
-    this.ownership.identify(input === undefined || isContinuation ? {} : inputDigests(input));
+    this.ownership.identify(input === undefined || isContinuation ? {} : inputDigests(input), asked && input);
     if (isResuming || (asked !== undefined && repeatsTurnWithoutRun(journal.log, asked))) {
       return "resume";
     }

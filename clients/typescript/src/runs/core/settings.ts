@@ -14,7 +14,7 @@ export interface Settings extends CostSettings, EffectSettings {
   /** Whether the recorder guards a tool by name, or has guarded a function. */
   hasGuards: boolean;
   readonly leaseMs: number;
-  readonly onMessage: "supersede" | "refuse";
+  readonly onMessage: "supersede" | "refuse" | "queue" | "interrupt";
   readonly version: string | undefined;
 }
 

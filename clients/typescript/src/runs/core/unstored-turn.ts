@@ -10,8 +10,8 @@ import { currentRerun } from "./active-rerun.js";
 import type { Settings } from "./settings.js";
 
 /**
- * Returns the run's input, tool calls and results that `history` lacks, as they were recorded. Returns nothing if it lacks no
- * call, or if it is not the history that the run continued.
+ * Returns the run's input, tool calls and results that `history` lacks, as they were recorded. Returns nothing if it is not
+ * the history that the run continued, or if it lacks no call and the run was not stopped.
  */
 export async function unstoredTurn(settings: Settings, run: RunInfo, history: readonly Message[]): Promise<Message[]> {
   const journal = settings.journals.get(run.sessionId);
@@ -32,7 +32,7 @@ export async function unstoredTurn(settings: Settings, run: RunInfo, history: re
     input.every(({ role }) => role !== "assistant" && role !== "tool") &&
     steps.every(({ role }) => role !== "user") &&
     isSame(maskMessages(settings.masked, history.slice(0, first.length)), first.slice(0, history.length));
-  if (plans.length === 0 || !isContinued) {
+  if ((plans.length === 0 && !run.cancellation?.isStop) || !isContinued) {
     return [];
   }
   const dangling = await danglingCalls(settings, run.sessionId, [...steps, ...plans], currentRerun.getStore());

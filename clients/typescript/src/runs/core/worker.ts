@@ -3,16 +3,18 @@
 import { hostname } from "node:os";
 import type { Calls } from "../../calls.js";
 import { newId } from "../../ids.js";
+import { watchStops } from "./stop-watch.js";
 
 const HEARTBEATS_PER_LEASE = 3;
 
 /** By the nodes that all views of a client share, and then by namespace and lease length. */
 const workers = new WeakMap<object, Map<string, Worker>>();
 
-/** Renews one lease for all the runs that a client owns in a namespace, and only while it owns any. */
+/** Renews one lease and watches for stops, for as long as a client owns or awaits runs in a namespace. */
 export class Worker {
   readonly id = `${hostname()}:${process.pid}:${newId().slice(-12)}`;
-  private runs = 0;
+  /** By invocation, the function that applies its stop. */
+  private readonly attempts = new Map<string, () => void>();
   private isRetired = false;
   private stop: (() => void) | undefined;
 
@@ -32,20 +34,22 @@ export class Worker {
     return worker;
   }
 
-  /** Counts a run that this worker has started or acquired. That commit has written the lease. */
-  add(): void {
-    if (this.runs++ === 0) {
+  /** Counts a run that this worker has started, acquired or queued. That commit has written the lease. */
+  add(invocation: string, onStop: () => void): void {
+    if (this.attempts.size === 0) {
       const stopped = new AbortController();
       const timer = setInterval(() => this.heartbeat(stopped.signal), this.leaseMs / HEARTBEATS_PER_LEASE).unref();
+      watchStops(this.calls, this.id, stopped.signal, (one) => this.attempts.get(one)?.());
       this.stop = () => {
         clearInterval(timer);
         stopped.abort();
       };
     }
+    this.attempts.set(invocation, onStop);
   }
 
-  remove(): void {
-    if (--this.runs === 0) {
+  remove(invocation: string): void {
+    if (this.attempts.delete(invocation) && this.attempts.size === 0) {
       this.stop?.();
     }
   }

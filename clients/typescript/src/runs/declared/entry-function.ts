@@ -18,7 +18,7 @@ export interface EntryOptions<Arguments extends unknown[]> {
 /** The options of one call of an entry function. */
 export interface EntryCallOptions extends RunOptions {
   readonly sessionId?: string | undefined;
-  /** Ends the wait for a run that another call is executing. */
+  /** Ends the wait for a run that another call is executing, or in the queue. A queued call is then left to `serve`. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -75,7 +75,7 @@ export class EntryFunction<Arguments extends unknown[]> {
     if (typeof session !== "string" || session === "") {
       throw new TypeError(`the session of ${name} is '${session}'; it must be a non-empty string`);
     }
-    const declared = { entry: name, input: args, settings: { args }, isSelfContained: true };
+    const declared = { entry: name, input: args, settings: { args }, isSelfContained: true, takesTurns: true };
     return this.execute(new RunScope({ ...options, session, signal, isContinuation: false, declared }), session, args);
   }
 

@@ -162,7 +162,8 @@ export class GuardedFunction {
     await awaitOwnClaim({ settings, name, key, origin: this }, guard.claimMs);
     const runId = await this.runIdIn(session);
     return outsideRuns(() => {
-      const scope = new RunScope({ session, runId, labels, isContinuation: false, declared: { entry, settings: stored } });
+      const declared = { entry, settings: stored, takesTurns: false };
+      const scope = new RunScope({ session, runId, labels, isContinuation: false, declared });
       return scope.run(() =>
         endOnRefusal(
           () => this.invoke(session, call),

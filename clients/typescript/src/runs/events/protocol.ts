@@ -14,6 +14,7 @@ export type Acquisition =
       readonly answered?: string;
     }
   | { readonly verdict: "wait"; readonly run?: RunInfo }
+  | { readonly verdict: "queued"; readonly run: RunInfo }
   | { readonly verdict: "skipped" }
   | { readonly verdict: "paused"; readonly run?: RunInfo; readonly pause?: PausedCall };
 

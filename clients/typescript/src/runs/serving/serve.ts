@@ -188,8 +188,9 @@ class ServeLoop<P, R, C> {
   private async drain(): Promise<void> {
     const [{ journals }, recorders] = [this.settings, [...this.recorders]];
     const owned = () => recorders.flatMap(({ ownedRuns }) => ownedRuns.runs);
+    const hasQueued = (): boolean => recorders.some(({ ownedRuns }) => ownedRuns.queued > 0);
     const deadline = performance.now() + (this.options.graceMs ?? GRACE_MS);
-    while ((this.active > 0 || owned().length > 0) && performance.now() < deadline) {
+    while ((this.active > 0 || owned().length > 0 || hasQueued()) && performance.now() < deadline) {
       this.setDraining(true);
       await pause(DRAIN_POLL_MS);
     }

@@ -20,7 +20,7 @@ export interface ServeCallbacks<Prepared, Result, Chunk> {
   onResult?: ((run: RunInfo, result: Result) => unknown) | undefined;
   /** `pauses` is empty if the application's own interrupt stopped the run. */
   onPause?: ((run: RunInfo, pauses: readonly Pause[]) => unknown) | undefined;
-  /** Also gets `RunHandedBack`, `RunCancelled` and `RunLost`. By default, any other error becomes a process warning. */
+  /** Also gets `RunHandedBack`, `RunCancelled`, `RunStopped` and `RunLost`. By default, any other error becomes a process warning. */
   onError?: ((run: RunInfo, error: unknown) => unknown) | undefined;
 }
 
@@ -128,7 +128,7 @@ export class ServedAttempt<Prepared, Result, Chunk> {
       const missing = lost.find((name) => !supplied.includes(name));
       return missing === undefined ? structuredClone(values) : cannotRestore(info, missing);
     };
-    const served = { run: info, origin: originOf(journal.log, run.id), prepared, settings, emit };
+    const served = { run: info, origin: originOf(journal.log, run.id) ?? run.ownership.origin, prepared, settings, emit };
     const result = await servedRun.run(run, () => resuming(() => this.entry.resume(served)));
     // The last response is not fenced.
     await run.ownership.requireDeliverable(run.statusOf(run.reported) === "completed");

@@ -1,0 +1,57 @@
+/** Ends a model call when its run is stopped. */
+
+import { onAbort, unlessAborted } from "../../aborts.js";
+import type { Enclosing, Halt } from "./halt.js";
+
+/** For bindings: applies a stop to one model call. A call inside a guarded tool finishes, like that tool. */
+export class ModelAbort {
+  /** @internal Whether the provider may have received the current request. */
+  isSent = false;
+  private readonly stop: AbortSignal | undefined;
+  private readonly subscriptions: (() => void)[] = [];
+
+  /** @internal */
+  constructor(
+    private readonly halt: Halt,
+    private readonly enclosing: readonly Enclosing[],
+  ) {
+    this.stop = halt.isInGuardedCall(enclosing) ? undefined : halt.stopSignal;
+  }
+
+  /** `RunStopped`, once the call has been aborted. */
+  get error(): Error | undefined {
+    return this.stop?.reason;
+  }
+
+  /** Returns the signal to pass to the provider in place of the caller's. */
+  signal(given: AbortSignal | undefined): AbortSignal {
+    // `AbortSignal.any` would keep each result that has a listener for as long as the caller's signal lives.
+    const both = new AbortController();
+    for (const source of [given, this.stop]) {
+      if (source?.aborted) {
+        both.abort(source.reason);
+      }
+      this.subscriptions.push(onAbort(source, () => both.abort(source?.reason)));
+    }
+    return both.signal;
+  }
+
+  /** Awaits a response or a chunk. Rejects with `RunStopped` at a stop, even if the model ignores its signal. */
+  async race<T>(task: () => PromiseLike<T> | T): Promise<T> {
+    this.stop?.throwIfAborted();
+    this.isSent = true;
+    return unlessAborted(this.stop, Promise.resolve(task()), () => undefined);
+  }
+
+  /** Throws the error of a call that has been recorded as failed. A stop first waits for the parallel tool calls. */
+  raise(error: unknown): Promise<never> {
+    return this.halt.raise(this.error ?? error, this.enclosing);
+  }
+
+  /** @internal Detaches the signals of a call that has ended. */
+  close(): void {
+    for (const unsubscribe of this.subscriptions.splice(0)) {
+      unsubscribe();
+    }
+  }
+}
