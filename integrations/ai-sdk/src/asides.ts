@@ -10,7 +10,7 @@ import { type AsideCall, asideCall, replyOrPlaceholder, reportFailedPatch } from
 import { recordedCaller } from "./callers.js";
 import { generatedOf, replyOf, requestOf, requestOfEvent } from "./conversion.js";
 import type { CallOptions, Generated, ModelEvent, Streamed } from "./sdk.js";
-import { recorded, replayed, streamThrough } from "./streams.js";
+import { recorded, replayed, stoppable, streamThrough } from "./streams.js";
 import { needsRawChunks, originOf } from "./usage.js";
 
 interface Model {
@@ -50,11 +50,11 @@ export async function recordNested(id: string, event: ModelEvent, execute: () =>
   const state: NonNullable<ReturnType<typeof calling.getStore>> = { aside };
   let result: Generated | Streamed;
   try {
-    result = (await calling.run(state, execute)) as Generated | Streamed;
+    result = (await calling.run(state, () => (aside ? aside.abort.race(execute) : execute()))) as Generated | Streamed;
   } catch (error) {
     await state.aside?.begin();
     await state.aside?.fail(error);
-    throw error;
+    return aside ? aside.abort.raise(error) : Promise.reject(error);
   }
   const [{ aside: call, model, options }, response] = [state, result];
   const origin = originOf(model ?? { provider: event.provider ?? "" }, options);
@@ -111,7 +111,8 @@ function extend<Name extends "doGenerate" | "doStream">(
 
 function generating(doGenerate: Model["doGenerate"]): Model["doGenerate"] {
   return function (this: Model, options) {
-    const [call, invoke] = [begin(this, options), () => doGenerate.call(this, options)];
+    const call = begin(this, options);
+    const invoke = () => doGenerate.call(this, stoppable(call ?? calling.getStore()?.aside, options));
     const describe = (response: Generated) => replyOf(response, originOf(this, options));
     return call ? call.run(() => calling.run({}, invoke), describe, generatedOf) : invoke();
   };
@@ -120,8 +121,9 @@ function generating(doGenerate: Model["doGenerate"]): Model["doGenerate"] {
 function streaming(doStream: Model["doStream"]): Model["doStream"] {
   return function (this: Model, options) {
     const call = begin(this, options);
-    const hidesRaw = (call ?? calling.getStore()?.aside) !== undefined && needsRawChunks(this, options);
-    const invoke = () => doStream.call(this, hidesRaw ? { ...options, includeRawChunks: true } : options);
+    const step = call ?? calling.getStore()?.aside;
+    const hidesRaw = step !== undefined && needsRawChunks(this, options);
+    const invoke = () => doStream.call(this, stoppable(step, hidesRaw ? { ...options, includeRawChunks: true } : options));
     const how = { origin: originOf(this, options), signal: options.abortSignal, hidesRaw };
     return call ? streamThrough(call, () => calling.run({}, invoke), how) : invoke();
   };

@@ -82,7 +82,7 @@ export class AttachedAgent<CallOptions, Tools extends ToolSet> {
     const isRecorded = (name: string): boolean =>
       /^(prompt|messages)$/.test(name) && !(settings.prepareCall || settings.prepareStep);
     const stored = Object.entries(call).filter(([name]) => !PER_ATTEMPT.test(name) && !isRecorded(name));
-    const declared = { entry: this.name, settings: Object.fromEntries(stored) };
+    const declared = { entry: this.name, settings: Object.fromEntries(stored), takesTurns: true };
     // The agent's own `prepareCall` may choose the model and the tools, so they are wrapped after it.
     const prepareCall = async (base: object): Promise<object> => {
       const own = (await settings.prepareCall?.(base)) ?? base;

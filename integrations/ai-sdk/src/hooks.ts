@@ -24,7 +24,7 @@ import { Invocation } from "./invocation.js";
 import { currentInvocation, followCalls, invocationsOf, outsideCall } from "./lifecycle.js";
 import { executing, lastOf } from "./progress.js";
 import type { CallOptions } from "./sdk.js";
-import { streamThrough } from "./streams.js";
+import { stoppable, streamThrough } from "./streams.js";
 import { type Execute, isStreaming, outputOf, replacing, resultOf, withExecute } from "./tools.js";
 import { needsRawChunks, originOf } from "./usage.js";
 
@@ -46,20 +46,25 @@ export class Hooks {
   }
 
   readonly middleware: LanguageModelMiddleware = {
-    wrapGenerate: ({ doGenerate, params, model }) =>
-      this.modelStep(model, params, async (call, invocation) =>
-        invocation.notePlan(await call.run(doGenerate, (response) => replyOf(response, originOf(model, params)), generatedOf)),
-      ),
-    wrapStream: ({ doStream, params, model }) => {
+    wrapGenerate: ({ params, model }) =>
+      this.modelStep(model, params, async (call, invocation) => {
+        const invoke = () => model.doGenerate(stoppable(call, params));
+        return invocation.notePlan(
+          await call.run(invoke, (response) => replyOf(response, originOf(model, params)), generatedOf),
+        );
+      }),
+    wrapStream: ({ params, model }) => {
       const hidesRaw = needsRawChunks(model, params);
-      const invoke = hidesRaw ? () => model.doStream({ ...params, includeRawChunks: true }) : doStream;
+      const options = hidesRaw ? { ...params, includeRawChunks: true } : params;
       const how = {
         hidesRaw,
         origin: originOf(model, params),
         signal: params.abortSignal,
         hasGuards: this.recorder.hasGuards || this.options.declared !== undefined || isInsideRun(),
       };
-      return this.modelStep(model, params, (call, invocation) => streamThrough(call, invoke, { ...how, invocation }));
+      return this.modelStep(model, params, (call, invocation) =>
+        streamThrough(call, () => model.doStream(stoppable(call, options)), { ...how, invocation }),
+      );
     },
   };
 

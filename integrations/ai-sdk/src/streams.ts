@@ -3,7 +3,7 @@
 import { type Bill, type ModelCall, type ModelStep, replyOrPlaceholder } from "statehouse-client/runs";
 import { generatedOf, replyOf } from "./conversion.js";
 import type { Invocation } from "./invocation.js";
-import type { Content, Generated, Streamed, StreamPart } from "./sdk.js";
+import type { CallOptions, Content, Generated, Streamed, StreamPart } from "./sdk.js";
 import type { Origin } from "./usage.js";
 
 type Block = Extract<Content, { type: "text" | "reasoning" }>;
@@ -48,6 +48,11 @@ export interface Streaming {
 type Step = ModelStep & Partial<Pick<ModelCall, "setStalled">>;
 type Finish = Extract<StreamPart, { type: "finish" }>;
 
+/** Returns the options of a provider call with a signal that a stop aborts too. */
+export function stoppable(call: ModelStep | undefined, options: CallOptions): CallOptions {
+  return call ? { ...options, abortSignal: call.abort.signal(options.abortSignal) } : options;
+}
+
 /** Returns the stream of `invoke`, or that of a recorded response. */
 export async function streamThrough(call: Step, invoke: () => PromiseLike<Streamed>, how: Streaming): Promise<Streamed> {
   const native = await call.begin();
@@ -57,31 +62,40 @@ export async function streamThrough(call: Step, invoke: () => PromiseLike<Stream
     return { stream: replayed(response) };
   }
   try {
-    const result = await invoke();
+    const result = await call.abort.race(invoke);
     return { ...result, stream: recorded(result.stream, call, how) };
   } catch (error) {
     await call.fail(error);
-    throw error;
+    return call.abort.raise(error);
   }
 }
 
 /** Passes a stream through, and records it when it ends. */
 export function recorded(source: ReadableStream<StreamPart>, call: Step, how: Streaming): ReadableStream<StreamPart> {
   const reader = source.getReader();
-  const tap = new Tap(call, how);
+  const tap = new Tap(call, { ...how, signal: call.abort.signal(how.signal) });
+  const read = async (): Promise<[parts: StreamPart[], isDone: boolean]> => {
+    let next: Awaited<ReturnType<typeof reader.read>>;
+    try {
+      next = await (tap.isComplete ? reader.read() : call.abort.race(() => reader.read()));
+    } catch (error) {
+      await tap.fail(error);
+      if (call.abort.error === undefined) {
+        throw error;
+      }
+      reader.cancel(error).catch(() => undefined);
+      // As a part, the stop reaches `onError` like one between two steps, and the text so far is kept.
+      return [[{ type: "error", error: await call.abort.raise(error).catch((stop: unknown) => stop) }], true];
+    }
+    const parts = next.done ? tap.fail(new Error("the stream ended before the response was complete")) : tap.add(next.value);
+    return [await parts, next.done];
+  };
   return new ReadableStream({
     async pull(out) {
       call.setStalled?.(false);
       let [parts, isDone] = [[] as StreamPart[], false];
       while (parts.length === 0 && !isDone) {
-        const next = await reader.read().catch(async (error: unknown) => {
-          await tap.fail(error);
-          throw error;
-        });
-        isDone = next.done;
-        parts = await (next.done
-          ? tap.fail(new Error("the stream ended before the response was complete"))
-          : tap.add(next.value));
+        [parts, isDone] = await read();
       }
       call.setStalled?.(true);
       for (const part of parts) {
@@ -99,6 +113,8 @@ export function recorded(source: ReadableStream<StreamPart>, call: Step, how: St
 
 /** Records the parts of a stream. With guards, those from the first tool call on are held back until the plan is stored. */
 class Tap {
+  /** Whether the whole response has arrived. */
+  isComplete = false;
   private readonly assembly = new Assembly();
   private readonly held: StreamPart[] = [];
   private hasPassedCall = false;
@@ -150,6 +166,7 @@ class Tap {
       return this.fail(this.failure.error, { ...reply, state: part.finishReason.raw === undefined ? "partial" : undefined });
     }
     signal?.removeEventListener("abort", this.onAbort);
+    this.isComplete = true;
     this.settled = this.call.finish(reply);
     const [other, held] = [await this.settled, this.held.splice(0)];
     // Only one worker's guarded calls may be carried out.

@@ -240,6 +240,7 @@ export class StatehouseMiddleware extends Recorder {
   ): Promise<AIMessage> {
     const id = session();
     await checkPatches(this, model, tools);
+    currentInvocation.getStore()?.root.starter?.requireTurn(this);
     await currentInvocation.getStore()?.root.starter?.refuseRepeatedDelivery(this);
     const thread = Place.of({ configurable: { thread_id: id } });
     if (thread !== undefined && messages.at(-1)?.type === "human") {

@@ -18,8 +18,9 @@ export function respond({ step, model, request, agent }: Call, send: Model["getR
   const meter = new Meter(model, request);
   return step.run(
     async () => {
+      const signal = step.abort.signal(request.signal);
       await followClientRetries(model);
-      return insideModel.run({ step }, async () => send.call(model, await meter.watched()));
+      return insideModel.run({ step }, async () => send.call(model, await meter.watched(signal)));
     },
     (response) => ({ ...replyOf({ output: response.output, id: response.responseId, agent }), ...meter.bill(response) }),
     responseOf,
@@ -36,11 +37,12 @@ export async function* stream(
     return yield* replayed(recorded);
   }
   const meter = new Meter(model, request);
+  const signal = step.abort.signal(request.signal);
   const source = (async function* () {
     await followClientRetries(model);
-    yield* send.call(model, await meter.watched());
+    yield* send.call(model, await meter.watched(signal));
   })();
-  const read = () => insideModel.run({ step }, () => source.next());
+  const read = () => insideModel.run({ step }, () => step.abort.race(() => source.next()));
   let failure: unknown = new Error("the stream ended without a completed response");
   try {
     for (let next = await read(); !next.done; next = await read()) {
@@ -57,11 +59,17 @@ export async function* stream(
       yield other === undefined ? event : done(other);
     }
   } catch (error) {
-    failure = error;
-    throw error;
+    failure = step.abort.error ?? error;
+    if (step.abort.error === undefined) {
+      throw error;
+    }
   } finally {
-    await source.return().finally(() => step.fail(failure, meter.failed(failure)));
+    const closed = source.return();
+    // After a stop, a model that ignores its signal still has a read pending, behind which `return` waits.
+    closed.catch(() => undefined);
+    await (step.abort.error ? Promise.resolve() : closed).finally(() => step.fail(failure, meter.failed(failure)));
   }
+  await (failure === step.abort.error && step.abort.raise(failure));
 }
 
 /** Streams a recorded response, with each of its texts as one delta. */

@@ -8,7 +8,15 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { Session } from "@openai/agents";
 import { NotFound, type Statehouse, StatehouseError, Unavailable } from "statehouse-client";
-import { currentRun, type Recorder, RunCancelled, type RunInfo, RunLost, type RunScope } from "statehouse-client/runs";
+import {
+  currentRun,
+  type Recorder,
+  RunCancelled,
+  type RunInfo,
+  RunLost,
+  type RunScope,
+  RunStopped,
+} from "statehouse-client/runs";
 
 /** The method with which a session invalidates the writes that earlier owners of its runs have in flight. */
 export const TAKE_OVER = Symbol.for("statehouse.openai-agents.takeOver");
@@ -30,6 +38,8 @@ const WRITES = new Set<string | symbol>([
 /** How long a runner without guards skips optional reads after one has timed out, so that an outage does not stall it. */
 const OUTAGE_BACKOFF_MS = 15_000;
 const skipsUntil = new WeakMap<Recorder, number>();
+
+type StoredRun = Pick<RunInfo, "attempt" | "status"> & { readonly cancellation?: { readonly is_stop?: boolean } };
 
 /** One invocation's right to write its run's session and state. */
 export class Fence {
@@ -63,11 +73,10 @@ export class Fence {
     if (own === undefined) {
       return;
     }
-    const read = () =>
-      this.db.query<Pick<RunInfo, "attempt" | "status">>("runs.get", { session_id: own.sessionId, id: own.id });
+    const read = () => this.db.query<StoredRun>("runs.get", { session_id: own.sessionId, id: own.id });
     const stored = await (isRequired ? read().catch(unlessMissing) : this.optional(read));
     if (stored?.status === "cancelled") {
-      throw new RunCancelled(own.sessionId, own.id);
+      throw new (stored.cancellation?.is_stop ? RunStopped : RunCancelled)(own.sessionId, own.id);
     }
     if (stored !== undefined && (stored.attempt > own.attempt || stored.status === "superseded")) {
       const text = `run ${own.id} of session ${own.sessionId} was superseded, or another worker has taken it over`;
@@ -78,17 +87,21 @@ export class Fence {
   /** Returns whether another invocation may still write to the session. */
   async hasRival(sessionId: string): Promise<boolean> {
     const list = (status: RunInfo["status"]) => this.recorder.runs(sessionId, { status });
-    const found = await this.optional(() => Promise.all([list("running"), list("abandoned")]));
+    const found = await this.optional(() => Promise.all([list("running"), list("abandoned"), list("queued")]));
     return found?.some((runs) => runs.length > 0) ?? false;
   }
 
-  /** Returns the session's last run if it was cancelled, which has kept its worker from writing its turn. */
-  async cancelledRun(sessionId: string): Promise<RunInfo | undefined> {
-    const last = await this.optional(async () => {
+  /** Returns the cancelled runs that directly precede a run, or end the session. Their workers could not write their turns. */
+  async cancelledRuns(sessionId: string, before?: string): Promise<RunInfo[]> {
+    const runs = await this.optional(async () => {
       const cancelled = await this.recorder.runs(sessionId, { status: "cancelled" });
-      return cancelled.length > 0 ? (await this.recorder.runs(sessionId)).at(-1) : undefined;
+      return cancelled.length > 0 ? this.recorder.runs(sessionId) : [];
     });
-    return last?.status === "cancelled" && last.agent === this.recorder.agent ? last : undefined;
+    const position = runs?.findIndex(({ id }) => id === before) ?? -1;
+    const earlier = runs?.slice(0, position < 0 ? undefined : position) ?? [];
+    return earlier.slice(
+      earlier.findLastIndex(({ status, agent }) => status !== "cancelled" || agent !== this.recorder.agent) + 1,
+    );
   }
 
   private ownRun(): RunInfo | undefined {

@@ -239,7 +239,7 @@ export class StatehouseRunner extends Recorder {
     const fence = new Fence(this, this.#db, scope);
     const session = isOwner && unfenced ? fence.protect(unfenced) : unfenced;
     const slot = new StateSlot(this.#db, sessionId, fence);
-    const place = { recorder: this, db: this.#db, scope, fence, slot, agent, sessionId, session };
+    const place = { recorder: this, db: this.#db, scope, declared, fence, slot, agent, sessionId, session };
 
     const begin = async (): Promise<Start> => {
       const starter = new Starter({ ...place, context: options.context, restorer });

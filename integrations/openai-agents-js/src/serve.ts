@@ -18,6 +18,11 @@ export function historyOf(session: Session | undefined): Json | undefined {
   return session && (session instanceof MemorySession ? "memory" : "other");
 }
 
+/** Returns whether two runs of a session would make each other's writes fail. */
+export function isSingleWriter(session: Session | undefined): boolean {
+  return Object(historyOf(session)).singleWriter === true;
+}
+
 /** Supplies the arguments that `prepare` has not returned, or throws an error that asks for them. */
 export class Restorer {
   readonly given: Items | undefined;

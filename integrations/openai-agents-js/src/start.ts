@@ -8,7 +8,14 @@
 import { isDeepStrictEqual } from "node:util";
 import { type AgentInputItem, RunContext, RunState, type Session } from "@openai/agents";
 import { type Statehouse, Unavailable } from "statehouse-client";
-import { type AcquiredRun, type Recorder, type RunInfo, type RunScope, RunSuperseded } from "statehouse-client/runs";
+import {
+  type AcquiredRun,
+  type Declaration,
+  type Recorder,
+  type RunInfo,
+  type RunScope,
+  RunSuperseded,
+} from "statehouse-client/runs";
 import { type AnyAgent, findAgent } from "./agents.js";
 import { cancelledTurn } from "./cancelled.js";
 import { argumentsOf, itemsOf, type NativeResponse, neutral, resultItem } from "./conversion.js";
@@ -23,7 +30,7 @@ import {
   unanswered,
   unfinishedStep,
 } from "./history.js";
-import type { Restorer } from "./serve.js";
+import { isSingleWriter, type Restorer } from "./serve.js";
 import type { StateSlot, StoredState } from "./states.js";
 
 export type AnyState = RunState<unknown, AnyAgent>;
@@ -32,6 +39,8 @@ type Items = AgentInputItem[];
 
 /** The number of items that are read to see whether a session's last turn has ended. */
 const TAIL_ITEMS = 32;
+/** The setting that holds the input of a run that may be queued. */
+const INPUT = "input";
 
 /** The arguments for the SDK's runner. */
 export interface Start {
@@ -50,6 +59,7 @@ export interface Place {
   readonly recorder: Recorder;
   readonly db: Statehouse;
   readonly scope: RunScope;
+  readonly declared: Declaration;
   readonly fence: Fence;
   readonly slot: StateSlot;
   readonly agent: AnyAgent;
@@ -74,31 +84,34 @@ export class Starter {
 
   /** Starts a turn, unless the input repeats that of a run that can be continued. */
   async withInput(input: Input): Promise<Start> {
-    const { recorder, scope, fence, slot, agent, session, sessionId } = this.place;
+    const { recorder, scope, declared, fence, agent, session, sessionId } = this.place;
     const [tail, given] = [await this.items(TAIL_ITEMS), itemsOf(input)];
     // The SDK may store the input only at the end of the turn, so `resume` takes it from the recording if it can.
     const mustKeep = recorder.hasGuards && !(typeof input === "string" && recorder.masked(input) === input);
     const isAtRest = (tail.length === 0 || isAnswered(tail)) && unanswered(given).length === 0;
+    // The SDK reads the history before its first request, so a run that may have to wait is acquired first.
+    const takesTurns = !declared.isInferred || recorder.onMessage !== "supersede";
+    const mayStartLate = isAtRest && !takesTurns && scope.options.runId === undefined;
     const [isOrdinary, cancelled] = await Promise.all([
-      isAtRest && scope.options.runId === undefined && (mustKeep ? this.isDown() : this.hasUnfinishedRun().then((has) => !has)),
-      session && fence.cancelledRun(sessionId),
+      mayStartLate && (mustKeep ? this.isDown() : this.hasUnfinishedRun().then((has) => !has)),
+      session ? fence.cancelledRuns(sessionId) : [],
     ]);
     // After an ordinary turn, the run starts in the commit of its first request.
-    if (isOrdinary && !cancelled) {
+    if (isOrdinary && cancelled.length === 0) {
       return { agent, input, session };
     }
     const [written, stored] = [await this.items(), await this.stored()];
-    const items = cancelled ? [...written, ...(await this.unwritten(written, stored, cancelled))] : written;
+    const items = cancelled.length > 0 ? [...written, ...(await this.unwritten(written, stored, cancelled))] : written;
     const unwritten = unwrittenAfter(items, stored);
     const history = isSame(unwritten.slice(0, given.length), given) ? items : [...items, ...unwritten];
+    if (takesTurns || isSingleWriter(session)) {
+      [declared.takesTurns, declared.settings] = [true, { [INPUT]: given }];
+    }
     await this.acquire(holds(items, given) ? splitLastTurn(items)[0] : [...history, ...given]);
     if (this.acquired?.previous !== undefined) {
       return this.continue(given, mustKeep);
     }
-    const superseded = await this.unwritten(await this.items(), await this.stored(), cancelled);
-    await (superseded.length > 0 ? session?.addItems(superseded) : undefined);
-    await (mustKeep && this.acquired ? slot.save({ statehouse_run: this.acquired.run.id, input: given }) : slot.clear());
-    return this.newTurn(input);
+    return this.begin(input, mustKeep);
   }
 
   /** Continues from a state that the application has kept. */
@@ -124,12 +137,24 @@ export class Starter {
     return this.continue(this.place.restorer?.given);
   }
 
+  /** Starts the turn of a run that has made no step, after storing what its predecessors could not. */
+  private async begin(input: Input, mustKeep: boolean): Promise<Start> {
+    const { fence, slot, session, sessionId } = this.place;
+    const run = this.acquired?.run.id;
+    const cancelled = session ? await fence.cancelledRuns(sessionId, run) : [];
+    const superseded = await this.unwritten(await this.items(), await this.stored(), cancelled);
+    await (superseded.length > 0 ? session?.addItems(superseded) : undefined);
+    await (mustKeep && run !== undefined ? slot.save({ statehouse_run: run, input: itemsOf(input) }) : slot.clear());
+    return this.newTurn(input);
+  }
+
   private async continue(given: Items | undefined, mustKeep = false): Promise<Start> {
     const { slot, session, sessionId, restorer } = this.place;
     const responses = await this.responses();
     const [items, found] = [await this.repairedItems(responses.at(-1)), await slot.load()];
     const stored = found?.statehouse_run === this.acquired?.run.id ? found : undefined;
-    const input = given ?? stored?.input ?? (await this.recordedInput());
+    const kept = stored?.input ?? (this.acquired?.settings?.values[INPUT] as Items | undefined);
+    const input = given ?? kept ?? (await this.recordedInput());
     const answer = this.fromAnswer(items, responses, input);
     if (answer !== undefined) {
       return answer;
@@ -145,11 +170,16 @@ export class Starter {
     if (this.place.context === undefined) {
       restorer?.requireNoContext();
     }
-    if (input === undefined ? await this.endsInOwnTurn(items) : holds(items, input)) {
+    // A run that has just left the queue has written nothing, even if its predecessor had the same input.
+    const isDequeued = this.acquired?.previous !== undefined && this.acquired.run.attempt === 1;
+    if (!isDequeued && (input === undefined ? await this.endsInOwnTurn(items) : holds(items, input))) {
       return this.fromSession(items, responses);
     }
+    if (input !== undefined && stored === undefined && responses.length === 0) {
+      return this.begin(restorer?.input(kept, input, session && neutral(items)) ?? input, mustKeep);
+    }
     if (restorer !== undefined) {
-      return this.newTurn(restorer.input(stored?.input, input, session && neutral(items)));
+      return this.newTurn(restorer.input(kept, input, session && neutral(items)));
     }
     if (input !== undefined) {
       // The worker that started the run may have died before it stored the input.
@@ -226,10 +256,13 @@ export class Starter {
     return { agent: findAgent(this.place.agent, name), input: [], session: this.place.session };
   }
 
-  /** Returns the steps of the previous run that the session lacks. */
-  private async unwritten(items: Items, stored: StoredState | undefined, cancelled: RunInfo | undefined): Promise<Items> {
-    const kept = unwrittenAfter(items, stored);
-    return cancelled ? [...kept, ...(await cancelledTurn(this.place.recorder, cancelled, [...items, ...kept]))] : kept;
+  /** Returns the steps of the previous runs that the session lacks. */
+  private async unwritten(items: Items, stored: StoredState | undefined, cancelled: readonly RunInfo[]): Promise<Items> {
+    const kept = [...unwrittenAfter(items, stored)];
+    for (const run of cancelled) {
+      kept.push(...(await cancelledTurn(this.place.recorder, run, [...items, ...kept])));
+    }
+    return kept;
   }
 
   private async newTurn(input: Input): Promise<Start> {

@@ -37,14 +37,14 @@ export class Meter {
   ) {}
 
   /** Returns the request to send. The model reports the usage of a truncated or failed response through it. */
-  async watched(): Promise<ModelRequest> {
+  async watched(signal: AbortSignal): Promise<ModelRequest> {
     tracking ??= (loadTracking() as Promise<Tracking>).catch(() => undefined);
     const loaded = await tracking;
     if (loaded === undefined) {
-      return this.request;
+      return { ...this.request, signal };
     }
     requirePrivateNames(TESTED, { usageTracking: [loaded, "createModelFailureUsageScope"] });
-    const scope = loaded.createModelFailureUsageScope(this.request, (usage) => {
+    const scope = loaded.createModelFailureUsageScope({ ...this.request, signal }, (usage) => {
       this.failureUsage?.add(usage);
       this.failureUsage ??= usage;
     });

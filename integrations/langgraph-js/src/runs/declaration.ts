@@ -7,7 +7,7 @@ import type { Graph } from "./graphs.js";
 
 type Values = Readonly<Record<string, unknown>>;
 
-/** The settings of an attached graph's run that hold its input, and the id of the checkpoint that preceded it. */
+/** The settings of a run that hold its input, and the id of the thread's checkpoint when that input arrived. */
 export const [INPUT, AFTER] = ["@input", "@after"];
 /** The names that locate a thread or a node, and those of this package. */
 const NOT_SETTINGS = /^(__|@|(thread_id|checkpoint_(id|ns|map)|statehouse)$)/;

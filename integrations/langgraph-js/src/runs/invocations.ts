@@ -167,7 +167,7 @@ class Invocation {
     [this.outer, this.config] = this.isDetached ? [undefined, withoutNesting(given)] : [outer, given];
     this.tasks = this.outer && { ...this.outer.tasks, ...runningTask() };
     const { config } = this;
-    const { thread_id, statehouse } = {
+    const { thread_id, checkpoint_id, statehouse } = {
       ...(!this.isDetached && configurable()),
       ...graph.config?.configurable,
       ...config.configurable,
@@ -178,6 +178,7 @@ class Invocation {
     this.declared = {
       entry: this.attachment?.name ?? nameOfGraph(graph),
       isInferred: this.attachment === undefined,
+      takesTurns: checkpoint_id ? false : this.attachment && true,
       isSelfContained: this.attachment !== undefined,
       input: isContinuation || options.runId === undefined ? undefined : boundInput(graph, input),
       settings: settingsOf(config.configurable, graph),

@@ -6,9 +6,10 @@
  */
 
 import { AsyncLocalStorage } from "node:async_hooks";
-import type { BaseChatModel } from "@langchain/core/language_models/chat_models";
+import type { BaseChatModel, BaseChatModelCallOptions } from "@langchain/core/language_models/chat_models";
 import { type AIMessage, AIMessageChunk, type BaseMessage, coerceMessageLikeToMessage } from "@langchain/core/messages";
 import type { ChatGeneration, LLMResult } from "@langchain/core/outputs";
+import { AsyncLocalStorageProviderSingleton } from "@langchain/core/singletons";
 import {
   asideCall,
   type Bill,
@@ -62,18 +63,19 @@ function generating(generate: BaseChatModel["generate"]): BaseChatModel["generat
   return async function (this: BaseChatModel, given, options, callbacks) {
     const complete = completer();
     const prompts = complete ? await Promise.all(given.map((one) => complete(one.map(coerceMessageLikeToMessage)))) : given;
-    const invoke = (some = prompts): Promise<LLMResult> => generate.call(this, some, options, callbacks);
+    const invoke = (step: ModelStep, some = prompts): Promise<LLMResult> =>
+      generate.call(this, some, stoppable(step, Array.isArray(options) ? { stop: options } : options), callbacks);
     const main = prompts.length === 1 ? idleMainCall() : undefined;
     if (main !== undefined) {
-      return attempt(main, this, options, invoke);
+      return attempt(main, this, options, () => invoke(main.step));
     }
     await beginRun();
     const calls = prompts.flatMap((prompt) => aside(this, () => prompt.map(coerceMessageLikeToMessage), options) ?? []);
     if (calls.length === 0) {
-      return invoke();
+      return generate.call(this, prompts, options, callbacks);
     }
     const results = await Promise.all(
-      calls.map((call, at) => generateAside(call, this, options, () => invoke(prompts.slice(at, at + 1)))),
+      calls.map((call, at) => generateAside(call, this, options, () => invoke(call, prompts.slice(at, at + 1)))),
     );
     return results.length === 1 ? (results[0] as LLMResult) : combined(this, results);
   };
@@ -81,16 +83,16 @@ function generating(generate: BaseChatModel["generate"]): BaseChatModel["generat
 
 function streaming(base: BaseChatModel, stream: Stream): Stream {
   const followed: Stream = function (this: BaseChatModel, input, options) {
-    const chunks = stream.call(this, input, options);
+    const open = (step: ModelStep): Chunks => stream.call(this, input, stoppable(step, options));
     // A model that cannot stream calls `generate`.
     const canStream = this._streamResponseChunks !== base._streamResponseChunks && !this.disableStreaming;
     const main = canStream ? idleMainCall() : undefined;
     if (main !== undefined) {
-      return streamAttempt(main, this, options, chunks);
+      return streamAttempt(main, this, options, open(main.step));
     }
     const follow = (): Chunks => {
       const call = canStream ? aside(this, () => messagesOf(input), options) : undefined;
-      return call ? streamAside(call, this, options, chunks) : chunks;
+      return call ? streamAside(call, this, options, () => open(call)) : stream.call(this, input, options);
     };
     const beginning = beginRun();
     return beginning ? after(beginning, follow) : follow();
@@ -98,6 +100,14 @@ function streaming(base: BaseChatModel, stream: Stream): Stream {
   return function (this: BaseChatModel, input, options) {
     const completing = completer()?.(messagesOf(input));
     return completing ? after(completing, (all) => followed.call(this, all, options)) : followed.call(this, input, options);
+  };
+}
+
+/** Returns the options of a provider call with a signal that a stop aborts too. */
+function stoppable(step: ModelStep, options: BaseChatModelCallOptions | undefined): BaseChatModelCallOptions {
+  return {
+    ...options,
+    signal: step.abort.signal(options?.signal ?? AsyncLocalStorageProviderSingleton.getRunnableConfig()?.signal),
   };
 }
 
@@ -182,7 +192,7 @@ async function attempt(
 
 /** Returns the whole message. */
 async function* streamAttempt(attempts: Attempts, model: BaseChatModel, options: object | undefined, chunks: Chunks): Chunks {
-  const read = () => providerCall.run({ model, attempts }, () => chunks.next());
+  const read = () => providerCall.run({ model, attempts }, () => attempts.step.abort.race(() => chunks.next()));
   let whole: AIMessageChunk | undefined;
   let failure: unknown = new Error("the stream was closed before the response was complete");
   try {
@@ -199,7 +209,10 @@ async function* streamAttempt(attempts: Attempts, model: BaseChatModel, options:
   } finally {
     if (attempts.isBusy) {
       attempts.fail(failure, whole && billOf(whole, model, options));
-      await chunks.return(undefined);
+      const closed = chunks.return(undefined);
+      // After a stop, a model that ignores its signal still has a read pending, behind which `return` waits.
+      closed.catch(() => undefined);
+      await (attempts.step.abort.error ?? closed);
     }
   }
 }
@@ -227,7 +240,7 @@ async function generateAside(
   }
 }
 
-async function* streamAside(call: ModelStep, model: BaseChatModel, options: object | undefined, chunks: Chunks): Chunks {
+async function* streamAside(call: ModelStep, model: BaseChatModel, options: object | undefined, open: () => Chunks): Chunks {
   const native = await call.begin();
   if (native !== undefined) {
     const [message] = decode(native) as [AIMessage];
@@ -236,8 +249,11 @@ async function* streamAside(call: ModelStep, model: BaseChatModel, options: obje
   }
   const attempts = new Attempts(call);
   try {
-    const whole: unknown = yield* streamAttempt(attempts, model, options, chunks);
+    const whole: unknown = yield* streamAttempt(attempts, model, options, open());
     await call.finish({ ...replyOrPlaceholder(() => replyOf([whole])), ...(attempts.last?.bill as object) });
+  } catch (error) {
+    await call.fail(error, attempts.last?.bill);
+    await call.abort.raise(error);
   } finally {
     await call.fail(attempts.last?.error, attempts.last?.bill);
   }

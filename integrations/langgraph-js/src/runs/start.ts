@@ -7,6 +7,7 @@ import {
   cannotRestore,
   type Declaration,
   GuardError,
+  isInsideRun,
   isRerun,
   orPlaceholder,
   type Question,
@@ -22,6 +23,7 @@ import { decode, encode, requestOf } from "./conversion.js";
 import { AFTER, INPUT, isAgentGraph, messagesIn, settingsOf } from "./declaration.js";
 import { type Graph, liveRecorders } from "./graphs.js";
 import { repliesOf } from "./interrupts.js";
+import { lacksQueuedInput, withCurrentState } from "./queued.js";
 import { storedTurn } from "./stored-turn.js";
 
 /** How long the search for a recorder that the graph does not show waits for one cluster. */
@@ -68,7 +70,7 @@ export class Starter {
     if (recorder === undefined) {
       return { input };
     }
-    await this.declare();
+    await this.declare(recorder);
     const acquired = await this.acquire(recorder);
     const hasBrokenOff = acquired?.previous === "abandoned" || acquired?.previous === "failed";
     // An earlier successor may have failed before it took the thread over.
@@ -76,16 +78,28 @@ export class Starter {
       const saver: { [TAKE_OVER]?: (fence: Fence) => Promise<void> } = Object(graph.checkpointer);
       await saver[TAKE_OVER]?.(this.fence);
     }
-    if (!acquired?.previous || !graph.checkpointer) {
+    if (acquired === undefined || !graph.checkpointer) {
       return { input };
+    }
+    if (acquired.previous === undefined) {
+      return {
+        input: acquired.wasQueued
+          ? await withCurrentState(graph, session, input, this.invoked.declared.settings?.[AFTER])
+          : input,
+      };
     }
     this.restore(acquired);
     if (acquired.answered !== undefined && (acquired.answered === "" || acquired.answered !== questionOf(await this.state()))) {
       return { input: null };
     }
     const { values = {} } = acquired.settings ?? {};
-    if (!isCommand(input) && AFTER in values && values[AFTER] === checkpointOf(await this.state())) {
-      return { input: input ?? decode(values[INPUT] ?? cannotRestore(acquired.run, "input")) };
+    if (!isCommand(input) && AFTER in values) {
+      const own = input ?? (INPUT in values ? decode(values[INPUT]) : undefined);
+      if (values[AFTER] === checkpointOf(await this.state()) || (await lacksQueuedInput(graph, recorder, acquired, own))) {
+        return {
+          input: input ?? (await withCurrentState(graph, session, own ?? cannotRestore(acquired.run, "input"), values[AFTER])),
+        };
+      }
     }
     return (this.isContinuation ? hasBrokenOff && !input : this.runId !== undefined)
       ? this.continueTurn(recorder, acquired)
@@ -101,6 +115,15 @@ export class Starter {
       this.beginning ??= stored(graph.checkpointer, thread).then(() => this.acquire(recorder));
     }
     return this.beginning;
+  }
+
+  /** Throws `GuardError` at a first step that might have to wait, since the graph has already read its thread. */
+  requireTurn({ agent, onMessage }: Recorder): void {
+    const isExempt = this.invoked.declared.takesTurns === false || this.isContinuation || isRerun();
+    if ((onMessage === "queue" || onMessage === "interrupt") && !(this.acquired || isExempt || isInsideRun())) {
+      const remedy = "invoke the graph through const agent = house.attach(graph)";
+      throw new GuardError(`the graph read its thread before ${agent} was found, so onMessage cannot apply; ${remedy}`);
+    }
   }
 
   /** Throws `GuardError` at the first step of a completed run whose recorder was not found before its message was added again. */
@@ -151,7 +174,7 @@ export class Starter {
   private async recorder(resumer: Recorder | undefined): Promise<Recorder | undefined> {
     const { recorders, isAttached } = this.invoked;
     if (!(isAttached || this.isContinuation || this.runId !== undefined)) {
-      return recorders.find(({ onMessage }) => onMessage === "refuse");
+      return recorders.find(({ onMessage }) => onMessage !== "supersede");
     }
     return recorders[0] ?? resumer ?? (await this.hiddenRecorder());
   }
@@ -173,12 +196,12 @@ export class Starter {
     return found.find(Boolean);
   }
 
-  private async declare(): Promise<void> {
+  private async declare({ onMessage }: Recorder): Promise<void> {
     const { graph, input, declared, isAttached } = this.invoked;
     if (isCommand(input) && input.resume !== undefined && this.runId !== undefined && graph.checkpointer) {
       declared.answer = { value: input.resume, question: questionOf(await this.state()) };
     }
-    if (isAttached && !this.isContinuation) {
+    if ((isAttached || onMessage !== "supersede") && !this.isContinuation) {
       const after = graph.checkpointer ? checkpointOf(await this.state()) : undefined;
       declared.settings = { ...declared.settings, [AFTER]: after, [INPUT]: storableInput(graph, input) };
     }

@@ -1,0 +1,59 @@
+// Second messages and stops.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+import { createOpenAI } from "@ai-sdk/openai";
+import { generateText, stepCountIs, tool } from "ai";
+import { StatehouseRecorder } from "statehouse-ai-sdk";
+import { currentRun } from "statehouse-client/runs";
+import { z } from "zod";
+import { Desk, testTurns } from "../../../testing/runs/turns.js";
+import { generate } from "./binding.js";
+
+const readme = readFileSync(new URL("../../README.md", import.meta.url), "utf8");
+const [recipe] = readme.match(/^async function answer.*?(?=^```)/ms);
+
+function binding(agentOf, { isStream, ...more } = {}) {
+  const build = (house, { url, pay, store }) => {
+    const model = createOpenAI({ baseURL: url, apiKey: "none" }).chat("m");
+    const tools = { pay: tool({ inputSchema: z.object({ order: z.string() }), execute: pay }) };
+    const ask = async (prompt) => (await generate({ model, prompt }, isStream)).text;
+    return { ask, textOf: (result) => result.text ?? result, ...agentOf(house, { model, tools }, { store, isStream }) };
+  };
+  return { Recorder: StatehouseRecorder, build, ...more };
+}
+
+/** Runs the README's entry function. */
+function entry(house, parts, { store, isStream }) {
+  const turns = {
+    before: async (_session, id) => [...store.values()].slice(0, [...store.keys(), id].indexOf(id)).flat(),
+    save: async (_session, id, messages) => void store.set(id, structuredClone(messages)),
+  };
+  const names = { house, ...parts, turns, currentRun, stepCountIs, generateText: (options) => generate(options, isStream) };
+  const served = new Function(...Object.keys(names), `${recipe} return chat;`)(...Object.values(names));
+  return { served, say: (text, signal) => served.withOptions({ signal })("s", text) };
+}
+
+function attached(house, parts) {
+  const served = house.attach(parts);
+  return { served, say: async (prompt, abortSignal) => (await served.generate({ session: "s", prompt, abortSignal })).text };
+}
+
+function wrapped(house, parts, { isStream }) {
+  const say = async (prompt, abortSignal) =>
+    (await generate({ ...house.wrap({ session: "s", ...parts }), prompt, abortSignal }, isStream)).text;
+  return { served: { ...parts, stopWhen: stepCountIs(5) }, say };
+}
+
+testTurns("entry function", binding(entry));
+testTurns("streaming entry function", binding(entry, { isStream: true }));
+testTurns("attached", binding(attached, { keepsHistory: false }));
+testTurns("streamText", binding(wrapped, { keepsHistory: false, isStream: true, options: { onMessage: "queue" } }));
+
+test("a call without the telemetry integration can queue only inside an entry function", async (t) => {
+  const { house, served } = await (await Desk.open(t, binding(wrapped))).agent({ onMessage: "queue" });
+  const call = () =>
+    generateText({ ...house.wrap({ session: "s", model: served.model }), prompt: "hello", telemetry: { isEnabled: false } });
+  await assert.rejects(call, /onMessage cannot apply/);
+  assert.equal((await house.entry("chat", call, { session: () => "s" })()).text, "hello");
+});

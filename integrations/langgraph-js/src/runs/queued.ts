@@ -1,0 +1,57 @@
+/** Relates the input of a queued run to its thread, which earlier turns have changed since that input arrived. */
+
+import { isDeepStrictEqual } from "node:util";
+import { type BaseCheckpointSaver, START } from "@langchain/langgraph";
+import { type AcquiredRun, type Recorder, toJson } from "statehouse-client/runs";
+import { AFTER, boundInput, isAgentGraph } from "./declaration.js";
+import type { Graph } from "./graphs.js";
+import { storedTurn } from "./stored-turn.js";
+
+/** Returns whether a run was queued, and no attempt has stored its input. `input` is undefined if it cannot be restored. */
+export async function lacksQueuedInput(
+  graph: Graph,
+  recorder: Recorder,
+  acquired: AcquiredRun,
+  input: unknown,
+): Promise<boolean> {
+  const { run, previous, settings } = acquired;
+  if (run.attempt === 1 || previous === "completed" || previous === "paused") {
+    return run.attempt === 1;
+  }
+  const runs = await recorder.runs(run.sessionId);
+  const earlier = runs.slice(
+    0,
+    runs.findIndex(({ id }) => id === run.id),
+  );
+  // The worker of a cancelled run may still have been writing.
+  if (earlier.every(({ updated }) => updated < run.started) && earlier.at(-1)?.status !== "cancelled") {
+    return false;
+  }
+  const thread = { configurable: { thread_id: run.sessionId, checkpoint_ns: "" } };
+  const inputs =
+    input === undefined ? [] : (graph.checkpointer as BaseCheckpointSaver).list(thread, { filter: { source: "input" } });
+  let hasInputs = false;
+  for await (const { checkpoint } of inputs) {
+    hasInputs = true;
+    if (checkpoint.id <= String(settings?.values[AFTER])) {
+      break;
+    }
+    if (isDeepStrictEqual(toJson(boundInput(graph, checkpoint.channel_values[START])), toJson(boundInput(graph, input)))) {
+      return false;
+    }
+  }
+  // With the durability "exit", no checkpoint has an input.
+  return hasInputs || (await storedTurn(graph, {}, recorder, acquired)).kind === "missing";
+}
+
+/** `createAgent` copies the thread's state into the input. Returns the input with current values for those of the checkpoint `after`. */
+export async function withCurrentState(graph: Graph, thread: string, input: unknown, after: unknown): Promise<unknown> {
+  const given = Object.entries(Object(input)).filter(([name]) => name !== "messages");
+  if (!isAgentGraph(graph) || !after || given.length === 0) {
+    return input;
+  }
+  const read = (id?: unknown) => graph.getState({ configurable: { thread_id: thread, checkpoint_id: id } });
+  const [then, now] = await Promise.all([read(after), read()]);
+  const copied = given.filter(([name, value]) => name in then.values && isDeepStrictEqual(value, then.values[name]));
+  return { ...Object(input), ...Object.fromEntries(copied.map(([name]) => [name, now.values[name]])) };
+}

@@ -1,0 +1,77 @@
+// Second messages and stops in graphs.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { MemorySaver, MessagesAnnotation, START, StateGraph } from "@langchain/langgraph";
+import { ChatOpenAI } from "@langchain/openai";
+import { createAgent, createMiddleware, tool } from "langchain";
+import { StatehouseSaver } from "langgraph-checkpoint-statehouse";
+import { StatehouseMiddleware } from "langgraph-checkpoint-statehouse/middleware";
+import { z } from "zod";
+import { serveOne } from "../../../testing/runs/declared.js";
+import { Desk, testTurns } from "../../../testing/runs/turns.js";
+
+const config = { configurable: { thread_id: "s" } };
+const textOf = (state) => state.messages.at(-1).text;
+
+async function collect(stream) {
+  const chunks = [];
+  for await (const chunk of await stream) {
+    chunks.push(chunk);
+  }
+  return chunks;
+}
+
+function binding(agentOf, { isStream, options } = {}) {
+  const build = (house, { db, namespace, url, pay }) => {
+    const model = new ChatOpenAI({ model: "m", apiKey: "none", configuration: { baseURL: url } });
+    const tools = [tool(pay, { name: "pay", schema: z.object({ order: z.string() }) })];
+    const served = agentOf(house, { model, tools, checkpointer: new StatehouseSaver({ client: db, namespace }) });
+    const stream = async (input, given) =>
+      (await collect(served.stream(input, { ...given, streamMode: ["messages", "values"] }))).at(-1)[1];
+    const say = (messages, signal) =>
+      (isStream ? stream : served.invoke.bind(served))({ messages }, { ...config, signal }).then(textOf);
+    const ask = async (text) => (isStream ? await collect(model.stream(text)) : [await model.invoke(text)])[0].text;
+    return { served, say, ask, textOf };
+  };
+  return { Recorder: StatehouseMiddleware, options, build };
+}
+
+const attached = binding((house, parts) => house.attach(createAgent(parts)));
+const withMiddleware = (house, parts) => createAgent({ ...parts, middleware: [house] });
+
+testTurns("attached", attached);
+testTurns("streamed with middleware", binding(withMiddleware, { isStream: true, options: { onMessage: "queue" } }));
+
+test("a fork does not wait", async (t) => {
+  const desk = await Desk.open(t, attached);
+  const agent = await desk.agent();
+  await agent.say("hello");
+  const earlier = (await agent.served.graph.getState(config)).config;
+  await desk.send(agent, "ramble");
+  assert.equal(textOf(await agent.served.invoke({ messages: "instead" }, earlier)), "hello, instead");
+});
+
+test("a queued turn keeps the state that its predecessor's middleware has written", async (t) => {
+  const stateSchema = z.object({ turns: z.number().default(0) });
+  const middleware = [createMiddleware({ name: "count", stateSchema, afterAgent: ({ turns }) => ({ turns: turns + 1 }) })];
+  const desk = await Desk.open(
+    t,
+    binding((house, parts) => house.attach(createAgent({ ...parts, middleware }))),
+  );
+  const agent = await desk.agent();
+  await desk.send(agent, "pay A");
+  await desk.send(agent, "thanks");
+  await desk.leave(agent, "bye");
+  desk.proceed();
+  assert.equal((await serveOne(agent.house, agent.served)).turns, 3);
+});
+
+test("a graph that hides its recorder cannot queue", async (t) => {
+  const hiding = (house, { model }) =>
+    new StateGraph(MessagesAnnotation)
+      .addNode("model", async ({ messages }) => ({ messages: [await house.model(model).invoke(messages)] }))
+      .addEdge(START, "model")
+      .compile({ checkpointer: new MemorySaver() });
+  const agent = await (await Desk.open(t, binding(hiding))).agent({ onMessage: "queue" });
+  await assert.rejects(agent.say("hello"), /onMessage cannot apply/);
+});
