@@ -121,7 +121,8 @@ export class Desk {
 export function testTurns(label, binding) {
   const { keepsHistory = true } = binding;
   const seen = (...turns) => (keepsHistory ? turns.join(", ") : turns.at(-1));
-  const scenario = (name, run) => test(`${label}: ${name}`, { timeout: 120_000 }, async (t) => run(await Desk.open(t, binding)));
+  const scenario = (name, run) =>
+    test(`${label}: ${name}`, { timeout: 120_000 }, async (t) => run(await Desk.open(t, binding)));
   const served = async (agent) => {
     const result = await serveOne(agent.house, agent.served);
     return result instanceof Error ? Promise.reject(result) : agent.textOf(result);

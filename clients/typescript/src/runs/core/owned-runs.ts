@@ -21,7 +21,7 @@ export class OwnedRuns {
   loops = 0;
   /** Whether its runs are handed back at their next step. */
   isDraining = false;
-  /** The number of its invocations that wait for their turn. */
+  /** The number of its invocations that ask or wait for their turn. */
   queued = 0;
   readonly duplicates = new Duplicates();
   private readonly ofClient: Set<Run>;

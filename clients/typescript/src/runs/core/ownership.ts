@@ -385,15 +385,23 @@ export class Ownership {
 
   private requestAdmission(mode: Mode, waitMs: number): Promise<Acquisition> {
     this.options.signal?.throwIfAborted();
+    const mayQueue = mode === "new" && this.rule.on_running !== undefined;
     const params = {
       ...this.request(mode),
-      ...(mode === "new" && this.rule.on_running && { settings: this.settingsForQueue() }),
+      ...(mayQueue && { settings: this.settingsForQueue() }),
       answer: mode === "continue" ? this.answer : undefined,
       wait_ms: waitMs,
       if_ready: (mode === "resume" && this.options.isServed) || undefined,
     };
-    return this.settings.journals.calls
+    const { journals, ownedRuns } = this.settings;
+    // A shutdown must also wait for a message that the server has queued, but not yet reported.
+    const count = Number(mayQueue && waitMs === 0);
+    ownedRuns.queued += count;
+    return journals.calls
       .execute<Acquisition>("runs.acquire", params, {}, { serverWaitMs: waitMs })
+      .finally(() => {
+        ownedRuns.queued -= count;
+      })
       .catch((error: unknown) => Promise.reject(this.failed(error)));
   }
 
