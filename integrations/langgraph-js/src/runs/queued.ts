@@ -40,8 +40,9 @@ export async function lacksQueuedInput(
       return false;
     }
   }
-  // With the durability "exit", no checkpoint has an input.
-  return hasInputs || (await storedTurn(graph, {}, recorder, acquired)).kind === "missing";
+  // With the durability "exit", no checkpoint has an input. A run that has made steps may have had another from `prepare`.
+  const isUnbegun = hasInputs && (await recorder.progress(run, [])).isBlank;
+  return isUnbegun || (await storedTurn(graph, {}, recorder, acquired)).kind === "missing";
 }
 
 /** `createAgent` copies the thread's state into the input. Returns the input with current values for those of the checkpoint `after`. */
