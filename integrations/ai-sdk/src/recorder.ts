@@ -11,7 +11,6 @@ import {
   type UIMessageChunk,
   wrapLanguageModel,
 } from "ai";
-import type { Statehouse } from "statehouse-client";
 import {
   type AnyEntry,
   beforeRerun,
@@ -21,7 +20,6 @@ import {
   GuardError,
   isRerun,
   Recorder,
-  type RecorderOptions,
   type RunOptions,
   type ServeAllOptions,
   type ServeOptions,
@@ -62,12 +60,6 @@ export class StatehouseRecorder extends Recorder {
 
   /** The application's own agent behind each attached one. */
   readonly #originals = new WeakMap<object, object>();
-  readonly #db: Statehouse;
-
-  constructor(db: Statehouse, agent: string, options?: RecorderOptions) {
-    super(db, agent, options);
-    this.#db = db.with({ role: "recorder" });
-  }
 
   /**
    * Returns the model and tools of one conversation, wrapped so that they are recorded and guarded. Each SDK call
@@ -191,7 +183,7 @@ export class StatehouseRecorder extends Recorder {
    * place of an approval request, and continues with the steps of whichever worker serves the run.
    */
   chatStream<Tools extends ToolSet>(options: ChatOptions<Tools>): ReadableStream<UIMessageChunk> {
-    return new ReadableStream(new ChatSource(this, this.#db, options));
+    return new ReadableStream(new ChatSource(this, this.db, options));
   }
 
   /**

@@ -62,7 +62,8 @@ export type ServeAllOptions = ServeOptions<any, any, any>;
 export class Recorder {
   readonly guards: ReadonlyMap<string, Guard>;
   readonly onMessage: "supersede" | "refuse" | "queue" | "interrupt";
-  private readonly db: Statehouse;
+  /** For bindings: the client for calls that are not part of any run. */
+  protected readonly db: Statehouse;
   private readonly settings: Settings;
   private readonly registry: Registry;
 
