@@ -225,6 +225,7 @@ export type RunStart = {
   readonly is_inferred?: boolean | undefined;
   readonly request?: string | undefined;
   readonly settings?: unknown | undefined;
+  readonly queued_settings?: unknown | undefined;
   readonly worker: string;
   readonly lease_ms: number;
   readonly force?: boolean | undefined;
@@ -1153,6 +1154,7 @@ export type AcquireRun = {
   readonly is_inferred?: boolean | undefined;
   readonly request?: string | undefined;
   readonly settings?: unknown | undefined;
+  readonly queued_settings?: unknown | undefined;
   readonly worker: string;
   readonly invocation: string;
   readonly lease_ms: number;

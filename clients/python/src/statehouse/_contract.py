@@ -219,6 +219,7 @@ class RunStart(TypedDict):
     is_inferred: NotRequired[bool | None]
     request: NotRequired[str | None]
     settings: NotRequired[Any | None]
+    queued_settings: NotRequired[Any | None]
     worker: str
     lease_ms: int
     force: NotRequired[bool | None]
@@ -1052,6 +1053,7 @@ class AcquireRun(TypedDict):
     is_inferred: NotRequired[bool | None]
     request: NotRequired[str | None]
     settings: NotRequired[Any | None]
+    queued_settings: NotRequired[Any | None]
     worker: str
     invocation: str
     lease_ms: int

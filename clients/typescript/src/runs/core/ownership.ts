@@ -388,7 +388,7 @@ export class Ownership {
     const mayQueue = mode === "new" && this.rule.on_running !== undefined;
     const params = {
       ...this.request(mode),
-      ...(mayQueue && { settings: this.settingsForQueue() }),
+      ...(mayQueue && { settings: this.settingsWith(undefined), queued_settings: this.firstRequest && this.settingsWith(this.firstRequest) }),
       answer: mode === "continue" ? this.answer : undefined,
       wait_ms: waitMs,
       if_ready: (mode === "resume" && this.options.isServed) || undefined,
@@ -419,8 +419,9 @@ export class Ownership {
     }
   }
 
-  private settingsForQueue(): RunStart["settings"] {
-    const origin = this.options.origin && originSetting(this.originNote, this.firstRequest);
+  /** A request has the whole history, so it is stored only for a run that must wait. */
+  private settingsWith(request: RunInput | undefined): RunStart["settings"] {
+    const origin = this.options.origin && originSetting(this.originNote, request);
     return membersOf({ settings: { ...this.options.declared?.settings, [ORIGIN]: origin } }, this.settings.masked).settings;
   }
 

@@ -15,7 +15,7 @@ const plain = (/** @type {any} */ message) =>
 export function inputOf(run) {
     const values = parsePlain(run?.settings ?? "null")?.values;
     const state = values?.__input ?? values?.["@input"];
-    const messages = state === undefined ? (values?.input ?? values?.user_prompt ?? values?.prompt?.messages ?? values?.prompt ?? values?.messages) : isObject(state) ? state.messages : state;
+    const messages = state === undefined ? (values?.input ?? values?.user_prompt ?? values?.prompt?.messages ?? values?.prompt ?? values?.messages ?? values?.["@origin"]?.messages?.slice(-1)) : isObject(state) ? state.messages : state;
     const spoken = [messages ?? []].flat().map(plain).flatMap(messagesOf).filter(({ role }) => role === "user");
     return spoken.length === 0 && state ? [[{ type: "data", label: "", value: state }]] : spoken.map(({ parts }) => parts);
 }

@@ -112,7 +112,8 @@ public final class RunLifecycleContract {
      * The description of an invocation. {@code input}, {@code history} and {@code instructions} are digests, by which a
      * later invocation finds the run. {@code agent} is required, except in the mode {@code resume}. No other
      * {@code entry} point may continue the run; one that {@code is_inferred} only restricts polling workers. {@code request} is
-     * the digest of the caller's input, to which the run's id is bound. {@code settings} are what the run starts with.
+     * the digest of the caller's input, to which the run's id is bound. {@code settings} are what the run starts with,
+     * and {@code queued_settings} replace them if it must wait.
      */
     public record RunSpec(
             @NotEmpty @Nullable String agent,
@@ -128,7 +129,8 @@ public final class RunLifecycleContract {
             @NotEmpty @Nullable String entry,
             @Nullable Boolean isInferred,
             @NotEmpty @Nullable String request,
-            @Nullable RawJson settings) {}
+            @Nullable RawJson settings,
+            @Nullable RawJson queuedSettings) {}
 
     /** An answer to an interrupt. {@code question} identifies the interrupt in the framework's terms. */
     @Closed

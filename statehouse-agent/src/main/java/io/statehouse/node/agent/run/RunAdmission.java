@@ -61,6 +61,10 @@ final class RunAdmission {
         requireSmall("runContextBytesMax", RunLifecycleContract.CONTEXT_BYTES_MAX, ContractCodec.node(spec.context()));
         requireSmall(
                 "runSettingsBytesMax", RunLifecycleContract.SETTINGS_BYTES_MAX, ContractCodec.node(spec.settings()));
+        requireSmall(
+                "runSettingsBytesMax",
+                RunLifecycleContract.SETTINGS_BYTES_MAX,
+                ContractCodec.node(spec.queuedSettings()));
         DocumentBuilder labels = DocumentBuilder.empty();
         Objects.requireNonNullElse(spec.labels(), Map.<String, String>of()).forEach(labels::with);
         requireSmall("runLabelsBytesMax", RunLifecycleContract.CONTEXT_BYTES_MAX, labels.toNode());

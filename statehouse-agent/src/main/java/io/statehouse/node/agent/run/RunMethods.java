@@ -142,8 +142,11 @@ public final class RunMethods {
         sweep.reset();
         StoredRun run = table.find(request.id());
         if (run != null && run.invocation().equals(request.invocation())) {
-            if (run.isQueued()) {
-                // The message was accepted, so it stays queued however its caller has ended.
+            if (run.isQueued() && request.status() == ReleaseStatus.COMPLETED) {
+                // An outage hid the verdict, and the caller has answered without the cluster.
+                table.end(run, RunStatus.COMPLETED, null);
+            } else if (run.isQueued()) {
+                // The message was accepted, so it stays queued without its caller.
                 table.handBack(run);
             } else if (run.status() == RunStatus.CANCELLED) {
                 table.change().delete(StopNotices.key(table.change().call(), run));

@@ -154,6 +154,9 @@ final class RunTable {
     /** Makes a caller wait for a run that {@link #create} has returned, or that is queued. */
     void enqueue(StoredRun run, RunSpec spec, RunOwner caller) {
         run.enqueue(change.call(), spec, caller.worker(), caller.invocation(), nowMillis);
+        if (run.hasSettings() && spec.queuedSettings() != null) {
+            change.put(RunViews.settingsKey(change.keys(), run), ContractCodec.node(spec.queuedSettings()));
+        }
         caller.ensureLease(change);
         save(run);
         saveLists();

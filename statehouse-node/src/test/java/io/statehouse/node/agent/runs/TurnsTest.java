@@ -70,6 +70,26 @@ class TurnsTest extends RunFixture {
     }
 
     @Test
+    void messageThatItsCallerAnsweredDuringAnOutageIsNotServed() {
+        Attempt first = start("s", "r1");
+        Attempt second = queue("r2", BEHIND_RUNNING);
+        second.release("completed");
+        first.release("completed");
+
+        assertThat(poll()).isEmpty();
+        assertThat(second.status()).isEqualTo("completed");
+    }
+
+    @Test
+    void queuedSettingsAreStoredOnlyForARunThatWaits() {
+        String spec = BEHIND_ALL + ",'settings':'small','queued_settings':'large'";
+
+        assertThat(List.of(start("s", "r1", spec), queue("r2", spec)))
+                .map(run -> call("runs.get", run.ref()).text("settings"))
+                .containsExactly("small", "large");
+    }
+
+    @Test
     void redeliveredMessageKeepsItsPlace() {
         Attempt first = start("s", "r1");
         Attempt second = queue("r2", BEHIND_ALL);
