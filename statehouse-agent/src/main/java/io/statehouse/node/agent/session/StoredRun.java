@@ -483,6 +483,6 @@ public final class StoredRun {
                 entry(),
                 details.settings(),
                 details.unusedApprovals(),
-                isQueued() && status == RunStatus.PAUSED ? true : null);
+                (isQueued() && status == RunStatus.PAUSED) ? true : null);
     }
 }
