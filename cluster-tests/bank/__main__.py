@@ -15,6 +15,7 @@ from typing import get_args
 from statehouse.testing import Cluster
 
 from .archived_cluster import ArchivedCluster
+from .chat_trial import ChatTrial
 from .launcher import ROOT, Launcher
 from .logs import Logs
 from .mutants import MUTANTS
@@ -28,6 +29,8 @@ _EXIT_CODES = {"PASS": 0, "FAIL": 1, "INVALID": 2}
 _EXAMPLES_MAX = 5
 _CONVERSATIONS, _SHORT_CONVERSATIONS, _FAULTS = 8, 4, 3
 _MUTANT_SIZE = {"bindings": [BINDINGS["langchain-async"]], "conversations": 32, "faults": 16}
+_CHAT_MUTANT_DIVISOR = 4
+"""Shrinks the scenario of a chat's mutant, whose conversations are longer and mostly reach the bug."""
 _RESTORE_SIZE = {"bindings": [BINDINGS["langchain-async"], BINDINGS["ai-sdk"]], "conversations": 12, "faults": _FAULTS}
 
 
@@ -69,17 +72,20 @@ def _run_seeds(options: argparse.Namespace) -> Iterator[tuple[str, Verdict]]:
             stack.callback(shutil.copy, node.log, directory)
         for mutant in options.mutant or [""]:
             is_served = MUTANTS[mutant].is_served if mutant else options.serve
+            is_chat = MUTANTS[mutant].is_chat if mutant else options.chat
+            divisor = _CHAT_MUTANT_DIVISOR if mutant and is_chat else 1
             causes_questions = bool(mutant) and MUTANTS[mutant].causes_questions
             for seed in options.seeds:
                 scenario = generate(
                     seed,
                     options.clients,
                     bindings,
-                    options.conversations,
-                    0 if causes_questions else options.faults,
+                    options.conversations // divisor,
+                    0 if causes_questions else options.faults // divisor,
                     options.programs,
                     has_keys=not (options.unkeyed or causes_questions),
                     replays=not options.no_replay,
+                    is_chat=is_chat,
                 )
                 home = directory / "-".join(
                     filter(
@@ -89,13 +95,14 @@ def _run_seeds(options: argparse.Namespace) -> Iterator[tuple[str, Verdict]]:
                             "programs" if options.programs else "",
                             "unkeyed" if options.unkeyed else "",
                             "unreplayed" if options.no_replay else "",
-                            "served" if is_served else "",
+                            "chat" if is_chat else "served" if is_served else "",
                             str(seed),
                         ),
                     )
                 )
                 home.mkdir(exist_ok=True)
-                yield mutant, _run(Trial(scenario, cluster, launchers, mutant, is_served), home)
+                parts = scenario, cluster, launchers, mutant
+                yield mutant, _run(ChatTrial(*parts) if is_chat else Trial(*parts, is_served), home)
 
 
 def _run_restores(options: argparse.Namespace) -> Iterator[tuple[str, Verdict]]:
@@ -149,6 +156,7 @@ def _parse() -> argparse.Namespace:
     parser.add_argument("--unkeyed", action="store_true")
     parser.add_argument("--no-replay", action="store_true")
     parser.add_argument("--serve", action="store_true")
+    parser.add_argument("--chat", action="store_true")
     parser.add_argument("--restore", nargs="?", choices=(*get_args(Source), "both"), const="both")
     parser.add_argument("--clients", choices=("current", "released", "mixed"), default="current")
     parser.add_argument("--bindings", type=_bindings)
@@ -169,6 +177,8 @@ def _parse() -> argparse.Namespace:
         parser.error("--programs cannot be combined with --restore or --clients mixed")
     if (options.unkeyed or options.no_replay) and (options.programs or options.restore):
         parser.error("--unkeyed and --no-replay cannot be combined with --programs or --restore")
+    if options.chat and (options.programs or options.restore or options.clients != "current"):
+        parser.error("--chat cannot be combined with --programs, --restore or --clients")
     if options.serve and options.clients != "current":
         parser.error("--serve runs only the current clients; omit --clients")
     if options.mutant:

@@ -28,6 +28,13 @@ class End:
     text: str = ""
 
 
+def log_program(conversation: Conversation, log: Log) -> None:
+    """Logs the shape of a conversation's program."""
+    program = conversation.program
+    shape = asdict(program) | {"binding": conversation.binding, "may_be_refused": program.may_be_refused}
+    log.add("program", session=conversation.session, **shape)
+
+
 class Application:
     """Handles one conversation. It gives up on a run after a number of attempts, never after a time."""
 
@@ -42,25 +49,18 @@ class Application:
 
     async def converse(self) -> None:
         """Runs the turns in order."""
-        program = self._conversation.program
-        shape = asdict(program) | {"binding": self._conversation.binding, "may_be_refused": program.may_be_refused}
-        self._log.add("program", session=self._session, **shape)
+        log_program(self._conversation, self._log)
         for number, turn in enumerate(self._conversation.turns):
             self._number, ticket = number, turn.ticket
             self._orders |= frozenset(ticket.payments())
             self._first_sequence = await self._store.last_sequence(self._session) + 1
-            place = {"session": self._session, "turn": self._number}
-            may_be_refused = any(call.tool == "escalate" for step in ticket.steps for call in step)
-            may_be_refused |= self._conversation.user == SPENDER
-            self._log.add(
-                "message", **place, ticket=ticket.id, payments=ticket.payments(), may_be_refused=may_be_refused
-            )
+            self._log_message(turn)
             end = await self._take_turn(turn)
             if end.status == "answered" and turn.repetition == "resend":
                 end = await self._resend(turn)
             elif end.status == "answered" and turn.repetition == "edit":
                 end = await self._edit() or end
-            self._log.add("end", **place, status=end.status, text=end.text)
+            self._log.add("end", session=self._session, turn=number, status=end.status, text=end.text)
             if end.status == "stuck":
                 break
             self._history.append({"role": "user", "content": ticket.text})
@@ -68,6 +68,12 @@ class Application:
                 self._history.append({"role": "assistant", "content": end.text})
         # The approver sees the whole queue, including any request that no run waits for.
         await self._staff.decide_approvals(self._session)
+
+    def _log_message(self, turn: Turn) -> None:
+        ticket, place = turn.ticket, {"session": self._session, "turn": self._number}
+        may_be_refused = any(call.tool == "escalate" for step in ticket.steps for call in step)
+        may_be_refused |= self._conversation.user == SPENDER
+        self._log.add("message", **place, ticket=ticket.id, payments=ticket.payments(), may_be_refused=may_be_refused)
 
     async def _take_turn(self, turn: Turn) -> End:
         kind: _Kind = "send"

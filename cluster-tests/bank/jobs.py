@@ -2,6 +2,7 @@
 
 import asyncio
 import time
+from collections.abc import Set
 from dataclasses import dataclass, field
 from typing import Literal
 
@@ -15,10 +16,12 @@ class Result:
     """The end of a job.
 
     `refused` stands for `GuardError` or `QuotaExceeded`, `conflict` for `RunConflict`, `unavailable` for an error that only
-    says that the cluster did not respond in time, and `aborted` for a stream that the user left.
+    says that the cluster did not respond in time, `aborted` for a stream that the user left, and `stopped` for `RunStopped`.
     """
 
-    status: Literal["answered", "paused", "refused", "conflict", "failed", "unavailable", "aborted", "crashed"]
+    status: Literal[
+        "answered", "paused", "refused", "conflict", "failed", "unavailable", "aborted", "stopped", "crashed"
+    ]
     text: str = ""
 
 
@@ -27,7 +30,7 @@ class Assignment:
     """The request for a worker, and the orders of the `Job` that it becomes."""
 
     request: Record
-    orders: frozenset[str]
+    orders: Set[str]
     parallel_orders: frozenset[str]
 
 
@@ -38,7 +41,7 @@ class Job:
     id: str
     clients: Clients
     user: str
-    orders: frozenset[str]
+    orders: Set[str]
     """The orders that it might pay."""
     parallel_orders: frozenset[str]
     """The orders that it might pay from two calls at once."""

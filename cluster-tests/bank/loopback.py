@@ -5,6 +5,7 @@ import json
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass
+from typing import Literal
 
 from .logs import Record
 
@@ -22,6 +23,8 @@ class Request:
 
 Response = tuple[int, Record | list[Record]]
 """A status, and a JSON body or a list of server-sent events."""
+Phase = Literal["handled", "half-sent", "sent"]
+"""The progress of a response. A stream is half sent after its first event."""
 
 
 @asynccontextmanager
@@ -45,15 +48,24 @@ async def listening(
 
 
 @asynccontextmanager
-async def serving(handle: Callable[[Request], Response]) -> AsyncIterator[int]:
-    """Serves HTTP on a free loopback port, which it yields."""
+async def serving(
+    handle: Callable[[Request], Response], delay: Callable[[Request, Phase], Awaitable[None]]
+) -> AsyncIterator[int]:
+    """Serves HTTP on a free loopback port, which it yields. A response waits for `delay` in each phase."""
 
     async def serve(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         while True:
             first, *lines = (await reader.readuntil(b"\r\n\r\n")).decode().strip().split("\r\n")
             headers = {name.lower(): value.strip() for name, _, value in (line.partition(":") for line in lines)}
             body = json.loads(await reader.readexactly(int(headers["content-length"])))
-            writer.write(_encode(*handle(Request(first.split()[1], headers["bank-job"], body))))
+            request = Request(first.split()[1], headers["bank-job"], body)
+            response = _encode(*handle(request))
+            half = response.index(b"\n\n") + 2 if b"\n\n" in response else -1
+            await delay(request, "handled")
+            writer.write(response[:half])
+            await delay(request, "half-sent")
+            writer.write(response[half:])
+            await delay(request, "sent")
 
     async with listening(serve) as port:
         yield port

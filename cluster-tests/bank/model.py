@@ -3,7 +3,7 @@
 import json
 import re
 import time
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from itertools import count
 
 from .jobs import Job
@@ -61,8 +61,8 @@ class Model:
             message["content"] = f"Answer {serial}: {' | '.join(results)}"
         text = json.dumps(messages)
         usage = {"prompt_tokens": len(text) // 4, "completion_tokens": len(json.dumps(message)) // 4}
-        accounts = sorted(set(_ACCOUNT.findall(text)))
-        self._log.add("response", job=request.job, ticket=ticket.id, message=message, usage=usage, accounts=accounts)
+        seen = {"accounts": sorted(set(_ACCOUNT.findall(text))), "history": list(_history(messages))}
+        self._log.add("response", job=request.job, ticket=ticket.id, message=message, usage=usage, **seen)
         if job := self._jobs.get(request.job):
             job.planned_at = time.monotonic()
         return 200, _completion(serial, message, usage, bool(request.body.get("stream")))
@@ -79,6 +79,15 @@ class Model:
             elif id and message["role"] == "assistant" and not message.get("tool_calls"):
                 break
         return self._tickets[id], messages[start:]
+
+
+def _history(messages: list[Record]) -> Iterator[str]:
+    """Yields the ticket of each prompt, and "answer" for each answer."""
+    for message in messages:
+        if message["role"] == "user":
+            yield from _TICKET.findall(_text(message))
+        elif message["role"] == "assistant" and _text(message).startswith("Answer "):
+            yield "answer"
 
 
 def _unpaired_call(messages: list[Record]) -> str | None:

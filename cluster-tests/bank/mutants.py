@@ -24,6 +24,7 @@ class Mutant:
     is_served: bool = False
     causes_questions: bool = False
     """Whether it runs without keys, which prevent a question, and without worker faults, which excuse one."""
+    is_chat: bool = False
 
 
 def _intercept(bug: Callable[[_Execute, str, Record], Any]) -> None:
@@ -89,6 +90,20 @@ def _withhold_results(execute: _Execute, method: str, params: Record) -> Any:
     return execute(method, params | {"output": "withheld"} if "output" in params else params)
 
 
+def _drop_queued(execute: _Execute, method: str, params: Record) -> Any:
+    if params.get("is_waiting"):
+        execute("runs.cancel", {"session_id": params["session_id"], "id": params["id"]})
+    return execute(method, params)
+
+
+def _abandon_at_stop(execute: _Execute, method: str, params: Record) -> Any:
+    if method == "guard.finish" and params.get("outcome"):
+        run = execute("runs.get", {"session_id": params["session_id"], "id": params["run"]["id"]})
+        if run["status"] == "cancelled":
+            params |= {"outcome": "unknown", "output": None, "error": "CancelledError"}
+    return execute(method, params)
+
+
 def _skip_secrets() -> None:
     # The module that defines the function differs between releases.
     mask_secrets.__globals__["_SECRET"] = re.compile(r"sk-[A-Z]{20,}")
@@ -108,4 +123,9 @@ MUTANTS = {
     "undercharge": Mutant("charges_match_the_bill", _changing("budget.settle", money="0.01")),
     "reserve-nothing": Mutant("no_budget_exceeded", _changing("budget.reserve", money="0")),
     "drop-output-tokens": Mutant("totals_match_the_bill", partial(_intercept, _drop_output_tokens)),
+    "drop-queued": Mutant("answered_once_or_stopped", partial(_intercept, _drop_queued), is_chat=True),
+    "skip-queue": Mutant(
+        "answered_in_order", _changing("runs.acquire", on_message=None, on_running=None), is_chat=True
+    ),
+    "abandon-at-stop": Mutant("no_unknown_outcome_after_a_stop", partial(_intercept, _abandon_at_stop), is_chat=True),
 }

@@ -2,6 +2,7 @@
 
 from collections import Counter, defaultdict
 from collections.abc import Iterator
+from itertools import combinations
 
 from .logs import Logs
 
@@ -22,9 +23,9 @@ def count(logs: Logs) -> Counter[str]:
 
 
 def _asking(logs: Logs) -> set[_Turn]:
-    turns, asking = {}, set()
+    turns, asking, start = {}, set(), _start_of_turn(logs)
     for record in logs.driver:
-        if record["type"] == "message":
+        if record["type"] == start:
             turns[record["session"]] = record["turn"]
         elif record["type"] == "question":
             asking.add((record["session"], turns[record["session"]]))
@@ -45,4 +46,10 @@ def _disturbed(logs: Logs) -> set[_Turn]:
         if job["job"] in faulty or len(setups[turn]) > 1:
             disturbed.add(turn)
     unfinished = [(end["session"], end["turn"]) for end in driver.of("end") if end["status"] != "answered"]
-    return disturbed | {turn for turn in setups if any(one[0] == turn[0] and one < turn for one in unfinished)}
+    starts = [(one["session"], one["turn"]) for one in driver.of(_start_of_turn(logs))]
+    return disturbed | {turn for one, turn in combinations(starts, 2) if one[0] == turn[0] and one in unfinished}
+
+
+def _start_of_turn(logs: Logs) -> str:
+    """Returns the type of the record with which a turn starts. In a chat, its message may be sent much earlier."""
+    return "turn" if any(start.get("is_chat") for start in logs.driver.of("start")) else "message"

@@ -24,6 +24,7 @@ T = TypeVar("T")
 Mode = Literal["current", "released", "mixed"]
 Outcome = Literal["paid", "declined", "paid-timeout", "lost", "late"]
 Decision = Literal["approve", "reject", "ignore"]
+Pace = Literal["at-once", "after-acceptance", "after-end"]
 
 STEPS = ("store-request", "store-response", "model", "tool-start", "tool-end", "late-payment", "reconcile", "answer")
 """The points at which a worker signals itself. At `late-payment`, the bank has a request that takes effect later."""
@@ -46,6 +47,10 @@ _SHAPES = ("single", "twice", "parallel", "parallel", "same-in-parallel", "seque
 _SHAPES_WITH_OTHERS = ("shared", "shared", "shared-across-agents", "same-prompt", "repeat")
 _TURNS = (1, 2, 2, 3, 3)
 _CHUNKS_MAX = 8
+_CHAT_TURNS = (3, 4, 5, 6)
+_PACES: list[Pace] = ["at-once", "after-acceptance", "after-acceptance", "after-acceptance", "after-end"]
+_STOP_STEPS = ("queued", "running", "model", "chunk", "model-end", *["tool"] * 4, "tool-end", "crash")
+_LINGER_SECONDS = (0.0, 1.0, 1.0)
 
 
 @dataclass(frozen=True)
@@ -95,6 +100,16 @@ class Ticket:
 
 
 @dataclass(frozen=True)
+class Stop:
+    """A press of the Stop button when a turn reaches `step` after passing it `skip` times."""
+
+    step: str
+    skip: int
+    linger_seconds: float
+    """How long the step lasts after the stop. Without any time, the worker's next request usually precedes the notice."""
+
+
+@dataclass(frozen=True)
 class Turn:
     """One message of a user, and the application's handling of it."""
 
@@ -111,6 +126,9 @@ class Turn:
     """The chunks that an aborted stream delivers. With None, it is aborted at the first tool call."""
     repetition: Literal["duplicate", "resend", "edit"] | None = None
     """A further delivery of the run id: at once, after the answer, or after the answer with another text."""
+    pace: Pace = "after-end"
+    """When a chat's user sends it, relative to the earlier messages."""
+    stop: Stop | None = None
 
 
 @dataclass(frozen=True)
@@ -160,6 +178,8 @@ class Scenario:
     """Whether the model plans the tools that have a key."""
     replays: bool = True
     """If false, every plan contains a secret. Its recording is then masked, and so never replayed."""
+    is_chat: bool = False
+    """Whether the users send bursts and press Stop."""
     conversations: dict[str, list[Conversation]] = field(default_factory=dict)
     faults: dict[str, list[Fault]] = field(default_factory=dict)
     deployments: dict[str, tuple[Deployment, Deployment]] = field(default_factory=dict)
@@ -178,9 +198,10 @@ def generate(
     *,
     has_keys: bool = True,
     replays: bool = True,
+    is_chat: bool = False,
 ) -> Scenario:
     """Returns a scenario with these numbers of conversations and worker faults for each binding."""
-    generator = _Generator(Scenario(seed, mode, has_programs, has_keys, replays))
+    generator = _Generator(Scenario(seed, mode, has_programs, has_keys, replays, is_chat))
     for binding in bindings:
         generator.add(binding, conversations, faults)
     return generator.scenario
@@ -209,7 +230,7 @@ class _Generator:
         mode = self.scenario.mode
         is_old = mode == "mixed" and number % 2 == 0
         turns: list[Turn] = []
-        for _ in range(self._deal("turns", _TURNS)):
+        for _ in range(self._deal("turns", _CHAT_TURNS if self.scenario.is_chat else _TURNS)):
             is_named = self._random.random() < 0.4
             turns.append(
                 Turn(
@@ -239,7 +260,34 @@ class _Generator:
         if self.scenario.has_programs:
             program = self._program(f"program-of-{session}", binding, clients)
             turns = [self._with_caller(turn, program) for turn in turns]
+        elif self.scenario.is_chat:
+            attached = f"{binding.name}-attached"
+            program = self._deal("chat program", (program, Program(attached, attached, api="both")))
+            # The last message shows what the bursts and stops have left of the conversation.
+            turns = [*self._bursts(turns[:-1]), replace(turns[-1], is_named=True, stream=None)]
         return Conversation(session, user, binding.name, tuple(turns), clients, upgrades, program)
+
+    def _bursts(self, turns: list[Turn]) -> Iterator[Turn]:
+        """A chat's user presses Stop instead of leaving a stream."""
+        stops: list[Stop | None] = [None, None]
+        for turn in turns:
+            # A stop ends the rest of its burst. That is kept to one message, whose own stop would never be reached.
+            pace = "after-end" if stops[-2] else self._deal("pace", _PACES)
+            has_stop = (pace == "after-end" or not stops[-1]) and self._deal("stops", (True, True, False))
+            stops.append(stop := self._stop() if has_stop else None)
+            yield replace(
+                turn,
+                is_named=True,
+                stream="complete" if turn.stream or (stop and stop.step == "chunk") else None,
+                repetition=self._deal("double click", ("duplicate", None, None, None, None, None)),
+                pace=pace,
+                stop=stop,
+            )
+
+    def _stop(self) -> Stop:
+        step = self._deal("stop step", _STOP_STEPS)
+        skip = self._deal(f"skips of {step}", {"crash": (0,), "tool": (0, 0, 1)}.get(step, (0, 0, 1, 2)))
+        return Stop(step, skip, self._deal("linger", _LINGER_SECONDS))
 
     def _program(self, id: str, binding: Binding, clients: Clients) -> Program:
         shape = {name: self._deal(f"{name} {values}", values) for name, values in choices(binding).items()}

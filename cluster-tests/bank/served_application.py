@@ -35,14 +35,12 @@ class ServedApplication(Application):
             ):
                 return End("refused", refusals[-1]["text"])
             elif run is None:
-                job = await self._submit("send", is_first)
-                if is_first and turn.repetition == "duplicate":
-                    await self._submit("send", False, job)
-                is_first, retries = False, retries + ((await job.result).status == "failed")
+                retries += await self._send(turn, is_first)
+                is_first = False
             elif status == "completed":
                 return await self._answer(run, results)
             elif status == "cancelled":
-                # A restore has carried a cancellation whose response the outage cut off.
+                # The user has pressed Stop, or a restore has carried a cancellation whose response the outage cut off.
                 return End("interrupted")
             elif status == "paused":
                 if end := await self._attend(turn, run):
@@ -53,6 +51,13 @@ class ServedApplication(Application):
                 with suppress(Refused):
                     await self._store.db.execute("runs.retry", self._name(run))
         return End("stuck", f"every attempt fails: {self._results()[-1]['text']}")
+
+    async def _send(self, turn: Turn, is_first: bool) -> bool:
+        """Delivers the message, and returns whether that job has failed."""
+        job = await self._submit("send", is_first)
+        if is_first and turn.repetition == "duplicate":
+            await self._submit("send", False, job)
+        return (await job.result).status == "failed"
 
     async def _resend(self, turn: Turn) -> End:
         await self._submit("send", False)

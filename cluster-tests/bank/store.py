@@ -85,14 +85,27 @@ class Store:
             log.add("approval", **approval | {"session": _conversation(approval), "is_outside_runs": is_outside})
         for call in await self.calls():
             log.add("call", order=orders.get(call["key"]), **call)
+        for claim in await self._claims():
+            log.add("claim", order=orders.get(claim["key"]), **claim)
+
+    async def _claims(self) -> list[Record]:
+        """Returns the claims in the ledger's history, each with its fate."""
+        claims: list[Record] = []
+        settled, unknown = set(), set()
         async for commit in self.db.replay("@tools"):
             for record in (one.value for one in commit.operations if isinstance(one.value, dict)):
                 # A record without a session is one that a restore has carried.
                 if record.get("status") == "running" and "session" in record:
-                    run_id = (record.get("guard") or {}).get("run")
-                    log.add(
-                        "claim", commit=commit.commit_ts, run=run_id, tool=record["tool"], session=record["session"]
-                    )
+                    place = {"commit": commit.commit_ts, "run": (record.get("guard") or {}).get("run")}
+                    claims.append(place | {name: record[name] for name in ("tool", "session", "key", "token")})
+                elif record.get("status") in ("succeeded", "failed"):
+                    settled.add((record.get("key"), record.get("token")))
+                elif record.get("reported_unknown"):
+                    unknown.add((record.get("key"), record.get("token")))
+        for claim in claims:
+            name = claim["key"], claim["token"]
+            claim.update(is_settled=name in settled, was_reported_unknown=name in unknown)
+        return claims
 
     async def _list(self, method: str, member: str, **params: Any) -> list[Record]:
         found: list[Record] = []

@@ -42,6 +42,8 @@ class Binding:
     module: str
     has_bare_subagent: bool = False
     """Whether the agent also has a subagent that lists the guarded tools without a recorder of its own."""
+    stores_history: bool = True
+    """If false, the application sends the history with each message."""
 
 
 BINDINGS = {
@@ -52,7 +54,7 @@ BINDINGS = {
         Binding("deepagents", "python", "langchain_agent", has_bare_subagent=True),
         Binding("openai-agents", "python", "openai_agent"),
         Binding("pydantic-ai", "python", "pydantic_agent"),
-        Binding("ai-sdk", "js", "ai-sdk"),
+        Binding("ai-sdk", "js", "ai-sdk", stores_history=False),
         Binding("langchain-js", "js", "langgraph-js", has_bare_subagent=True),
         Binding("openai-agents-js", "js", "openai-agents-js"),
     )

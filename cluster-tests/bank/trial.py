@@ -16,7 +16,7 @@ from .application import Application
 from .fleet import POLL_SECONDS, Fleet, Pool
 from .launcher import Launcher
 from .logs import Logs
-from .loopback import listening, serving
+from .loopback import Phase, Request, listening, serving
 from .model import Model
 from .payments import Bank
 from .reports import Reports
@@ -63,6 +63,7 @@ class Trial:
             bindings=list(scenario.conversations),
             is_served=self._is_served,
             has_keys=scenario.has_keys,
+            is_chat=scenario.is_chat,
         )
         async with AsyncExitStack() as stack:
             db = AsyncClient(self._cluster.addresses, namespace=self._namespace, token="", tls=False, timeout=600)
@@ -70,8 +71,8 @@ class Trial:
             model = Model(scenario.tickets, fleet.jobs, self.logs.model, scenario.replays)
             fleet.settings = self._settings() | {
                 "driver_port": await stack.enter_async_context(listening(fleet.serve)),
-                "model_port": await stack.enter_async_context(serving(model.handle)),
-                "bank_port": await stack.enter_async_context(serving(self._bank.handle)),
+                "model_port": await stack.enter_async_context(serving(model.handle, self._delay)),
+                "bank_port": await stack.enter_async_context(serving(self._bank.handle, self._delay)),
             }
             stack.callback(self._stop)
             staff = Staff(scenario.orders, store, self._bank, self.logs.driver)
@@ -81,6 +82,9 @@ class Trial:
             await self._await_tasks()
             await store.copy(sessions, self.logs.store)
         await self._read_reports(sessions)
+
+    async def _delay(self, request: Request, phase: Phase) -> None:
+        """Lets a subclass hold back a response of the model server or the bank."""
 
     async def _read_reports(self, sessions: list[str]) -> None:
         self.logs.store.extend(await asyncio.to_thread(Reports(self._cluster, self._namespace).read, sessions))
@@ -99,6 +103,7 @@ class Trial:
             "namespace": self._namespace,
             "mutant": self._mutant,
             "is_served": self._is_served,
+            "is_chat": self._scenario.is_chat,
             "lease": terms.LEASE_SECONDS,
             "settle_after": terms.SETTLE_SECONDS,
             "wire_approval_ttl": terms.WIRE_APPROVAL_SECONDS,

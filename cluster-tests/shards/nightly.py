@@ -29,6 +29,7 @@ class Job:
 JOBS = (
     Job("bank", "./scripts/bank --seeds {seeds} --dir {logs}"),
     Job("bank-serve", "./scripts/bank --serve --seeds {seeds} --dir {logs}"),
+    Job("bank-chat", "./scripts/bank --chat --seeds {seeds} --dir {logs}"),
     Job("bank-programs", "./scripts/bank --programs --seeds {seeds} --dir {logs}"),
     Job("bank-unkeyed", "./scripts/bank --unkeyed --no-replay --seed {seed} --dir {logs}"),
     Job("bank-restore", "./scripts/bank --restore --seeds {seeds} --dir {logs}"),

@@ -46,6 +46,7 @@ SHARDS = (
         "bank",
         commands=(
             "./scripts/bank --serve",
+            "./scripts/bank --chat --short",
             "./scripts/bank --programs",
             "./scripts/bank --unkeyed --no-replay --short",
             "./scripts/bank --restore",

@@ -47,6 +47,7 @@ function recorders(settings, { agent, api, subagent }, create) {
     guards: isGuarded && api !== "declared" ? guards(settings) : {},
     price: (_model, { input, output }) => ((100_000 + input + output) / 1e7).toFixed(7),
     ...(settings.masks_email && { mask: maskEmail }),
+    ...(settings.is_chat && { onMessage: "queue" }),
     leaseMs: 1000 * settings.lease,
     reserve: settings.reserve,
   });

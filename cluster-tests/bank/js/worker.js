@@ -116,6 +116,10 @@ async function run(support, job) {
 }
 
 function failure(error, job, settings) {
+  // The released clients lack this class. A caller must be able to catch it, so a mere cause does not count.
+  if (error?.name === "RunStopped") {
+    return ["stopped", String(error)];
+  }
   const chain = [...causes(error)];
   // The released clients lack this class.
   const other = chain.some((cause) => cause?.name === "RunConflict") ? "conflict" : "failed";

@@ -57,12 +57,15 @@ class _AgentSupport:
     """Saves the conversation after each run."""
 
     def __init__(self, shop: Shop, house: StatehouseCapability, agent: AbstractAgent[Any, Any]) -> None:
-        self.house, self.agent = house, agent
+        self.house, self.agent, self._is_chat = house, agent, shop.is_chat
         threads = AsyncClient(shop.addresses, **shop.connection)
         self._store = StatehouseConversationStore(threads, namespace=shop.threads_namespace)
 
     async def handle(self, job: Job) -> Outcome:
         """Sends the job's message, or resumes its session."""
+        if self._is_chat:
+            options = _options(job) | {"store": self._store, "conversation_id": job.session}
+            return self.outcome(await self.house.run(self.agent, job.text, **options))
         stored = await self._store.load(job.session) or Conversation(conversation_id=job.session)
         if job.is_edit:
             return self.outcome(await self._send(job, stored))
@@ -101,13 +104,15 @@ class _AgentSupport:
         return ("paused", "") if isinstance(result.output, DeferredToolRequests) else ("answered", str(result.output))
 
     async def _send(self, job: Job, stored: Conversation) -> AgentRunResult[Any]:
-        chunks = count(1)
+        return await self.agent.run(job.text, conversation=stored, **_options(job))
 
-        async def consume(context: Any, events: AsyncIterable[Any]) -> None:
-            async for event in events:
-                if job.aborts_at(next(chunks), isinstance(event, FunctionToolCallEvent)):
-                    raise _Aborted
 
-        metadata = {"statehouse": job.run_options}
-        handler = consume if job.stream else None
-        return await self.agent.run(job.text, conversation=stored, metadata=metadata, event_stream_handler=handler)
+def _options(job: Job) -> dict[str, Any]:
+    chunks = count(1)
+
+    async def consume(context: Any, events: AsyncIterable[Any]) -> None:
+        async for event in events:
+            if job.aborts_at(next(chunks), isinstance(event, FunctionToolCallEvent)):
+                raise _Aborted
+
+    return {"metadata": {"statehouse": job.run_options}, "event_stream_handler": consume if job.stream else None}

@@ -55,6 +55,7 @@ class Shop:
     def __init__(self, settings: Record, db: Client, program: Program) -> None:
         self.db, self.program = db, program
         self.binding: str = settings["binding"]
+        self.is_chat: bool = settings["is_chat"]
         self.instructions = f"You handle payments. Follow policy {settings['prompt']}."
         self.threads_namespace = f"{settings['namespace']}-threads"
         self.connection: Record = {"namespace": settings["namespace"], "timeout": settings["timeout"]}
@@ -69,6 +70,7 @@ class Shop:
         options: Record = {"lease": settings["lease"], "reserve": settings["reserve"]}
         options |= {"price": lambda model, usage: price_of(usage.input + usage.output)}
         options |= {"mask": _mask_email} if settings["masks_email"] else {}
+        options |= {"on_message": "queue"} if self.is_chat else {}
         guards = {} if program.api == "declared" else {name: Guard(**one) for name, one in self._guards().items()}
         house = kind(self.db, program.agent, guards=guards, **options)
         if program.subagent in ("none", "same"):

@@ -137,6 +137,9 @@ class _Worker:
 
 
 def _status_of(error: BaseException) -> str:
+    # The released clients lack this class. A caller must be able to catch it, so a mere cause does not count.
+    if type(error).__name__ == "RunStopped":
+        return "stopped"
     causes = list(_causes(error))
     for status, kinds in (
         ("paused", RunPaused),
