@@ -86,6 +86,25 @@ class Desk:
         eventually(lambda: (answer.done() and answer.result()) or (len(self.statuses()) > count and self.busy.is_set()))
         return answer
 
+    def leave_and_serve(self, agent, text):
+        """Returns the served answer or error of a second message whose caller has left the queue."""
+        ends = queue.Queue()
+
+        async def run():
+            caller = asyncio.create_task(agent.say(text))
+            await asyncio.to_thread(eventually, lambda: self.statuses()[1:] == ["queued"])
+            caller.cancel()
+            await asyncio.wait([caller])
+            self.proceed.set()
+            async with agent.house.serving(
+                agent.served,
+                on_result=lambda run, result: ends.put(agent.text_of(result)),
+                on_error=lambda run, error: ends.put(error),
+            ):
+                return await asyncio.to_thread(ends.get, timeout=WAIT)
+
+        return asyncio.run(run())
+
     def statuses(self):
         return [run.status for run in self.operator.runs("s")]
 
@@ -146,21 +165,20 @@ class Turns:
         assert (second.result(WAIT), desk.paid) == ("pay A, paid A, wait", ["A"])
 
     def test_queued_message_is_served_after_its_caller_has_gone(self, desk):
-        agent, ends = self.agent(desk, on_message="queue"), queue.Queue()
+        agent = self.agent(desk, on_message="queue")
         first = desk.send(agent, "pay A")
-
-        async def leave_and_serve():
-            caller = asyncio.create_task(agent.say("pay B"))
-            await asyncio.to_thread(eventually, lambda: desk.statuses() == ["running", "queued"])
-            caller.cancel()
-            await asyncio.wait([caller])
-            desk.proceed.set()
-            async with agent.house.serving(
-                agent.served,
-                on_result=lambda run, result: ends.put(agent.text_of(result)),
-                on_error=lambda run, error: ends.put(error),
-            ):
-                return await asyncio.to_thread(ends.get, timeout=WAIT)
-
-        assert asyncio.run(leave_and_serve()) == "pay A, paid A, pay B, paid B"
+        assert desk.leave_and_serve(agent, "pay B") == "pay A, paid A, pay B, paid B"
         assert (first.result(WAIT), desk.statuses()) == ("pay A, paid A", ["completed", "completed"])
+
+    def test_queued_message_is_served_with_nothing_stored_before_it(self, desk):
+        agent = self.agent(desk, on_message="queue")
+        wait = agent.house.entry(name="wait", session=lambda arguments: "s")(lambda: desk.proceed.wait(WAIT))
+        desk.pool.submit(wait)
+        eventually(lambda: desk.statuses() == ["running"])
+        assert desk.leave_and_serve(agent, "hello") == "hello"
+
+    def test_served_message_that_repeats_a_stopped_one_is_a_new_turn(self, desk):
+        agent = self.agent(desk, on_message="queue")
+        desk.send(agent, "pay A")
+        desk.operator.stop("s")
+        assert (desk.leave_and_serve(agent, "pay A"), desk.paid) == ("pay A, paid A, pay A, paid A", ["A"])

@@ -67,3 +67,5 @@ class TestBlocking(Turns):
     agent = Blocking
     # A thread cannot be canceled.
     test_queued_message_is_served_after_its_caller_has_gone = None
+    test_queued_message_is_served_with_nothing_stored_before_it = None
+    test_served_message_that_repeats_a_stopped_one_is_a_new_turn = None

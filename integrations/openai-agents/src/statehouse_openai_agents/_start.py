@@ -126,7 +126,9 @@ class Starter:
             return start
         if input is None and items and self.scope.is_blank and self.scope.previous != "completed":
             input = (self.scope.served and self.scope.served.input) or self.scope.settings.values.get("input")
-        if input is not None and not _holds(items, items_of(input)):
+        # A run without a step cannot own the session's last steps, even if a stopped turn had the same input.
+        ends_in_earlier_turn = self.scope.follows_unfinished and bool(split_last_turn(items)[1])
+        if input is not None and (ends_in_earlier_turn or not _holds(items, items_of(input))):
             return await self._new_turn(input)
         if not items or is_answered(items) or (input is None and self._may_end_in_earlier_turn(items)):
             if self.scope.served:

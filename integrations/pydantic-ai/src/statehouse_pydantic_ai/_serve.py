@@ -51,6 +51,9 @@ async def resume_served(
             options["store"] = await opened.enter_async_context(StatehouseConversationStore(recorder._db, **location))
         store: ConversationStore | None = options.pop("store", None)
         conversation = options.pop("conversation", None) or (store and await store.load(session_id))
+        if not conversation and store and served.origin.get("loads_history") and not served.run.path.first_request:
+            # No earlier turn was saved, so the caller would have begun the conversation too.
+            conversation = Conversation(conversation_id=session_id)
         conversation = conversation or await _rebuilt(agent, served)
         if conversation.conversation_id != session_id:
             raise ValueError(f"prepare returned conversation {conversation.conversation_id}, not {session_id}")

@@ -145,7 +145,7 @@ class StatehouseCapability(Recorder, AbstractCapability[Any]):
         )
         run_options = (options.get("metadata") or {}).get("statehouse")
         scope = RunScope(conversation_id, self, mode="new", options=run_options, declared=declared)
-        scope.origin["had_history"] = True
+        scope.origin.update(had_history=True, loads_history=True)
         if isinstance(store, StatehouseConversationStore):
             note_read(conversation_id, store._db.options)
             scope.origin.update(origin_of(self, conversation_id, []))
