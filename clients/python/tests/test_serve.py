@@ -157,6 +157,21 @@ def test_an_outage_hands_the_run_back(house):
     assert house.serve_until(lambda ends: len(ends) == 2, agent) == [outage, 0]
 
 
+def test_an_outage_before_the_first_request_keeps_the_place_in_the_queue(statehouse_client):
+    house = House(statehouse_client, on_message="queue")
+
+    async def send():
+        async with house.serving(echo):
+            with pytest.raises(Unavailable):
+                async with RunScope("s", house, mode="new") as scope:
+                    await scope.aacquire()
+                    raise Unavailable("no leader")
+            await until(lambda: house.runs("s")[0].status in ("completed", "failed"))
+
+    asyncio.run(asyncio.wait_for(send(), 60))
+    assert house.runs("s")[0].status == "completed"
+
+
 def test_a_step_that_outlasts_the_grace_period_is_handed_back(house):
     house.leave_ready("s")
     entered = []
