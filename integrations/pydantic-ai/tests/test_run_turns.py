@@ -1,10 +1,11 @@
 """Second messages and stops."""
 
+import asyncio
 from types import SimpleNamespace
 
 import pytest
 from openai import AsyncOpenAI
-from pydantic_ai import Agent
+from pydantic_ai import Agent, Conversation
 from pydantic_ai.models.openai import OpenAIChatModel
 from pydantic_ai.providers.openai import OpenAIProvider
 from run_turns import WAIT, Turns
@@ -47,6 +48,17 @@ class TestStored(Turns):
         with pytest.raises(GuardError, match=r"house\.run"):
             second.result(WAIT)
         assert desk.paid == ["A"]
+
+    def test_stop_is_raised_although_the_conversation_has_moved_on(self, desk):
+        async def save():
+            async with StatehouseConversationStore(desk.db, namespace=desk.db.options.namespace) as store:
+                await store.save(Conversation(conversation_id="s"))
+
+        answer = desk.send(Stored(desk), "ramble")
+        asyncio.run(save())
+        desk.operator.stop("s")
+        with pytest.raises(RunStopped):
+            answer.result(WAIT)
 
     def test_stop_ends_a_stream_that_the_caller_reads(self, desk):
         async def say(text):

@@ -1,14 +1,14 @@
 """A turn of a stored conversation, which is loaded and saved while its run owns the session."""
 
 from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
+from contextlib import asynccontextmanager, suppress
 from contextvars import ContextVar
 from dataclasses import replace
 from typing import Any
 
 from pydantic_ai import AgentRunResult, Conversation, capture_run_messages
 from pydantic_ai.agent import AbstractAgent
-from pydantic_ai.conversation_store import ConversationStore
+from pydantic_ai.conversation_store import ConversationConflict, ConversationStore
 from statehouse.runs import RunCancelled
 from statehouse.runs.binding import Json, RunScope
 
@@ -50,7 +50,8 @@ async def saving_if_cancelled(store: ConversationStore | None, conversation: Con
             yield
         except RunCancelled:
             if store and messages:
-                await store.save(
-                    replace(conversation, messages=list(messages), deferred_tool_requests=None, new_message_index=None)
-                )
+                steps = replace(conversation, messages=[*messages], deferred_tool_requests=None, new_message_index=None)
+                # The next turn does not wait for a worker that has lost its lease.
+                with suppress(ConversationConflict):
+                    await store.save(steps)
             raise
