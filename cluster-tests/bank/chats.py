@@ -86,6 +86,8 @@ def answered_in_order(logs: Logs) -> Iterator[str]:
                 yield f"{first} is ahead of turn {second.number}, which was accepted before it was sent"
             elif first.end == "answered" and first.answers and _starts_before(second, first.answers[0]):
                 yield f"{second} started before turn {first.number} was answered"
+            elif first.stop and first.stop is second.stop and second.responses and not first.answers:
+                yield f"{second} started before turn {first.number} was stopped"
         yield from _wrong_histories(queue)
 
 

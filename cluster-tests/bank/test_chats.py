@@ -97,6 +97,12 @@ def test_changed_record(log: str, type: str, index: int, change: Record, expecte
     assert violated(logs) == expected
 
 
+def test_one_stop_finds_only_one_turn_started() -> None:
+    logs = history()
+    respond(logs, 2, "t0 answer t2", {"tool_calls": [{}]})
+    assert violated(logs) == ORDER
+
+
 def test_second_answer_needs_a_second_attempt() -> None:
     logs = history()
     answer(logs, 3, "t0 answer t1 t3")
