@@ -64,7 +64,7 @@ class _AgentSupport:
     async def handle(self, job: Job) -> Outcome:
         """Sends the job's message, or resumes its session."""
         if self._is_chat:
-            options = _options(job) | {"store": self._store, "conversation_id": job.session}
+            options: dict[str, Any] = _options(job) | {"store": self._store, "conversation_id": job.session}
             return self.outcome(await self.house.run(self.agent, job.text, **options))
         stored = await self._store.load(job.session) or Conversation(conversation_id=job.session)
         if job.is_edit:
