@@ -148,6 +148,11 @@ final class RunAdmission {
                 awaited = indexKey(running.get());
                 return verdict(AcquireVerdict.WAIT, running.get(), RunStatus.RUNNING);
             }
+            if (status == RunStatus.FAILED
+                    && !table.isContinuable(candidate)
+                    && table.views().turns().hasOpenTurn(RunSelection.of(spec))) {
+                return verdict(AcquireVerdict.SUPERSEDED, candidate, status);
+            }
         }
         if (status == RunStatus.COMPLETED && candidate.isDeclared() && spec.request() != null) {
             candidate.markRedelivered();
@@ -208,13 +213,25 @@ final class RunAdmission {
     }
 
     /** Returns the verdict that this attempt has already received, or null if it owns no run. */
-    @Nullable
-    RunAcquisition alreadyOwned() {
+    private @Nullable RunAcquisition alreadyOwned() {
         return table.unfinished().stream()
                 .filter(run -> run.isOwnedBy(owner.invocation()) || isQueuedHere(run))
                 .findAny()
                 .map(run -> run.isQueued() ? queued(run) : owned(run))
                 .orElse(null);
+    }
+
+    /** Answers the retry of a request that has committed. A caller that has lost its queued run learns that from its wait. */
+    RunAcquisition retried(String id, AcquireMode mode) {
+        RunAcquisition owned = alreadyOwned();
+        if (owned != null) {
+            return owned;
+        }
+        StoredRun run = table.find(id);
+        if (run == null || !run.wasQueued() || mode != AcquireMode.NEW) {
+            throw RunFences.lost(id, run);
+        }
+        return queued(run);
     }
 
     private boolean isQueuedHere(StoredRun run) {

@@ -97,11 +97,7 @@ public final class RunMethods {
                 sessionId,
                 () -> decision.commit(change -> decide(admission.apply(change), change, request), (done, present) -> {
                     var state = new SessionChange(call, present, sessionId);
-                    RunAcquisition owned = admission.apply(state).alreadyOwned();
-                    if (owned == null) {
-                        throw RunFences.lost(
-                                request.id(), StoredRun.find(present, EventKeys.of(call, sessionId), request.id()));
-                    }
+                    RunAcquisition owned = admission.apply(state).retried(request.id(), request.mode());
                     return new DeliveredAnswer(state, request).marked(owned);
                 }));
         sweep.finish();

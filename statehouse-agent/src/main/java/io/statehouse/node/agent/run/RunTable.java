@@ -129,8 +129,9 @@ final class RunTable {
 
     /** Like {@link #cancelled}, outside a decision. */
     static Stream<StoredRun> storedCancelled(StateView view, EventKeys keys) {
-        return Stream.ofNullable(Keys.document(view, keys.runTable()))
-                .flatMap(stored -> hashes(stored, CANCELLED).stream())
+        DocumentBuilder stored =
+                Objects.requireNonNullElseGet(Keys.document(view, keys.runTable()), DocumentBuilder::empty);
+        return hashes(stored, CANCELLED).stream()
                 .map(hash -> StoredRun.byHash(view, keys, hash))
                 .filter(Objects::nonNull);
     }

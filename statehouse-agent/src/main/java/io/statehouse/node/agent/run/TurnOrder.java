@@ -59,6 +59,11 @@ final class TurnOrder {
         return in(scope).filter(run -> isLive(run, null)).findFirst();
     }
 
+    /** Returns whether a run has begun and not ended, whether or not a worker has it. */
+    boolean hasOpenTurn(RunSelection scope) {
+        return in(scope).anyMatch(run -> !run.isQueued());
+    }
+
     /** Returns the notice of a cancelled run whose worker is still finishing its calls. */
     Optional<Key> stopping(RunSelection scope) {
         EventKeys keys = EventKeys.of(call, sessionId);

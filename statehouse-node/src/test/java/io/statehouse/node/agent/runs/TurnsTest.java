@@ -90,6 +90,28 @@ class TurnsTest extends RunFixture {
     }
 
     @Test
+    void failedRunIsNotRevivedBesideASuccessorThatLacksAWorker() {
+        start("s", "r1").release("failed");
+        start("s", "r2", BEHIND_ALL).release("ready");
+
+        assertThat(verdict(new Attempt("s", "r1").acquire("new", BEHIND_ALL, "'is_named':true")))
+                .isEqualTo("superseded");
+    }
+
+    @Test
+    void retryOfACallerThatWasReplacedIsSkipped() {
+        Attempt first = start("s", "r1");
+        Attempt slow = new Attempt("s", "r2");
+        call("id-1", "runs.acquire", slow.acquiring("new", BEHIND_ALL));
+        outlast(LEASE.multipliedBy(2), first);
+        queue("r2", BEHIND_ALL + ",'is_named':true");
+
+        assertThat(verdict(call("id-1", "runs.acquire", slow.acquiring("new", BEHIND_ALL))))
+                .isEqualTo("queued");
+        assertThat(turn(slow)).isEqualTo("skipped");
+    }
+
+    @Test
     void redeliveredMessageKeepsItsPlace() {
         Attempt first = start("s", "r1");
         Attempt second = queue("r2", BEHIND_ALL);
