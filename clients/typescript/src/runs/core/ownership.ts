@@ -388,7 +388,10 @@ export class Ownership {
     const mayQueue = mode === "new" && this.rule.on_running !== undefined;
     const params = {
       ...this.request(mode),
-      ...(mayQueue && { settings: this.settingsWith(undefined), queued_settings: this.firstRequest && this.settingsWith(this.firstRequest) }),
+      ...(mayQueue && {
+        settings: this.settingsWith(undefined),
+        queued_settings: this.firstRequest && this.settingsWith(this.firstRequest),
+      }),
       answer: mode === "continue" ? this.answer : undefined,
       wait_ms: waitMs,
       if_ready: (mode === "resume" && this.options.isServed) || undefined,
