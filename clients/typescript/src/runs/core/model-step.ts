@@ -28,7 +28,8 @@ export abstract class ModelStep {
   protected readonly rerun = currentRerun.getStore();
   protected readonly enclosing = enclosingTools();
   protected readonly asked: Asked;
-  protected readonly attribution: Fields = { trace_id: activeTraceId(), ...nodeFields() };
+  protected readonly traceId = activeTraceId();
+  protected readonly attribution: Fields = { trace_id: this.traceId, ...nodeFields() };
   protected readonly live: LiveCall | undefined;
   protected key = "";
   protected began = 0;
