@@ -43,7 +43,7 @@ final class Turn {
     volatile boolean isPrepared;
 
     /** The text that the caller has received since the last model call began. */
-    final StringBuffer answer = new StringBuffer();
+    final StringBuilder answer = new StringBuilder();
 
     /** The calls of the last response. Spring AI does not pass a tool its call's ID. */
     private final List<Planned> planned = new ArrayList<>();

@@ -123,6 +123,7 @@ class ChatTurnsTest {
                 .build();
     }
 
+    @SuppressWarnings("removal") // Applications still use this chat memory.
     private ChatClient chat(Recorder recorder) {
         model.onCall = prompt -> prompts.add(prompt.getContents());
         var memory = MessageChatMemoryAdvisor.builder(
