@@ -8,7 +8,7 @@ from openai import AsyncOpenAI
 from pydantic_ai import Agent, Conversation
 from pydantic_ai.models.openai import OpenAIChatModel
 from pydantic_ai.providers.openai import OpenAIProvider
-from run_turns import WAIT, Turns
+from run_turns import WAIT, Provider, Turns
 from statehouse.runs import GuardError, RunStopped
 
 from statehouse_pydantic_ai import StatehouseCapability, StatehouseConversationStore
@@ -74,3 +74,22 @@ class TestStored(Turns):
 
 class TestStreamed(Turns):
     agent = Streamed
+
+    def test_conversation_continues_after_a_stop_inside_a_tool_plan(self, desk, monkeypatch):
+        def plan_and_hang(provider):
+            function = {"name": "pay", "arguments": '{"order": "A"}'}
+            provider.emit({"tool_calls": [{"index": 0, "id": "c", "type": "function", "function": function}]}, None)
+            desk.proceed.wait(WAIT)
+
+        async def handler(ctx, events):
+            async for _ in events:
+                desk.busy.set()
+
+        monkeypatch.setattr(Provider, "ramble", plan_and_hang)
+        agent = Stored(desk)
+        agent.handler = handler
+        answer = desk.send(agent, "ramble")
+        desk.operator.stop("s")
+        with pytest.raises(RunStopped):
+            answer.result(WAIT)
+        assert (asyncio.run(agent.say("hello")), desk.paid) == ("ramble, hello", [])

@@ -6,7 +6,7 @@ from contextvars import ContextVar
 from dataclasses import replace
 from typing import Any
 
-from pydantic_ai import AgentRunResult, Conversation, capture_run_messages
+from pydantic_ai import AgentRunResult, Conversation, ModelResponse, capture_run_messages
 from pydantic_ai.agent import AbstractAgent
 from pydantic_ai.conversation_store import ConversationConflict, ConversationStore
 from statehouse.runs import RunCancelled
@@ -50,7 +50,11 @@ async def saving_if_cancelled(store: ConversationStore | None, conversation: Con
             yield
         except RunCancelled:
             if store and messages:
-                steps = replace(conversation, messages=[*messages], deferred_tool_requests=None, new_message_index=None)
+                # No call of an aborted response has run, and Pydantic AI accepts no result for one.
+                last = messages[-1]
+                is_aborted = isinstance(last, ModelResponse) and last.state != "complete"
+                kept = messages[:-1] if is_aborted else [*messages]
+                steps = replace(conversation, messages=kept, deferred_tool_requests=None, new_message_index=None)
                 # The next turn does not wait for a worker that has lost its lease.
                 with suppress(ConversationConflict):
                     await store.save(steps)
