@@ -4,7 +4,7 @@ import asyncio
 import inspect
 import threading
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from contextvars import Context, copy_context
 from dataclasses import dataclass
 from decimal import Decimal
@@ -13,6 +13,7 @@ from uuid import UUID, uuid4
 
 import pytest
 from pydantic import BaseModel, Field
+from run_conversations import eventually
 
 from statehouse.runs import (
     NOT_DONE,
@@ -31,6 +32,7 @@ from statehouse.runs import (
     outside_reruns,
 )
 from statehouse.runs._core import own_claims
+from statehouse.runs._guards.ledger import Effect
 from statehouse.runs.binding import (
     ModelReply,
     ModelRequest,
@@ -281,6 +283,18 @@ def test_a_thread_is_refused_the_key_that_its_caller_has_claimed(db, monkeypatch
     with pytest.raises(GuardError, match="copy_context"):
         outer(**ARGUMENTS) if caller == "function" else desk.turn(in_thread)
     assert (desk.paid, desk.ledger()) == ([], [("pay/A", "failed")])
+
+
+def test_a_function_reconciles_the_claim_that_its_tool_has_lost(db, monkeypatch):
+    monkeypatch.setattr(own_claims, "_WAIT_SECONDS_MAX", 0)
+    monkeypatch.setattr(Effect, "heartbeat", lambda *_: nullcontext())
+    desk = Desk(db, {"pay": Guard(key=order, claim=1)}, reconcile=lambda _: NOT_DONE, settle_after=2)
+
+    def stall_and_pay():
+        eventually(lambda: desk.ledger() == [("pay/A", "ambiguous")])
+        return desk.pay(**ARGUMENTS)
+
+    assert (desk.turn(stall_and_pay), desk.paid, desk.ledger()) == ("paid A", ["A"], [("pay/A", "succeeded")])
 
 
 def test_a_refusal_inside_a_tool_names_the_calls_that_preceded_it(db):

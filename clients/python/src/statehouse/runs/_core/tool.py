@@ -311,7 +311,9 @@ class ToolCall:
                 case "pause":
                     return Outcome(self._pause(verdict["kind"], verdict["id"]))
                 case "wait":
-                    if self._origin and effect.place:
+                    # An enclosing call's claim is shared unless it has lapsed, and then the wait ends by itself.
+                    is_enclosed = any(one.ledger == effect.key for one in outward(self._outer))
+                    if self._origin and effect.place and not is_enclosed:
                         await_own_claim(effect.place, self._origin, effect.guard)
                     wait = WAIT_SECONDS
                     yield 0.0
