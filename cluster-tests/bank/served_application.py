@@ -38,6 +38,7 @@ class ServedApplication(Application):
                 retries += await self._send(turn, is_first)
                 is_first = False
             elif status == "completed":
+                await self._cancel_parked_copies(run)
                 return await self._answer(run, results)
             elif status == "cancelled":
                 # The user has pressed Stop, or a restore has carried a cancellation whose response the outage cut off.
@@ -66,6 +67,12 @@ class ServedApplication(Application):
     async def _run(self) -> Record | None:
         runs = await self._store.runs(self._session)
         return next((run for run in reversed(runs) if run["context"] == {"turn": self._number}), None)
+
+    async def _cancel_parked_copies(self, answered: Record) -> None:
+        """A message without a run id that is sent again after a timeout may have two runs. The operator needs only one."""
+        for run in await self._store.runs(self._session):
+            if (run["context"], run["status"]) == (answered["context"], "parked"):
+                await self._cancel(run)
 
     def _name(self, run: Record) -> Record:
         return {"session_id": self._session, "id": run["id"]}
