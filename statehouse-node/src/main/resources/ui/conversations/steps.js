@@ -186,6 +186,8 @@ function describe({ type, payload, metadata }) {
             return { role: "question", parts: resultParts(payload?.id === BREAKPOINT ? "The graph reached a breakpoint." : payload?.value), given: asList(payload?.input).map(message => contentOf({ message })) };
         case "interrupt_answered":
             return { role: "answer", parts: resultParts(payload?.value ?? "Continued without a value.") };
+        case "run_result":
+            return { role: "event", name: "result", parts: contentOf(payload) };
         case "llm_duplicate":
             return { role: "event", name: "duplicate model call", parts: partsOf("Another worker made the same model call. The totals count both.") };
         case "gap":
