@@ -9,9 +9,10 @@ from concurrent.futures import ThreadPoolExecutor
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
+from refunds import freeze, isolated
 from run_conversations import eventually
 
-from statehouse.runs import Recorder, RunStopped, SessionBusy
+from statehouse.runs import Recorder, RunLost, RunStopped, SessionBusy
 
 WAIT = 60
 
@@ -35,6 +36,8 @@ class Provider(BaseHTTPRequestHandler):
                 "tool_calls",
             )
         else:
+            if said[-1] == "think":
+                self.server.desk.think()
             self.emit({"content": ", ".join(said)}, "stop")
 
     def ramble(self):
@@ -67,6 +70,17 @@ class Desk:
         self.db, self.url, self.pool, self.paid = db, url, pool, []
         self.busy, self.proceed, self.hung_up = threading.Event(), threading.Event(), threading.Event()
         self.operator = Recorder(db, "operator")
+        self.thoughts = queue.Queue()
+
+    def think(self):
+        """Delays an answer until the test sets the event that this adds to `thoughts`."""
+        self.thoughts.put(end := threading.Event())
+        self.busy.set()
+        assert end.wait(WAIT)
+
+    def lose_lease(self, agent):
+        freeze(agent.house)
+        eventually(lambda: "abandoned" in self.statuses())
 
     def tool(self, house):
         @house.guard(key=lambda arguments: arguments["order"])
@@ -163,6 +177,21 @@ class Turns:
         with pytest.raises(RunStopped):
             first.result(WAIT)
         assert (second.result(WAIT), desk.paid) == ("pay A, paid A, wait", ["A"])
+
+    def test_stopped_worker_that_returns_late_leaves_the_next_turn_alone(self, desk):
+        slow, other = self.agent(desk, lease=2), self.agent(desk)
+        isolated(slow.house)
+        first = desk.send(slow, "pay A")
+        desk.lose_lease(slow)
+        desk.operator.stop("s")
+        second = desk.send(other, "think")
+        thought = desk.thoughts.get(timeout=WAIT)
+        desk.proceed.set()
+        with pytest.raises(RunLost):
+            first.result(WAIT)
+        thought.set()
+        assert second.result(WAIT).endswith("think")
+        assert asyncio.run(other.say("thanks")).endswith("think, thanks")
 
     def test_queued_message_is_served_after_its_caller_has_gone(self, desk):
         agent = self.agent(desk, on_message="queue")

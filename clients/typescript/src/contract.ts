@@ -1210,13 +1210,14 @@ export type PausedCall = {
   readonly arguments: Json;
 };
 
-/** The response to `runs.acquire`. `previous` is the status that an acquired run had before. `answered` is present if the answer was delivered before, and has the `question` of that delivery. */
+/** The response to `runs.acquire`. `previous` is the status that an acquired run had before. `answered` is present if the answer was delivered before, and has the `question` of that delivery. With `follows_cut_off`, the previous turn was cancelled or abandoned, and its worker may still write the history. */
 export type RunAcquisition = {
   readonly verdict: AcquireVerdict;
   readonly run?: RunInfo;
   readonly previous?: RunStatus;
   readonly pause?: PausedCall;
   readonly answered?: string;
+  readonly follows_cut_off?: boolean;
 };
 
 /** Summarizes stalled work. Ready runs and granted approvals count after `overdue_ms`, by default 30 seconds. */

@@ -2,12 +2,15 @@
 
 import asyncio
 
+import pytest
 from langchain.agents import create_agent
 from langchain_openai import ChatOpenAI
+from refunds import isolated
 from run_turns import WAIT, Turns
 
 from langgraph_checkpoint_statehouse import StatehouseSaver
 from langgraph_checkpoint_statehouse.middleware import StatehouseMiddleware
+from statehouse.runs import RunLost
 
 CONFIG = {"configurable": {"thread_id": "s"}}
 
@@ -30,8 +33,8 @@ class Attached:
 
 
 class StreamedWithMiddleware(Attached):
-    def __init__(self, desk, on_message="queue"):
-        super().__init__(desk, on_message=on_message)
+    def __init__(self, desk, on_message="queue", **options):
+        super().__init__(desk, on_message=on_message, **options)
 
     def build(self, *parts, **options):
         return create_agent(*parts, middleware=[self.house], **options)
@@ -49,6 +52,27 @@ class Blocking(Attached):
 
 class TestAttached(Turns):
     agent = Attached
+
+    def test_worker_that_is_overtaken_before_it_reads_the_thread_writes_nothing(self, desk):
+        slow, other = Attached(desk, lease=2), Attached(desk)
+        isolated(slow.house)
+        read = slow.served.checkpointer.aget_tuple
+
+        async def read_late(config):
+            desk.busy.set()
+            assert desk.proceed.wait(WAIT)
+            return await read(config)
+
+        slow.served.checkpointer.aget_tuple = read_late
+        first = desk.send(slow, "think")
+        desk.lose_lease(slow)
+        second = desk.pool.submit(asyncio.run, other.say("think"))
+        thought = desk.thoughts.get(timeout=WAIT)
+        desk.proceed.set()
+        with pytest.raises(RunLost):
+            first.result(WAIT)
+        thought.set()
+        assert (second.result(WAIT), asyncio.run(other.say("thanks"))) == ("think", "think, thanks")
 
     def test_fork_does_not_wait(self, desk):
         agent = Attached(desk)

@@ -8,8 +8,10 @@ from openai import AsyncOpenAI
 from pydantic_ai import Agent, Conversation
 from pydantic_ai.models.openai import OpenAIChatModel
 from pydantic_ai.providers.openai import OpenAIProvider
+from refunds import isolated
 from run_turns import WAIT, Provider, Turns
-from statehouse.runs import GuardError, RunStopped
+from statehouse.runs import GuardError, RunLost, RunStopped
+from statehouse.runs.binding import RunScope
 
 from statehouse_pydantic_ai import StatehouseCapability, StatehouseConversationStore
 
@@ -48,6 +50,21 @@ class TestStored(Turns):
         with pytest.raises(GuardError, match=r"house\.run"):
             second.result(WAIT)
         assert desk.paid == ["A"]
+
+    @pytest.mark.parametrize("has_checked", [False, True])
+    def test_answer_of_an_overtaken_worker_does_not_fail_its_successor(self, desk, monkeypatch, has_checked):
+        if has_checked:
+            monkeypatch.setattr(RunScope, "require_turn", lambda scope: None)
+        slow, other = Stored(desk, lease=2), Stored(desk)
+        isolated(slow.house)
+        first = desk.send(slow, "think")
+        desk.lose_lease(slow)
+        second = desk.pool.submit(asyncio.run, other.say("think"))
+        early, late = (desk.thoughts.get(timeout=WAIT) for _ in range(2))
+        early.set()
+        assert isinstance(first.exception(WAIT), RunLost) != has_checked
+        late.set()
+        assert (second.result(WAIT), asyncio.run(other.say("thanks"))) == ("think", "think, thanks")
 
     def test_stop_is_raised_although_the_conversation_has_moved_on(self, desk):
         async def save():

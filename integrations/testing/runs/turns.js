@@ -12,7 +12,13 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { json } from "node:stream/consumers";
 import { test } from "node:test";
-import { Recorder as Operator, RunHandedBack, RunStopped, SessionBusy } from "../../../clients/typescript/dist/esm/runs.js";
+import {
+  Recorder as Operator,
+  RunHandedBack,
+  RunLost,
+  RunStopped,
+  SessionBusy,
+} from "../../../clients/typescript/dist/esm/runs.js";
 import { newNamespace, testClient } from "../../../clients/typescript/dist/esm/testing.js";
 import { until } from "./conversations.js";
 import { serveOne } from "./declared.js";
@@ -45,6 +51,7 @@ async function provide(desk, request, response) {
       "tool_calls",
     );
   } else {
+    await (verb === "think" && new Promise((resolve) => desk.thoughts.push(resolve)));
     emit({ content: said.join(", ") }, "stop");
   }
 }
@@ -54,6 +61,8 @@ export class Desk {
   paid = [];
   /** The number of endless responses whose client has not hung up. */
   rambling = 0;
+  /** The functions that let the model answer "think". */
+  thoughts = [];
   namespace = newNamespace();
   store = new Map();
   gate = new Promise((resolve) => {
@@ -79,9 +88,9 @@ export class Desk {
   }
 
   /** Returns an agent on a worker of its own. The tool calls the model for the order "ramble", and under its guard for "noted". */
-  async agent(options) {
+  async agent(options, connection) {
     const { binding, namespace, url, store } = this;
-    const db = await testClient({ namespace });
+    const db = await testClient({ namespace, ...connection });
     const house = new binding.Recorder(db, "support", { price: () => 0, ...binding.options, ...options });
     const guarded = house.guard({ name: "pay", key: ({ order }) => order }, async ({ order }) => {
       this.paid.push(order);
@@ -91,6 +100,15 @@ export class Desk {
     const pay = ({ order }) => (order === "ramble" ? agent.ask(order) : guarded({ order }));
     const agent = { house, ...binding.build(house, { db, namespace, url, pay, store }) };
     return agent;
+  }
+
+  /** Returns an agent whose worker neither renews its lease nor learns of stops. `delay` precedes each other request. */
+  staleAgent(delay = () => undefined) {
+    const send = async (url, init) => {
+      await (/runs\.(heartbeat|await_stops)/.test(init.body) ? Promise.reject(new TypeError("frozen")) : delay(init.body));
+      return fetch(url, init);
+    };
+    return this.agent({ leaseMs: 1000 }, { fetch: send });
   }
 
   /** Resolves once the server has accepted a message and a run is busy. */
@@ -188,6 +206,20 @@ export function testTurns(label, binding) {
     await assert.rejects(first.answer, RunStopped);
     assert.match(await second.answer, /pay noted, paid noted$/);
     assert.deepEqual([desk.paid, (await desk.db.sessions.state("s")).errors], [["noted"], 0]);
+  });
+
+  scenario("a stopped worker that returns late leaves the next turn alone", async (desk) => {
+    const [slow, other] = [await desk.staleAgent(), await desk.agent()];
+    const first = await desk.send(slow, "pay A");
+    await until(async () => (await desk.statuses())[0] === "abandoned");
+    await desk.operator.stop("s");
+    const second = await desk.send(other, "think");
+    await until(() => desk.thoughts.length > 0);
+    desk.proceed();
+    await assert.rejects(first.answer, RunLost);
+    desk.thoughts[0]();
+    assert.match(await second.answer, /think$/);
+    assert.ok((await other.say("thanks")).endsWith(seen("think", "thanks")));
   });
 
   scenario("a queued message is served after its caller has gone", async (desk) => {

@@ -1106,12 +1106,13 @@ class PausedCall(TypedDict):
     arguments: Any
 
 class RunAcquisition(TypedDict):
-    """The response to `runs.acquire`. `previous` is the status that an acquired run had before. `answered` is present if the answer was delivered before, and has the `question` of that delivery."""
+    """The response to `runs.acquire`. `previous` is the status that an acquired run had before. `answered` is present if the answer was delivered before, and has the `question` of that delivery. With `follows_cut_off`, the previous turn was cancelled or abandoned, and its worker may still write the history."""
     verdict: AcquireVerdict
     run: NotRequired[RunInfo]
     previous: NotRequired[RunStatus]
     pause: NotRequired[PausedCall]
     answered: NotRequired[str]
+    follows_cut_off: NotRequired[bool]
 
 class GetAttention(TypedDict):
     """Summarizes stalled work. Ready runs and granted approvals count after `overdue_ms`, by default 30 seconds."""

@@ -9,6 +9,7 @@ import type { Message, ModelRequest } from "./common/messages.js";
 import { type Hold, holdOf, type RunInfo, type RunStatus, runInfo } from "./common/run-info.js";
 import { currentRerun } from "./core/active-rerun.js";
 import { AsideCall, asideCall } from "./core/aside-call.js";
+import { confirmation } from "./core/confirmation.js";
 import { type CancelledRun, callInFlight, type PlacedHold, placedHold, type StopOptions } from "./core/control.js";
 import type { StoredSettings } from "./core/declaration.js";
 import { type FollowOptions, followRun, type RunUpdate } from "./core/follow.js";
@@ -52,6 +53,10 @@ export interface AcquiredRun {
   readonly answered?: string | undefined;
   /** Whether the invocation has waited for an earlier turn, which a history that was loaded before lacks. */
   readonly wasQueued?: boolean | undefined;
+  /** Whether the previous turn was cancelled or abandoned, so that its worker may still write the history. */
+  readonly followsCutOff?: boolean | undefined;
+  /** Rejects with `RunLost` if the run is known to be lost. With `onlyIfLate`, it asks only if the lease may have expired. */
+  readonly confirm?: ((onlyIfLate?: boolean) => Promise<void>) | undefined;
 }
 
 /** Options of `serve` without an agent. The types of the callbacks depend on each run's entry point. */
@@ -256,9 +261,10 @@ export class Recorder {
       return undefined;
     }
     const step = { input, isRequired: this.settings.reserve !== undefined };
+    const confirm = confirmation(run.ownership, this.settings.leaseMs);
     await run.exclusively(() => run.open(this.settings.journals.get(sessionId), step));
-    const { info, previous, stored, answered, wasQueued } = run.ownership;
-    return { run: info, previous, settings: stored, answered, wasQueued };
+    const { info, previous, stored, answered, wasQueued, followsCutOff } = run.ownership;
+    return { run: info, previous, settings: stored, answered, wasQueued, followsCutOff, confirm };
   }
 
   /** For bindings: applies this recorder's guards to a whole invocation, also before its own first step. */

@@ -74,7 +74,11 @@ export class Starter {
     const acquired = await this.acquire(recorder);
     const hasBrokenOff = acquired?.previous === "abandoned" || acquired?.previous === "failed";
     // An earlier successor may have failed before it took the thread over.
-    if (this.fence !== undefined && (hasBrokenOff || (acquired?.run.crashes && acquired.previous !== "completed"))) {
+    const mayHaveRival = hasBrokenOff || acquired?.run.crashes || acquired?.followsCutOff;
+    if (this.fence !== undefined) {
+      this.fence.confirm = acquired?.confirm;
+    }
+    if (this.fence !== undefined && mayHaveRival && acquired?.previous !== "completed") {
       const saver: { [TAKE_OVER]?: (fence: Fence) => Promise<void> } = Object(graph.checkpointer);
       await saver[TAKE_OVER]?.(this.fence);
     }

@@ -4,6 +4,7 @@
  * The single-writer rule covers only the checkpoints of one namespace. A worker that was merely frozen could still store a
  * task's writes, which a delta channel replays, or append its input to a subgraph that its successor has begun. So the
  * successor writes the key `TAKEN` before it loads the thread, and every write of a recorded run requires it to be unchanged.
+ * A worker that was overtaken before it first read the thread would miss that write, so a slow start also asks who owns the run.
  */
 
 import type { RunnableConfig } from "@langchain/core/runnables";
@@ -18,6 +19,8 @@ export const TAKE_OVER = Symbol.for("statehouse.langgraph.takeOver");
 export class Fence {
   /** The commit at which the invocation took the thread over, or first read it. */
   since: number | undefined;
+  /** Rejects if the invocation has lost its run. */
+  confirm: ((onlyIfLate?: boolean) => Promise<void>) | undefined;
 
   constructor(
     readonly threadId: string,

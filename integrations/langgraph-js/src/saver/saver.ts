@@ -13,7 +13,14 @@ import {
   type PendingWrite,
   type SerializerProtocol,
 } from "@langchain/langgraph-checkpoint";
-import type { Erasure, ForgetOptions, ForgetUserOptions, LabelErasure, Statehouse } from "statehouse-client";
+import {
+  Conflict,
+  type Erasure,
+  type ForgetOptions,
+  type ForgetUserOptions,
+  type LabelErasure,
+  type Statehouse,
+} from "statehouse-client";
 import { Codec } from "../common/codec.js";
 import { type ConnectionOptions, connect, runsNamespace } from "../common/connect.js";
 import { CheckpointCache } from "./cache.js";
@@ -102,8 +109,9 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
     const seen = { head: head.version, since: head.readTs, epoch };
     this.runs.recordRead(config, place, head.readTs);
     const fence = Fence.of(config);
-    if (fence !== undefined) {
-      fence.since ??= head.readTs;
+    if (fence !== undefined && fence.since === undefined) {
+      fence.since = head.readTs;
+      await fence.confirm?.(true);
     }
     if (!head.exists) {
       this.runs.record(config, place.at(""), seen);
@@ -230,7 +238,14 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
 
   /** @internal Rejects all later writes of the recorded runs that have read the thread, including those in flight. */
   async [TAKE_OVER](fence: Fence): Promise<void> {
-    fence.since = (await this.db.put(agentOf(fence.threadId), TAKEN, true)).commitTs;
+    const agent = agentOf(fence.threadId);
+    const { version } = await this.db.get(agent, TAKEN);
+    await fence.confirm?.();
+    try {
+      fence.since = (await this.db.put(agent, TAKEN, true, { ifVersion: version })).commitTs;
+    } catch (error) {
+      await (error instanceof Conflict ? this[TAKE_OVER](fence) : Promise.reject(error));
+    }
   }
 
   private get codec(): Codec {

@@ -6,7 +6,9 @@ import { ChatOpenAI } from "@langchain/openai";
 import { createAgent, createMiddleware, tool } from "langchain";
 import { StatehouseSaver } from "langgraph-checkpoint-statehouse";
 import { StatehouseMiddleware } from "langgraph-checkpoint-statehouse/middleware";
+import { RunLost } from "statehouse-client/runs";
 import { z } from "zod";
+import { until } from "../../../testing/runs/conversations.js";
 import { serveOne } from "../../../testing/runs/declared.js";
 import { Desk, testTurns } from "../../../testing/runs/turns.js";
 
@@ -49,6 +51,23 @@ test("a fork does not wait", async (t) => {
   const earlier = (await agent.served.graph.getState(config)).config;
   await desk.send(agent, "ramble");
   assert.equal(textOf(await agent.served.invoke({ messages: "instead" }, earlier)), "hello, instead");
+});
+
+test("a worker that is overtaken before it reads the thread writes nothing", async (t) => {
+  const desk = await Desk.open(t, attached);
+  let hasAcquired = false;
+  const slow = await desk.staleAgent(async (body) => {
+    await (hasAcquired && desk.gate);
+    hasAcquired ||= /runs\.acquire/.test(body);
+  });
+  const [other, first] = [await desk.agent(), slow.say("think")];
+  await until(async () => (await desk.statuses())[0] === "abandoned");
+  const second = other.say("think");
+  await until(() => desk.thoughts.length > 0);
+  desk.proceed();
+  await assert.rejects(first, RunLost);
+  desk.thoughts[0]();
+  assert.deepEqual([await second, await other.say("thanks")], ["think", "think, thanks"]);
 });
 
 test("a queued turn keeps the state that its predecessor's middleware has written", async (t) => {

@@ -1,7 +1,8 @@
 """The checkpoint saver."""
 
 from collections.abc import AsyncIterator, Callable, Iterator, Mapping, Sequence
-from contextlib import AbstractContextManager
+from contextlib import AbstractContextManager, suppress
+from functools import partial
 from typing import Any, Self, TypeVar
 
 from langchain_core.runnables import RunnableConfig
@@ -16,9 +17,10 @@ from langgraph.checkpoint.base import (
 from langgraph.checkpoint.serde.base import SerializerProtocol
 from langgraph.checkpoint.serde.types import _Transcript, _TranscriptRef
 
-from statehouse import AsyncClient, Client, Tls
+from statehouse import AsyncClient, Client, Conflict, Tls
 from statehouse.adapter import Role, adapter_namespace, namespace_of
 from statehouse.erasure import Erasure, LabelErasure, Progress, Shared, Target
+from statehouse.runs.binding import offload
 
 from ._common import reads
 from ._common.clients import connect
@@ -95,11 +97,17 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
 
     def get_tuple(self, config: RunnableConfig) -> CheckpointTuple | None:
         """Returns the checkpoint that `config` names, the thread's latest if it names none, or None if there is none."""
-        return run(self._db, self._load(config, is_async=False))
+        found = run(self._db, self._load(config, is_async=False))
+        if fence := Fence.doubtful(config):
+            fence.confirm()
+        return found
 
     async def aget_tuple(self, config: RunnableConfig) -> CheckpointTuple | None:
         """Async version of `get_tuple`."""
-        return await arun(self._adb, self._load(config, is_async=True))
+        found = await arun(self._adb, self._load(config, is_async=True))
+        if fence := Fence.doubtful(config):
+            await offload(fence.confirm)
+        return found
 
     def list(
         self,
@@ -352,10 +360,15 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
 
     def _take_over(self, fence: Fence) -> None:
         """Rejects all later writes of the recorded runs that have read the thread, including those in flight."""
-        fence.since = self._db.put(agent(fence.thread_id), TAKEN, True).commit_ts
+        while True:
+            version = self._db.get(agent(fence.thread_id), TAKEN).version
+            fence.confirm()
+            with suppress(Conflict):
+                fence.since = self._db.put(agent(fence.thread_id), TAKEN, True, if_version=version).commit_ts
+                return
 
     async def _atake_over(self, fence: Fence) -> None:
-        fence.since = (await self._adb.put(agent(fence.thread_id), TAKEN, True)).commit_ts
+        await offload(partial(self._take_over, fence))
 
     def _deleted(self, thread_id: str) -> None:
         self._memory.deleted(thread_id)

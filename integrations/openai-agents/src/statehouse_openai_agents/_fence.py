@@ -10,8 +10,6 @@ from inspect import isawaitable
 from typing import Any, cast
 
 from agents import Session
-from statehouse import NotFound, StatehouseError
-from statehouse.runs import Recorder, RunLost
 from statehouse.runs.binding import RunScope, offload
 
 WRITE_FENCE: ContextVar["Fence | None"] = ContextVar("statehouse_write_fence", default=None)
@@ -23,32 +21,16 @@ _WRITES = ("add_items", "pop_item", "clear_session", "run_compaction")
 class Fence:
     """One invocation's right to write its run's session and state."""
 
-    def __init__(self, recorder: Recorder, scope: RunScope) -> None:
-        self._recorder, self._scope = recorder, scope
+    def __init__(self, scope: RunScope) -> None:
+        self._scope = scope
 
     def protect(self, session: Session) -> Session:
         """Returns a view of the session whose writes raise `RunLost` once the run is lost."""
         return cast(Session, _FencedSession(session, self))
 
     async def check(self, *, is_required: bool = False) -> None:
-        """Raises `RunLost` if the run was acquired again or superseded.
-
-        Unless `is_required`, it passes if it cannot tell: a run that reaches no guarded tool must work without the cluster.
-        """
-        own = self._scope.info
-        if self._recorder._settings.journals.is_down and not is_required:
-            return
-        request = {"session_id": own.session_id, "id": own.id}
-        try:
-            stored = await offload(partial(self._recorder._db.query, "runs.get", request))
-        except StatehouseError as error:
-            # A run has no record before its first step, or if its session was pruned.
-            if is_required and not isinstance(error, NotFound):
-                raise
-            return
-        if stored["attempt"] > own.attempt or stored["status"] == "superseded":
-            text = f"run {own.id} of session {own.session_id} was superseded, or another worker has taken it over"
-            raise RunLost(text, "FENCED", {"reason": "run_lost"})
+        """See `RunScope.require_turn`."""
+        await offload(partial(self._scope.require_turn, is_required=is_required))
 
 
 async def take_over(session: Session | None) -> None:

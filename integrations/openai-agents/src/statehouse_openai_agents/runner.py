@@ -169,7 +169,7 @@ class _Invocation:
         self._scope.origin.update(origin_of(runner._db, session, options))
         self._scope.note_context(options.get("context"))
         self._scope.dialog.replies = [*replies_in(input)] if isinstance(input, RunState) else []
-        fence = Fence(runner, self._scope)
+        fence = Fence(self._scope)
         if session is not None and self._scope.is_outermost and not current_rerun():
             self._session = fence.protect(session)
         self._slot = StateSlot(runner._db, session_id, fence)

@@ -7,14 +7,14 @@ from typing import Any
 
 from pydantic_ai import AgentRunResult, Conversation, RunContext
 from pydantic_ai import messages as ai
-from pydantic_ai.conversation_store import ConversationConflict, ConversationStore
+from pydantic_ai.conversation_store import ConversationStore
 from statehouse.runs import Recorder
 from statehouse.runs.binding import Json, ServedRun, location_of, media_uri
 
 from ._conversion import neutral, response_of
 from ._locations import store_of
 from ._start import ends_with_prompt, paused_run, saved_answer
-from ._turns import saving_if_cancelled
+from ._turns import save_turn, saving_if_cancelled
 from .store import StatehouseConversationStore
 
 _URLS: dict[str, Any] = {"image": ai.ImageUrl, "audio": ai.AudioUrl, "video": ai.VideoUrl, "document": ai.DocumentUrl}
@@ -70,22 +70,11 @@ async def resume_served(
                 replace(conversation, messages=[*conversation.messages, *earlier]) if earlier else conversation
             )
             options["user_prompt"] = last.parts[0].content
-        async with saving_if_cancelled(store, conversation):
+        async with saving_if_cancelled(served.run, store, conversation):
             result = await resume(agent, conversation, **options)
         if store and not (is_saved and neutral(result.all_messages()) == neutral(conversation.messages)):
-            await _save(store, result, served)
+            await save_turn(recorder, served.run, store, result)
         return result
-
-
-async def _save(store: ConversationStore, result: AgentRunResult[Any], served: ServedRun) -> None:
-    try:
-        await store.save(result)
-    except ConversationConflict:
-        # The run's first caller saves its pause after the release, and so possibly after this attempt began.
-        stored = await store.load(served.info.session_id)
-        if stored is None or paused_run(stored.messages) != served.info.id:
-            raise
-        await store.save(replace(result.conversation, revision=stored.revision, new_message_index=None))
 
 
 def _has_last_response(conversation: Conversation, served: ServedRun) -> bool:

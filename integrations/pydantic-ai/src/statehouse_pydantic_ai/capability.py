@@ -150,7 +150,7 @@ class StatehouseCapability(Recorder, AbstractCapability[Any]):
             note_read(conversation_id, store._db.options)
             scope.origin.update(origin_of(self, conversation_id, []))
         scope.note_context(options.get("deps"))
-        return await run_turn(scope, AttachedAgent(agent, self), prompt, store, options)
+        return await run_turn(self, scope, AttachedAgent(agent, self), prompt, store, options)
 
     async def resume(
         self, agent: AbstractAgent[Any, Any], conversation: Conversation, **options: Any

@@ -83,6 +83,7 @@ export class Ownership {
   /** The run's status before this invocation acquired it; undefined if this invocation started it. */
   previous: RunStatus | undefined;
   isOwned = false;
+  followsCutOff = false;
   /** That of the scope, if the run has one. */
   dialog = new Dialog();
   /** The settings with which the run began, once it has been acquired. */
@@ -227,6 +228,7 @@ export class Ownership {
     this.stored = { values, lost: lost.filter((name) => name !== ORIGIN) };
     this.origin = origin as Origin | undefined;
     this.answered ??= answer.answered;
+    this.followsCutOff = answer.follows_cut_off === true;
     this.answer = undefined;
     this.own();
   }

@@ -12,6 +12,7 @@ export type Acquisition =
       readonly run: RunInfo;
       readonly previous?: RunStatus;
       readonly answered?: string;
+      readonly follows_cut_off?: boolean;
     }
   | { readonly verdict: "wait"; readonly run?: RunInfo }
   | { readonly verdict: "queued"; readonly run: RunInfo }

@@ -2,9 +2,13 @@
 
 The single-writer rule covers only the checkpoints of one namespace. A worker that was merely frozen could still store a task's
 writes, which a delta channel replays, or append its input to a subgraph that its successor has begun. So the successor writes
-the key `TAKEN` before it loads the thread, and every write of a recorded run requires that key to be unchanged.
+the key `TAKEN` before it loads the thread, and every write of a recorded run requires that key to be unchanged. A worker
+that was overtaken before it first read the thread would miss that write, so a slow start also asks who owns the run.
 """
 
+import math
+import time
+from collections.abc import Callable
 from dataclasses import dataclass
 
 from langchain_core.runnables import RunnableConfig
@@ -22,6 +26,19 @@ class Fence:
     thread_id: str
     since: int | None = None
     """The commit at which the invocation took the thread over, or first read it."""
+    confirm: Callable[[], None] = lambda: None
+    """Raises if the invocation has lost its turn. It blocks."""
+    certain_until: float = math.inf
+    """The monotonic time until which the run's lease cannot have expired."""
+
+    @staticmethod
+    def doubtful(config: RunnableConfig) -> "Fence | None":
+        """Returns the fence if the read that has just ended was its first one, and came late."""
+        fence = Fence.of(config)
+        if fence is None:
+            return None
+        deadline, fence.certain_until = fence.certain_until, math.inf
+        return fence if time.monotonic() > deadline else None
 
     @staticmethod
     def of(config: RunnableConfig) -> "Fence | None":

@@ -2,10 +2,12 @@
 
 import copy
 import re
+import time
 from collections.abc import Iterator, Mapping
 from concurrent.futures import Future
 from contextlib import contextmanager, suppress
 from dataclasses import replace
+from functools import partial
 from hashlib import sha256
 from typing import Any, Literal
 from weakref import ref
@@ -266,12 +268,17 @@ class Invocation:
 
     def _take_run(self) -> Plan[None]:
         scope, self._is_admitted = self.scope, True
+        if self._entry:
+            self._fence.confirm = partial(_require_turn, ref(scope))
+            # A served run was acquired earlier.
+            lease = 0 if scope.served else self._entry.recorder._settings.lease
+            self._fence.certain_until = time.monotonic() + lease / 3
         yield Call(scope.acquire, scope.aacquire, self._messages)
         self._mark(scope.info.id)
         previous, saver = scope.previous, self._thread and self._thread.saver
         # An overtaken worker may still write. Its first successor may have failed before it fenced the thread.
-        may_have_rival = previous in ("abandoned", "failed") or (scope.info.crashes > 0 and previous != "completed")
-        if may_have_rival and isinstance(saver, StatehouseSaver):
+        may_have_rival = previous in ("abandoned", "failed") or scope.info.crashes > 0 or scope.follows_cut_off
+        if may_have_rival and previous != "completed" and isinstance(saver, StatehouseSaver):
             yield Call(saver._take_over, saver._atake_over, self._fence)
         if INPUT in scope.settings.values:
             self._spoken = self._spoken or messages_in(decode(scope.settings.values[INPUT]))
@@ -459,6 +466,12 @@ class Invocation:
 
 def _missing_input(thread_id: str) -> EmptyInputError:
     return EmptyInputError(f"thread {thread_id} lacks the input of its last run; send the message again")
+
+
+def _require_turn(weak: "ref[RunScope]") -> None:
+    """The reference is weak because a configuration may outlive an invocation that its consumer has dropped."""
+    if scope := weak():
+        scope.require_turn()
 
 
 def _mode_of(input: Any) -> Literal["new", "continue"] | None:

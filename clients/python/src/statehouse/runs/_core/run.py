@@ -9,12 +9,12 @@ from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import partial
-from itertools import pairwise
+from itertools import pairwise, takewhile
 from typing import Literal
 from weakref import WeakSet
 
 from ..._ids import new_id
-from ...exceptions import OutcomeUnknown, Refused, StatehouseError
+from ...exceptions import NotFound, OutcomeUnknown, Refused, StatehouseError
 from ...sync.client import Client
 from .._common.abort import Abort, StopSignal
 from .._common.digest import digest, to_json
@@ -112,6 +112,7 @@ class Run:
         self.dialog: Dialog = Dialog()
         self.has_request: bool = False
         self.follows_unfinished: bool = False
+        self.follows_cut_off: bool = False
         self.stop: RunLost | None = None
         """The hand-back or cancellation that ends this attempt, whatever the framework does with the exception."""
         self.stopped_calls: set[str] = set()
@@ -443,6 +444,7 @@ class Run:
             self.answered = answer.get("answered")
         elif answer.get("run"):
             self.info = replace(info_of(answer["run"]), context=self.info.context)
+        self.follows_cut_off = bool(answer and answer.get("follows_cut_off"))
         with self._lock:
             self._may_own = not self.end
             if self._may_own:
@@ -483,6 +485,28 @@ class Run:
         log = journal.log
         plans = set(log.open_turns.get((self.info.agent, None), ())) - log.late
         return any(log.events[key].run == self.info.id for key in plans)
+
+    def require_turn(self, *, is_required: bool = False) -> None:
+        """See `RunScope.require_turn`."""
+        if self.settings.journals.is_down and not is_required:
+            return
+        session = {"session_id": self.info.session_id}
+        try:
+            now = info_of(self.db.query("runs.get", session | {"id": self.info.id}))
+            runs = list_runs(self.db, session) if now.status == "cancelled" else []
+        except StatehouseError as error:
+            # A run has no record before its first step, or if its session was pruned.
+            if is_required and not isinstance(error, NotFound):
+                raise
+            return
+        later = takewhile(lambda one: one.id != now.id, reversed(runs))
+        if any(one.attempt and not one.id.startswith(_BACKGROUND_PREFIX) and self._is_peer(one) for one in later):
+            raise _cancelled(now)
+        if now.attempt > self.info.attempt or now.status == "superseded":
+            raise _stopped(RunLost, now, "was superseded, or another worker has taken it over")
+
+    def _is_peer(self, other: RunInfo) -> bool:
+        return self._supersede == "session" or other.agent == self.info.agent
 
     def require_deliverable(self) -> None:
         """Raises if the run was cancelled or taken over after its last fenced request, or has skipped an approved call."""

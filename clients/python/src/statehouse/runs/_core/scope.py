@@ -187,6 +187,20 @@ class RunScope:
         run = self._main()
         return bool(run and run.follows_unfinished)
 
+    @property
+    def follows_cut_off(self) -> bool:
+        """Whether the previous turn was cancelled or abandoned, so that its worker may still write the history."""
+        run = self._main()
+        return bool(run and run.follows_cut_off)
+
+    def require_turn(self, *, is_required: bool = False) -> None:
+        """Raises `RunLost` if another attempt or a later turn now writes the history. A stop alone does not raise.
+
+        Unless `is_required`, it passes if it cannot tell: a run that reaches no guarded tool must work without the cluster.
+        """
+        if run := self._main():
+            run.require_turn(is_required=is_required)
+
     def acquire(self, messages: Sequence[Json] = ()) -> None:
         """Owns the run now. Call it before loading state that another worker could still change.
 

@@ -260,14 +260,16 @@ public final class RunLifecycleContract {
 
     /**
      * The response to {@code runs.acquire}. {@code previous} is the status that an acquired run had before. {@code answered} is
-     * present if the answer was delivered before, and has the {@code question} of that delivery.
+     * present if the answer was delivered before, and has the {@code question} of that delivery. With
+     * {@code follows_cut_off}, the previous turn was cancelled or abandoned, and its worker may still write the history.
      */
     public record RunAcquisition(
             AcquireVerdict verdict,
             @Omitted @Nullable RunInfo run,
             @Omitted @Nullable RunStatus previous,
             @Omitted @Nullable PausedCall pause,
-            @Omitted @Nullable String answered) {}
+            @Omitted @Nullable String answered,
+            @Omitted @Nullable Boolean followsCutOff) {}
 
     /** The tool call at which a run waits. {@code ref} is the id of the approval or the key of the tool call. */
     public record PausedCall(PauseKind kind, String ref, String tool, RawJson arguments) {}

@@ -71,7 +71,12 @@ final class DeliveredAnswer {
     /** Adds {@code answered} if another attempt has delivered the request's answer. */
     RunAcquisition marked(RunAcquisition acquisition) {
         return new RunAcquisition(
-                acquisition.verdict(), acquisition.run(), acquisition.previous(), acquisition.pause(), answered());
+                acquisition.verdict(),
+                acquisition.run(),
+                acquisition.previous(),
+                acquisition.pause(),
+                answered(),
+                acquisition.followsCutOff());
     }
 
     private @Nullable String answered() {

@@ -3,42 +3,31 @@ package io.statehouse.node.agent.run;
 import io.statehouse.node.agent.method.ContractCodec;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.MethodCall;
-import io.statehouse.node.agent.session.Pauses;
 import io.statehouse.node.agent.session.StoredRun;
 import io.statehouse.node.agent.session.UnfinishedRuns;
-import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.proto.agent.RunLifecycleContract;
 import io.statehouse.proto.agent.RunLifecycleContract.AcquireMode;
 import io.statehouse.proto.agent.RunLifecycleContract.AcquireVerdict;
-import io.statehouse.proto.agent.RunLifecycleContract.OnMessage;
 import io.statehouse.proto.agent.RunLifecycleContract.OnRunning;
-import io.statehouse.proto.agent.RunLifecycleContract.PausedCall;
 import io.statehouse.proto.agent.RunLifecycleContract.RunAcquisition;
 import io.statehouse.proto.agent.RunLifecycleContract.RunInfo;
 import io.statehouse.proto.agent.RunLifecycleContract.RunSpec;
 import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
 import io.statehouse.statemachine.Key;
-import io.statehouse.statemachine.json.JsonNode;
-import io.statehouse.statemachine.json.JsonWriter;
-import java.util.Comparator;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether an invocation starts a run, continues one or must wait, and makes that change. */
 final class RunAdmission {
-    /** The most runs that one commit supersedes. The next message supersedes the rest. */
-    private static final int SUPERSEDED_MAX = 32;
-
     private final RunTable table;
     private final PauseSweep sweep;
     private final RunSpec spec;
     private final RunOwner owner;
     private final RunCandidates candidates;
+    private final Supersession supersession;
+    private final Acquisitions verdicts;
     private @Nullable Key awaited;
 
     RunAdmission(RunTable table, PauseSweep sweep, RunSpec spec, RunOwner owner) {
@@ -47,34 +36,9 @@ final class RunAdmission {
         this.spec = spec;
         this.owner = owner;
         this.candidates = new RunCandidates(table, spec, owner);
+        this.supersession = new Supersession(table, sweep, spec, candidates);
+        this.verdicts = new Acquisitions(table.views());
         sweep.reset();
-    }
-
-    /** Throws INVALID_REQUEST or LIMIT_EXCEEDED for a description that no run can have. */
-    static void validate(RunSpec spec, AcquireMode mode) {
-        if (spec.agent() == null && mode != AcquireMode.RESUME) {
-            throw Refusals.invalid("agent", "missing");
-        }
-        if (spec.onMessage() == OnMessage.QUEUE && spec.onRunning() == null) {
-            throw Refusals.invalid("on_message", "queue needs on_running");
-        }
-        requireSmall("runContextBytesMax", RunLifecycleContract.CONTEXT_BYTES_MAX, ContractCodec.node(spec.context()));
-        requireSmall(
-                "runSettingsBytesMax", RunLifecycleContract.SETTINGS_BYTES_MAX, ContractCodec.node(spec.settings()));
-        requireSmall(
-                "runSettingsBytesMax",
-                RunLifecycleContract.SETTINGS_BYTES_MAX,
-                ContractCodec.node(spec.queuedSettings()));
-        DocumentBuilder labels = DocumentBuilder.empty();
-        Objects.requireNonNullElse(spec.labels(), Map.<String, String>of()).forEach(labels::with);
-        requireSmall("runLabelsBytesMax", RunLifecycleContract.CONTEXT_BYTES_MAX, labels.toNode());
-    }
-
-    private static void requireSmall(String limit, int bytesMax, JsonNode value) {
-        long bytes = JsonWriter.write(value).length();
-        if (bytes > bytesMax) {
-            throw Refusals.limitExceeded(limit, bytesMax, bytes);
-        }
     }
 
     /** Decides {@code record.run.start}: returns the started run, or throws if the caller must use {@code runs.acquire}. */
@@ -88,10 +52,13 @@ final class RunAdmission {
                 }
                 return LostCancellations.startCancelled(table, id, spec, owner);
             }
-            if (!isForced && (candidates.find(id, AcquireMode.NEW) != null || refusal() != null || mustWait(id))) {
+            if (!isForced
+                    && (candidates.find(id, AcquireMode.NEW) != null
+                            || supersession.refusal() != null
+                            || mustWait(id))) {
                 throw exists("session " + table.change().sessionId() + " has an unfinished run");
             }
-            supersede(id);
+            supersession.supersede(id);
             return table.start(id, spec, owner);
         }
         if (!isForced && !known.invocation().equals(owner.invocation())) {
@@ -139,19 +106,19 @@ final class RunAdmission {
         };
         if (verdict != AcquireVerdict.ACQUIRED) {
             awaited = StoredRun.leaseKey(table.change().call(), candidate.worker());
-            return verdict(verdict, candidate, status);
+            return verdicts.of(verdict, candidate, status);
         }
         // A redelivered message must not run next to the turn that has followed it.
         if (!candidate.isUnfinished() && takesTurns(id)) {
             Optional<StoredRun> running = table.views().turns().running(RunSelection.of(spec));
             if (running.isPresent()) {
                 awaited = indexKey(running.get());
-                return verdict(AcquireVerdict.WAIT, running.get(), RunStatus.RUNNING);
+                return verdicts.of(AcquireVerdict.WAIT, running.get(), RunStatus.RUNNING);
             }
             if (status == RunStatus.FAILED
                     && !table.isContinuable(candidate)
                     && table.views().turns().hasOpenTurn(RunSelection.of(spec))) {
-                return verdict(AcquireVerdict.SUPERSEDED, candidate, status);
+                return verdicts.of(AcquireVerdict.SUPERSEDED, candidate, status);
             }
         }
         if (status == RunStatus.COMPLETED && candidate.isDeclared() && spec.request() != null) {
@@ -159,7 +126,7 @@ final class RunAdmission {
         }
         table.acquire(candidate, owner);
         Attempts.note(table.change(), candidate, mode == AcquireMode.NEW);
-        return owned(candidate);
+        return verdicts.owned(candidate);
     }
 
     /** Decides {@code runs.acquire} with {@code if_ready}. */
@@ -174,14 +141,14 @@ final class RunAdmission {
                 || !Objects.equals(run.entry(), spec.entry())
                 || !table.views().isOffered(run, table.views().status(run))) {
             table.change().discard();
-            return new RunAcquisition(AcquireVerdict.SKIPPED, null, null, null, null);
+            return Acquisitions.SKIPPED;
         }
         if (run.isQueued()) {
             return dequeue(run, false);
         }
         table.serve(run, owner);
         Attempts.note(table.change(), run, false);
-        return owned(run);
+        return verdicts.owned(run);
     }
 
     /** Decides {@code runs.acquire} with {@code is_waiting}. */
@@ -191,19 +158,19 @@ final class RunAdmission {
             throw RunFences.lost(id, null);
         }
         if (run.status() == RunStatus.CANCELLED) {
-            return verdict(AcquireVerdict.CANCELLED, run, RunStatus.CANCELLED);
+            return verdicts.of(AcquireVerdict.CANCELLED, run, RunStatus.CANCELLED);
         }
         if (run.status() == RunStatus.SUPERSEDED) {
-            return verdict(AcquireVerdict.SUPERSEDED, run, RunStatus.SUPERSEDED);
+            return verdicts.of(AcquireVerdict.SUPERSEDED, run, RunStatus.SUPERSEDED);
         }
         if (run.isOwnedBy(owner.invocation())) {
-            return owned(run);
+            return verdicts.owned(run);
         }
         if (!isQueuedHere(run)) {
-            return new RunAcquisition(AcquireVerdict.SKIPPED, null, null, null, null);
+            return Acquisitions.SKIPPED;
         }
         awaited = table.views().turns().obstacle(run, owner.worker()).orElse(null);
-        return awaited == null ? dequeue(run, true) : queued(run);
+        return awaited == null ? dequeue(run, true) : verdicts.queued(run);
     }
 
     /** Returns a key whose removal may end the wait of the last verdict. */
@@ -217,7 +184,7 @@ final class RunAdmission {
         return table.unfinished().stream()
                 .filter(run -> run.isOwnedBy(owner.invocation()) || isQueuedHere(run))
                 .findAny()
-                .map(run -> run.isQueued() ? queued(run) : owned(run))
+                .map(run -> run.isQueued() ? verdicts.queued(run) : verdicts.owned(run))
                 .orElse(null);
     }
 
@@ -231,19 +198,11 @@ final class RunAdmission {
         if (run == null || !run.wasQueued() || mode != AcquireMode.NEW) {
             throw RunFences.lost(id, run);
         }
-        return queued(run);
+        return verdicts.queued(run);
     }
 
     private boolean isQueuedHere(StoredRun run) {
         return run.isQueued() && !run.isHandedBack() && run.invocation().equals(owner.invocation());
-    }
-
-    private RunAcquisition queued(StoredRun run) {
-        return verdict(AcquireVerdict.QUEUED, run, RunStatus.PAUSED);
-    }
-
-    private RunAcquisition verdict(AcquireVerdict verdict, StoredRun run, RunStatus status) {
-        return new RunAcquisition(verdict, table.views().describe(run, status), null, null, null);
     }
 
     private Key indexKey(StoredRun run) {
@@ -259,16 +218,16 @@ final class RunAdmission {
                 && spec.onRunning() != null
                 && !table.views().isAwaited(run)) {
             table.enqueue(run, spec, owner);
-            return queued(run);
+            return verdicts.queued(run);
         }
         awaited = indexKey(run);
-        return verdict(AcquireVerdict.WAIT, run, RunStatus.PAUSED);
+        return verdicts.of(AcquireVerdict.WAIT, run, RunStatus.PAUSED);
     }
 
     private RunAcquisition dequeue(StoredRun run, boolean hasInput) {
-        supersede(RunSelection.ofQueued(run), run.order());
+        supersession.supersede(RunSelection.ofQueued(run), run.order());
         table.dequeue(run, owner, hasInput);
-        return owned(run);
+        return verdicts.owned(run);
     }
 
     private boolean takesTurns(String id) {
@@ -297,18 +256,13 @@ final class RunAdmission {
         }
         StoredRun run = table.create(id, spec);
         table.enqueue(run, spec, owner);
-        return queued(run);
+        return verdicts.queued(run);
     }
 
     private ServiceException busy(String fact) {
         return MethodCall.ruleBroken(
                 "session " + table.change().sessionId() + " " + fact + "; send the message later, or stop the session",
                 "session_busy");
-    }
-
-    private RunAcquisition owned(StoredRun run) {
-        AcquireVerdict verdict = run.previous() == null ? AcquireVerdict.STARTED : AcquireVerdict.ACQUIRED;
-        return new RunAcquisition(verdict, table.views().describeToOwner(run), run.previous(), null, null);
     }
 
     private @Nullable StoredRun named(String id) {
@@ -330,14 +284,14 @@ final class RunAdmission {
             throw MethodCall.ruleBroken("run " + id + " exists; use another id, or set is_named", "run_exists");
         }
         if (mode == AcquireMode.NEW) {
-            RunAcquisition refusal = refusal();
+            RunAcquisition refusal = supersession.refusal();
             if (refusal != null) {
                 return refusal;
             }
             if (mustWait(id)) {
                 return enqueue(id);
             }
-            supersede(id);
+            supersession.supersede(id);
         }
         StoredRun run = table.start(id, spec, owner);
         RunInfo started = run.describe(
@@ -347,56 +301,6 @@ final class RunAdmission {
                 StoredRun.Details.NONE,
                 0,
                 null);
-        return new RunAcquisition(AcquireVerdict.STARTED, started, null, null, null);
-    }
-
-    /** Returns the verdict for a message that must not interrupt a pause, or null if the message may start a run. */
-    private @Nullable RunAcquisition refusal() {
-        if (spec.onMessage() != OnMessage.REFUSE) {
-            return null;
-        }
-        RunViews views = table.views();
-        StoredRun paused = table.unfinished().stream()
-                .filter(run -> run.status() == RunStatus.PAUSED && !run.isQueued())
-                .filter(run -> !run.isHandedBack()
-                        || views.status(run) == RunStatus.PAUSED
-                        || views.pausesOf(run).findAny().isPresent())
-                .max(Comparator.comparingLong(StoredRun::order))
-                .orElse(null);
-        Stream<Pauses.Open> pauses = paused == null
-                ? views.pauses().stream().filter(open -> RunSelection.of(spec).containsRunless(table.change(), open))
-                : views.pausesOf(paused);
-        PausedCall pause = pauses.min(Comparator.comparing(views::isReady))
-                .map(views::describe)
-                .orElse(null);
-        RunInfo run = paused == null ? null : views.describe(paused, views.status(paused));
-        return run == null && pause == null ? null : new RunAcquisition(AcquireVerdict.PAUSED, run, null, pause, null);
-    }
-
-    private void supersede(String id) {
-        if (!StoredRun.isBackground(id)) {
-            supersede(RunSelection.of(spec), 0);
-        }
-    }
-
-    /** @param order the place in the queue from which runs stay queued */
-    private void supersede(RunSelection scope, long order) {
-        List<StoredRun> superseded = table.unfinished().stream()
-                .filter(run -> scope.contains(run) && !candidates.isRunningHere(run))
-                .filter(run -> !run.isQueued() || run.order() < order)
-                .filter(run -> table.views().status(run) != RunStatus.RUNNING)
-                .sorted(Comparator.comparingLong(StoredRun::order))
-                .limit(SUPERSEDED_MAX)
-                .toList();
-        for (StoredRun run : superseded) {
-            if (run.status() == RunStatus.RUNNING) {
-                // Its worker may be alive, and may pause a call until this commit fences it.
-                sweep.repeatAfterCommit();
-            }
-            table.supersede(run);
-        }
-        table.failed().stream().filter(scope::contains).forEach(table::retire);
-        table.cancelled().stream().filter(scope::contains).forEach(table::retire);
-        sweep.removeStale(table, scope, PauseSweep.SUPERSEDED);
+        return verdicts.owned(run, started);
     }
 }

@@ -56,7 +56,7 @@ public final class RunMethods {
 
     /** Every round uses the same transaction id. It stays free until one commits, which a retry then finds. */
     private RunAcquisition acquire(MethodCall call, AcquireRun request) {
-        RunAdmission.validate(request.spec(), request.mode());
+        RunSpecs.validate(request.spec(), request.mode());
         if (Defaults.isTrue(request.ifReady())
                 && !(Defaults.isTrue(request.isNamed()) && request.mode() == AcquireMode.RESUME)) {
             throw Refusals.invalid("if_ready", "needs is_named and the mode resume");

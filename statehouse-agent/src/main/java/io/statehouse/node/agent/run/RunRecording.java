@@ -47,7 +47,7 @@ public final class RunRecording {
         } else if (run.start() == null) {
             this.requested = new Requested(request.sessionId(), run, null);
         } else {
-            RunAdmission.validate(run.start().spec(), AcquireMode.NEW);
+            RunSpecs.validate(run.start().spec(), AcquireMode.NEW);
             this.requested = new Requested(request.sessionId(), run, new PauseSweep(call, request.sessionId()));
         }
     }

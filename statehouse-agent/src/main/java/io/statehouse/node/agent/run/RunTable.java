@@ -72,6 +72,9 @@ final class RunTable {
     /** Whether this decision has superseded a restored run. */
     private boolean hasSupersededRestored;
 
+    /** Whether this decision has superseded an abandoned run, or moved on from a cancelled one. */
+    private boolean hasCutOff;
+
     RunTable(SessionChange change) {
         this.change = change;
         this.views = new RunViews(change.call(), change.view(), change.sessionId());
@@ -148,6 +151,9 @@ final class RunTable {
 
     StoredRun start(String id, RunSpec spec, RunOwner owner) {
         StoredRun run = create(id, spec);
+        if (hasCutOff && spec.onRunning() != null) {
+            run.markFollowingCutOff();
+        }
         beginAttempt(run, owner, null);
         return run;
     }
@@ -166,6 +172,9 @@ final class RunTable {
     /** Starts a queued run. To a worker without the input, it looks like one that was abandoned before its first step. */
     void dequeue(StoredRun run, RunOwner owner, boolean hasInput) {
         run.leaveQueue(Keys.version(change.view(), change.keys().events()), hasSupersededRestored);
+        if (hasCutOff) {
+            run.markFollowingCutOff();
+        }
         beginAttempt(run, owner, hasInput ? null : RunStatus.ABANDONED);
     }
 
@@ -273,6 +282,7 @@ final class RunTable {
     }
 
     void supersede(StoredRun run) {
+        hasCutOff |= run.status() == RunStatus.RUNNING;
         hasSupersededRestored |= run.isRestored(change.view().restoreMark());
         requireStillAbandoned(run);
         stopClockIfAbandoned(run);
@@ -293,7 +303,7 @@ final class RunTable {
 
     /** Makes a failed or cancelled run one that only its id or its history finds. */
     void retire(StoredRun run) {
-        cancelled.remove(run.hash());
+        hasCutOff |= cancelled.remove(run.hash());
         failed.remove(run.hash());
         saveLists();
     }

@@ -322,6 +322,15 @@ public final class StoredRun {
         }
     }
 
+    /** Returns whether the previous turn was ended without its worker, which may still write the framework's history. */
+    public boolean followsCutOff() {
+        return document.flag("follows_cut_off");
+    }
+
+    public void markFollowingCutOff() {
+        document.with("follows_cut_off", true);
+    }
+
     /** Returns the hold that keeps the run waiting, or null if there is none. */
     public @Nullable HoldInfo hold(Keyspace call, StateView view) {
         if (isUnfinished() && awaitsRelease(view)) {
