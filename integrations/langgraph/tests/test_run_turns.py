@@ -74,6 +74,23 @@ class TestAttached(Turns):
         thought.set()
         assert (second.result(WAIT), asyncio.run(other.say("thanks"))) == ("think", "think, thanks")
 
+    def test_stopped_worker_cannot_write_between_the_next_turns_read_and_its_write(self, desk):
+        slow, other = Attached(desk, lease=2), Attached(desk)
+        isolated(slow.house)
+        first = desk.send(slow, "think")
+        desk.lose_lease(slow)
+        desk.operator.stop("s")
+        read, thought = other.served.checkpointer.aget_tuple, desk.thoughts.get(timeout=WAIT)
+
+        async def read_and_wait(config):
+            found = await read(config)
+            thought.set()
+            first.exception(WAIT)
+            return found
+
+        other.served.checkpointer.aget_tuple = read_and_wait
+        assert asyncio.run(other.say("hello")) == "think, hello"
+
     def test_fork_does_not_wait(self, desk):
         agent = Attached(desk)
         asyncio.run(agent.say("hello"))
