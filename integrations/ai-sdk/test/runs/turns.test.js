@@ -6,7 +6,9 @@ import { createOpenAI } from "@ai-sdk/openai";
 import { generateText, stepCountIs, tool } from "ai";
 import { StatehouseRecorder } from "statehouse-ai-sdk";
 import { currentRun } from "statehouse-client/runs";
+import { testClient } from "statehouse-client/testing";
 import { z } from "zod";
+import { serveOne } from "../../../testing/runs/declared.js";
 import { Desk, testTurns } from "../../../testing/runs/turns.js";
 import { generate } from "./binding.js";
 
@@ -56,4 +58,28 @@ test("a call without the telemetry integration can queue only inside an entry fu
     generateText({ ...house.wrap({ session: "s", model: served.model }), prompt: "hello", telemetry: { isEnabled: false } });
   await assert.rejects(call, /onMessage cannot apply/);
   assert.equal((await house.entry("chat", call, { session: () => "s" })()).text, "hello");
+});
+
+test("an outage at a queued message's first request leaves it to serve", async (t) => {
+  const desk = await Desk.open(t, binding(attached));
+  await desk.db.budgets.set("agent:support", { money: "10" });
+  let isDown = false;
+  const failing = async (url, init) =>
+    isDown && String(init.body).includes("budget.reserve")
+      ? Response.json({ code: "unavailable", message: "no leader" }, { status: 503 })
+      : fetch(url, init);
+  const db = await testClient({ namespace: desk.namespace, fetch: failing, timeoutMs: 10_000 });
+  const house = new StatehouseRecorder(db, "support", { price: () => 0, reserve: "1" });
+  const agent = desk.binding.build(house, { url: desk.url });
+  await desk.send(await desk.agent(), "pay A");
+  const second = await desk.send(agent, "thanks");
+  const prepare = () => {
+    isDown = false;
+  };
+  const serving = serveOne(house, agent.served, { prepare });
+  isDown = true;
+  desk.proceed();
+  await assert.rejects(second.answer);
+  assert.notEqual((await desk.statuses())[1], "failed");
+  assert.equal((await serving).text, "thanks");
 });

@@ -249,9 +249,9 @@ export class Run {
     }
   }
 
-  /** Another worker needs the recorded input. */
+  /** Another worker needs the input, which is in the first request or stored with the run. */
   private get canHandBack(): boolean {
-    const isRecorded = this.hasAsked || this.invocation.declared?.isSelfContained === true;
+    const isRecorded = this.hasAsked || this.ownership.wasQueued || this.invocation.declared?.isSelfContained === true;
     return this.ownership.isOwned && (isRecorded || (this.ownership.previous ?? "completed") !== "completed");
   }
 
@@ -275,7 +275,9 @@ export class Run {
     if (error !== undefined && !isUnreachable(error)) {
       return error instanceof RunHandedBack ? "ready" : error instanceof RunPaused ? "paused" : "failed";
     }
-    if (this.settings.ownedRuns.loops > 0 && this.canHandBack && isOutage(error ?? ending.error)) {
+    // The server may have stored a first request whose response was lost. If the run failed, the queue would overtake it.
+    const mayBeStored = this.canHandBack || (this.ownership.isOwned && this.settings.onMessage === "queue");
+    if (this.settings.ownedRuns.loops > 0 && mayBeStored && isOutage(error ?? ending.error)) {
       return "ready";
     }
     if (this.pauses.all.length > 0 || ending.isInterrupted) {
