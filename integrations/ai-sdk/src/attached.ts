@@ -7,8 +7,21 @@ import {
   ToolLoopAgent,
   type ToolLoopAgentSettings,
   type ToolSet,
+  type UIMessage,
+  type UIMessageChunk,
 } from "ai";
-import type { Declaration, RunOptions, Served } from "statehouse-client/runs";
+import type { Statehouse } from "statehouse-client";
+import {
+  checkRunOptions,
+  type Declaration,
+  type Recorder,
+  type RunOptions,
+  type RunScope,
+  type Served,
+} from "statehouse-client/runs";
+import type { ChatOptions } from "./chat.js";
+import { ChatHistory } from "./chat-history.js";
+import { ChatTurn, SHOWN } from "./chat-turn.js";
 import { statehouseTelemetry } from "./lifecycle.js";
 import { consumed, recordedMessages, type Wrapped, withWrapped } from "./serve.js";
 
@@ -16,15 +29,22 @@ type Agent<CallOptions, Tools extends ToolSet> = ToolLoopAgent<CallOptions, Tool
 type Wrap = (
   parts: AttachedRunOptions & { model: Exclude<LanguageModel, string>; tools: ToolSet },
   declared: Declaration,
+  scope: RunScope | undefined,
 ) => Wrapped;
 
 /** The options of a call that belong to its caller, and not to the run. */
 const PER_ATTEMPT = /^(abortSignal|timeout|(experimental_)?(on[A-Z].*|transform|steering))$/;
+const PROMPTS = ["prompt", "messages", SHOWN];
 
 /** The options that an attached agent's calls take in addition to the SDK's. */
 export interface AttachedRunOptions extends RunOptions {
   /** The conversation's id. Inside a recorded tool or `within`, it defaults to that session. */
   readonly session?: string | undefined;
+}
+
+/** A request of `useChat`. The id of its last user message becomes the run's. */
+export interface ChatRequest extends Omit<RunOptions, "runId">, Pick<ChatOptions<ToolSet>, "session" | "onError"> {
+  readonly messages: readonly UIMessage[];
 }
 
 /** Implements the SDK's `Agent` interface. */
@@ -36,6 +56,8 @@ export class AttachedAgent<CallOptions, Tools extends ToolSet> {
     private readonly name: string,
     private readonly settings: ToolLoopAgentSettings<CallOptions, Tools>,
     private readonly wrap: Wrap,
+    private readonly recorder: Recorder,
+    private readonly db: Statehouse,
   ) {}
 
   get id(): string | undefined {
@@ -62,34 +84,62 @@ export class AttachedAgent<CallOptions, Tools extends ToolSet> {
     return this.agentFor({ session, labels, runId, context }, call).stream(Object(call));
   }
 
+  /**
+   * Answers a request of `useChat`, with a stream like that of `chatStream`. The history is built when the message's turn has
+   * come, and includes the answers that the browser lacked. It also takes the options of `stream`.
+   */
+  chat(
+    given: Omit<Parameters<Agent<CallOptions, Tools>["stream"]>[0], "prompt" | keyof ChatRequest> & ChatRequest,
+  ): ReadableStream<UIMessageChunk> {
+    const { session, labels, context, messages: shown, onError, ...call } = given;
+    const options = { ...checkRunOptions({ labels, context }), session };
+    const declared = this.declaration({ ...call, [SHOWN]: shown });
+    const turn = new ChatTurn(this.recorder, this.history, shown, { ...options, signal: Object(call).abortSignal, declared });
+    return turn.stream(
+      this.db,
+      (messages, scope) => Object(this.agentFor(options, call, scope)).stream({ ...call, messages }),
+      onError,
+    );
+  }
+
   /** @internal Repeats the call of a run that `serve` has acquired. */
   async resume(served: Served<object, TextStreamPart<Tools>>): Promise<unknown> {
     const { run, prepared = {}, settings, emit } = served;
     const hasPrompt = "prompt" in prepared || "messages" in prepared;
-    const { prompt, messages, ...stored } = settings([...Object.keys(prepared), ...(hasPrompt ? ["prompt", "messages"] : [])]);
-    const input = hasPrompt
-      ? {}
-      : (prompt ?? messages) === undefined
-        ? { messages: recordedMessages(served) }
-        : { prompt, messages };
+    const isRecorded = served.origin?.messages !== undefined && !this.rewritesPrompt;
+    const supplied = [...Object.keys(prepared), ...(hasPrompt ? PROMPTS : isRecorded ? [SHOWN] : [])];
+    const { prompt, messages, [SHOWN]: shown, ...stored } = settings(supplied);
+    const restored = () =>
+      shown && !isRecorded ? this.history.messages(run.sessionId, Object(shown), run) : recordedMessages(served);
+    const input = hasPrompt ? {} : (prompt ?? messages) === undefined ? { messages: await restored() } : { prompt, messages };
     const call = Object({ ...stored, ...input, ...prepared, session: run.sessionId });
     return emit ? consumed(await this.stream(call), emit) : this.generate(call);
   }
 
-  private agentFor(options: AttachedRunOptions, call: object): Agent<CallOptions, Tools> {
-    const settings = Object(this.settings);
+  private get history(): ChatHistory {
+    return new ChatHistory(this.recorder, this.db, this.tools);
+  }
+
+  private get rewritesPrompt(): boolean {
+    return Boolean(this.settings.prepareCall || this.settings.prepareStep);
+  }
+
+  private declaration(call: object): Declaration {
     // The recording has the prompt, unless the agent rewrites it.
-    const isRecorded = (name: string): boolean =>
-      /^(prompt|messages)$/.test(name) && !(settings.prepareCall || settings.prepareStep);
+    const isRecorded = (name: string): boolean => PROMPTS.includes(name) && !this.rewritesPrompt;
     const stored = Object.entries(call).filter(([name]) => !PER_ATTEMPT.test(name) && !isRecorded(name));
-    const declared = { entry: this.name, settings: Object.fromEntries(stored), takesTurns: true };
+    return { entry: this.name, settings: Object.fromEntries(stored), takesTurns: true };
+  }
+
+  private agentFor(options: AttachedRunOptions, call: object, scope?: RunScope): Agent<CallOptions, Tools> {
+    const [settings, declared] = [Object(this.settings), this.declaration(call)];
     // The agent's own `prepareCall` may choose the model and the tools, so they are wrapped after it.
     const prepareCall = async (base: object): Promise<object> => {
       const own = (await settings.prepareCall?.(base)) ?? base;
       return {
         ...own,
         ...withIntegration(own),
-        ...withWrapped(own, this.wrap({ ...options, model: own.model, tools: own.tools }, declared)),
+        ...withWrapped(own, this.wrap({ ...options, model: own.model, tools: own.tools }, declared, scope)),
       };
     };
     return new ToolLoopAgent({ ...settings, prepareCall });

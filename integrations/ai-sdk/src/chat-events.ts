@@ -1,6 +1,6 @@
 /** Converts a run's recorded events to the chunks of a UI message. */
 
-import type { UIMessageChunk } from "ai";
+import { isToolUIPart, type UIMessage, type UIMessageChunk } from "ai";
 import type { SessionEvent } from "statehouse-client";
 import type { Message, Part, Pause, RunInfo } from "statehouse-client/runs";
 
@@ -14,7 +14,17 @@ export interface ChatRun {
   readonly waitingFor?: Pause["kind"];
 }
 
+/** Returns the id of the UI message that shows a run. */
+export const answerId = (runId: string): string => `${runId}-answer`;
+
+/** Returns the status of its run that a UI message has last been sent. */
+export function shownStatus(message: UIMessage | undefined): ChatRun["status"] | undefined {
+  return Object(message?.parts.find(({ type }) => type === "data-run")).data?.status;
+}
+
 interface Payload {
+  readonly id: string;
+  readonly value?: { readonly approved?: boolean };
   readonly key: string;
   readonly parent?: string;
   readonly duplicate?: boolean;
@@ -33,6 +43,18 @@ export class ChatEvents {
   private readonly waits = new Map<string, Pause["kind"]>();
   /** The ids of the calls that were streamed live, and that the recording has not reached. Providers may repeat them. */
   private readonly ahead: string[] = [];
+  /** By call id, the keys of the application's own approval requests that have no reply. */
+  private readonly questions = new Map<string, string>();
+
+  /** `shown` is the message as the browser has it, if it is continued. */
+  constructor(shown?: UIMessage) {
+    for (const { toolCallId, state } of shown?.parts.filter(isToolUIPart) ?? []) {
+      this.ahead.push(toolCallId);
+      if (!state.startsWith("output-")) {
+        this.open.set(toolCallId, undefined);
+      }
+    }
+  }
 
   /** Notes a chunk of the live attempt. Every response before a pause has a tool call. */
   noteShown(chunk: UIMessageChunk): void {
@@ -62,6 +84,9 @@ export class ChatEvents {
     if (type === "llm_response") {
       return this.step(fields);
     }
+    if (type === "interrupt_answered" && fields.value?.approved === false && this.open.delete(fields.id)) {
+      return [{ type: "tool-output-denied", toolCallId: fields.id }];
+    }
     if (!this.open.has(fields.call_id)) {
       return [];
     }
@@ -78,12 +103,23 @@ export class ChatEvents {
     return { type: "data-run", id, data };
   }
 
-  private noteWait(type: string, { key }: Payload): void {
+  /** Returns the application's own approval requests, once the run waits for nothing else. */
+  requestsOf({ status, hold }: RunInfo): UIMessageChunk[] {
+    return [...(status === "paused" && !hold && this.waits.size === 0 ? this.questions : [])]
+      .filter(([id]) => this.open.has(id))
+      .map(([toolCallId, approvalId]) => ({ type: "tool-approval-request", toolCallId, approvalId }));
+  }
+
+  private noteWait(type: string, { key, id }: Payload): void {
     const step = String(key).split("/", 3).join("/");
     if (type === "approval_requested" || type === "tool_outcome_unknown") {
       this.waits.set(step, type === "approval_requested" ? "approval" : "outcome_unknown");
-    } else if (type === "tool_result") {
+    } else if (type === "tool_result" || (type === "error" && this.waits.get(step) === "approval")) {
       this.waits.delete(step);
+    } else if (type === "interrupt_raised") {
+      this.questions.set(id, key);
+    } else if (type === "interrupt_answered") {
+      this.questions.delete(id);
     }
   }
 

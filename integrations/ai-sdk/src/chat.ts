@@ -1,9 +1,9 @@
 /** Streams a run to `useChat`, across its pauses and workers. */
 
-import { type TextStreamPart, type ToolSet, toUIMessageStream, type UIMessageChunk } from "ai";
+import { type TextStreamPart, type ToolSet, toUIMessageStream, type UIMessage, type UIMessageChunk } from "ai";
 import type { Statehouse } from "statehouse-client";
 import { type Recorder, RunLost, RunPaused } from "statehouse-client/runs";
-import { ChatEvents } from "./chat-events.js";
+import { answerId, ChatEvents } from "./chat-events.js";
 
 /** The run that a chat shows as one assistant message. */
 export interface ChatOptions<Tools extends ToolSet> {
@@ -11,25 +11,27 @@ export interface ChatOptions<Tools extends ToolSet> {
   readonly runId: string;
   /** The `fullStream` of the call that has this `runId`. Without it, the message is rebuilt from the recording. */
   readonly stream?: ReadableStream<TextStreamPart<Tools>> | undefined;
+  /** The assistant message that the browser continues, after the user has answered a request in it. */
+  readonly continues?: UIMessage | undefined;
   /** Returns the text that the user sees for an error. By default, it has no details. */
   readonly onError?: ((error: unknown) => string) | undefined;
 }
 
 /** The source of a UI message stream: relays the live attempt, and then follows the recording if the run is not over. */
 export class ChatSource<Tools extends ToolSet> {
-  private readonly events = new ChatEvents();
+  private readonly events: ChatEvents;
   private readonly disconnected = new AbortController();
   private finish: UIMessageChunk = { type: "finish" };
-  private mustFollow = false;
-  /** Whether the application's own approval needs the stream to end, so that the user can answer it. */
-  private asksUser = false;
   private interruption: unknown;
 
   constructor(
     private readonly recorder: Recorder,
     private readonly db: Statehouse,
     private readonly options: ChatOptions<Tools>,
-  ) {}
+    private mustFollow = options.stream === undefined,
+  ) {
+    this.events = new ChatEvents(options.continues);
+  }
 
   /** Reads the live attempt to its end even after a disconnection, so that the chat can reconnect to its run. */
   async start(controller: ReadableStreamDefaultController<UIMessageChunk>): Promise<void> {
@@ -50,12 +52,12 @@ export class ChatSource<Tools extends ToolSet> {
 
   private async *chunks(): AsyncGenerator<UIMessageChunk> {
     const { runId, stream, onError } = this.options;
-    yield { type: "start", messageId: `${runId}-answer` };
+    yield { type: "start", messageId: answerId(runId) };
     try {
       if (stream !== undefined) {
         yield* this.relay(stream);
       }
-      if (stream === undefined || (this.mustFollow && !this.asksUser)) {
+      if (this.mustFollow) {
         yield* this.follow();
       }
       yield this.finish;
@@ -67,7 +69,9 @@ export class ChatSource<Tools extends ToolSet> {
   }
 
   private async *relay(live: ReadableStream<TextStreamPart<Tools>>): AsyncGenerator<UIMessageChunk> {
-    const { onError } = this.options;
+    const { runId: id, onError } = this.options;
+    const requests: UIMessageChunk[] = [];
+    let isWhole = true;
     const stream = live.pipeThrough(
       new TransformStream<TextStreamPart<Tools>, TextStreamPart<Tools>>({
         transform: async (part, controller) => {
@@ -81,20 +85,25 @@ export class ChatSource<Tools extends ToolSet> {
     );
     for await (const chunk of toUIMessageStream({ stream, sendStart: false, ...(onError && { onError }) })) {
       this.events.noteShown(chunk);
-      if (chunk.type !== "finish") {
+      isWhole &&= chunk.type !== "error" && chunk.type !== "abort";
+      if (chunk.type === "tool-approval-request" && !chunk.isAutomatic) {
+        // The user can answer only after the stream's end, so a wait for Statehouse comes first.
+        requests.push(chunk);
+      } else if (chunk.type !== "finish") {
         yield chunk;
       } else if (!this.mustFollow) {
         this.finish = chunk;
       }
+    }
+    if (isWhole && !this.mustFollow) {
+      yield* requests.length > 0 ? requests : [{ type: "data-run" as const, id, data: { id, status: "completed" } }];
     }
   }
 
   /** Returns whether a part only reports that Statehouse has paused or ended this attempt. */
   private async isInterruption(part: TextStreamPart<Tools>): Promise<boolean> {
     if (part.type === "tool-approval-request" && !part.isAutomatic) {
-      const isStored = await this.hasStoredApproval(part.toolCall.toolCallId);
-      this.asksUser ||= !isStored;
-      return isStored;
+      return this.hasStoredApproval(part.toolCall.toolCallId);
     }
     const error = part.type === "error" || part.type === "tool-error" ? part.error : undefined;
     if (error instanceof RunPaused || error instanceof RunLost) {
@@ -123,6 +132,10 @@ export class ChatSource<Tools extends ToolSet> {
     for await (const { run, events, done } of this.recorder.follow(session, runId, { signal })) {
       yield* events.flatMap((event) => this.events.chunksOf(event));
       yield this.events.statusOf(run);
+      const requests = this.events.requestsOf(run);
+      if (requests.length > 0) {
+        return yield* requests;
+      }
       if (done && run.status === "failed") {
         throw new Error(run.error);
       }

@@ -4,6 +4,7 @@ import type { LanguageModelMiddleware, ToolSet } from "ai";
 import {
   type CheckedArguments,
   type Declaration,
+  earlierReply,
   GuardError,
   isInsideRun,
   isRerun,
@@ -14,13 +15,12 @@ import {
   RunPaused,
   RunScope,
   reportFailedPatch,
-  type ScopeOptions,
   type ToolCall,
 } from "statehouse-client/runs";
 import { asWrapped, followClassOf } from "./asides.js";
 import { markTool, type StartAside } from "./callers.js";
 import { generatedOf, replyOf, requestOf } from "./conversion.js";
-import { Invocation } from "./invocation.js";
+import { Invocation, type InvocationOptions } from "./invocation.js";
 import { currentInvocation, followCalls, invocationsOf, outsideCall } from "./lifecycle.js";
 import { executing, lastOf } from "./progress.js";
 import type { CallOptions } from "./sdk.js";
@@ -34,13 +34,14 @@ type Model = Parameters<typeof followClassOf>[0];
 export class Hooks {
   /** Serves the calls that the telemetry integration does not see. */
   private readonly inferred: Invocation;
+  private latest: Invocation | undefined;
   private readonly startAside: StartAside = (request) =>
-    this.recorder.asideCall(new RunScope(this.options), this.session, request);
+    this.recorder.asideCall(this.options.scope ?? new RunScope(this.options), this.session, request);
 
   constructor(
     private readonly recorder: Recorder,
     private readonly session: string,
-    private readonly options: ScopeOptions,
+    private readonly options: InvocationOptions,
   ) {
     this.inferred = new Invocation({ ...options, session, isInferred: true });
   }
@@ -91,7 +92,7 @@ export class Hooks {
 
   /** Returns the SDK's request for a pause while the call's approval is pending in the store. */
   async approval(name: string, input: unknown, id: string): Promise<"user-approval" | undefined> {
-    const invocation = this.planner(id, input);
+    const invocation = this.options.scope ? (this.latest ?? this.inferred) : this.planner(id, input);
     if (invocation !== undefined) {
       invocation.unchecked.delete(id);
       return (await this.toolCall(invocation, name, input, id).pendingApproval()) && "user-approval";
@@ -100,6 +101,12 @@ export class Hooks {
     const scope = new RunScope({ ...this.options, session: this.session });
     const call = scope.enter(() => this.recorder.toolCall(this.session, { id, name, arguments: input }));
     return (await call.pendingApproval().finally(() => scope.end({ isInterrupted: true }))) && "user-approval";
+  }
+
+  /** Returns the application's own decision about a call that a resumed run repeats. The hooks must serve only one SDK call. */
+  decision(id: string, name: string): unknown {
+    const { latest } = this;
+    return latest?.scope && earlierReply(latest.scope, id, name, latest.planned.get(id));
   }
 
   /** Returns the invocation that planned a call. The SDK does not name it when it asks for an approval. */
@@ -128,6 +135,7 @@ export class Hooks {
     // The history before the last user message may grow between deliveries.
     const declared: Declaration = { input: request.messages.findLast(({ role }) => role === "user"), ...this.options.declared };
     const invocation = this.invocation(params.abortSignal, declared);
+    this.latest = invocation;
     if (invocation === this.inferred && this.recorder.hasBudget) {
       // Only the model calls of callbacks are missed. `wrap` cannot see whether there are any, and must accept such a call.
       reportFailedPatch(

@@ -1,6 +1,6 @@
 /** Records, guards, explains and reruns agents built with the Vercel AI SDK. */
 
-export type { AttachedAgent, AttachedRunOptions } from "./attached.js";
+export type { AttachedAgent, AttachedRunOptions, ChatRequest } from "./attached.js";
 export type { ChatOptions } from "./chat.js";
 export type { ChatRun } from "./chat-events.js";
 export { withRecordedReplies } from "./interrupts.js";

@@ -26,16 +26,26 @@ export function repliesIn(messages: readonly ModelMessage[] = []): Reply[] {
   );
 }
 
+/** Returns the recorded decision about a call, if it has one. */
+export type Decisions = (id: string, name: string, input: unknown) => unknown;
+
+const ofRerun: Decisions = (id, name, input) => recordedReplies([callQuestion(id, name, input)]).get(id)?.value;
+
 /** During a rerun, returns the `toolApproval` that gives the tools with `needsApproval` their recorded decisions. */
 export function recordedApprovals(tools: ToolSet): object | undefined {
-  const policies = Object.entries(hasRecordedReplies() ? tools : {}).flatMap(([name, { needsApproval: needs }]) => {
+  return withRecordedReplies(policiesOf(hasRecordedReplies() ? tools : {}));
+}
+
+/** Returns the `toolApproval` that is equivalent to the tools' `needsApproval`. */
+export function policiesOf(tools: ToolSet): object {
+  const policies = Object.entries(tools).flatMap(([name, { needsApproval: needs }]) => {
     const policy: Policy = async (input, options) =>
       typeof needs !== "function" || (await Object(needs)(input, { ...options, context: options.toolContext }))
         ? "user-approval"
         : undefined;
     return needs ? [[name, policy]] : [];
   });
-  return withRecordedReplies(Object.fromEntries(policies));
+  return Object.fromEntries(policies);
 }
 
 /**
@@ -43,25 +53,27 @@ export function recordedApprovals(tools: ToolSet): object | undefined {
  * Call it inside the rerun.
  */
 export function withRecordedReplies<T extends object | undefined>(toolApproval: T): T {
-  if (toolApproval === undefined || !hasRecordedReplies()) {
-    return toolApproval;
-  }
+  return toolApproval !== undefined && hasRecordedReplies() ? (withDecisions(toolApproval, ofRerun) as T) : toolApproval;
+}
+
+/** Returns a `toolApproval` that asks a person only about the calls that have no decision. */
+export function withDecisions(toolApproval: object, decisions: Decisions): object {
   if (typeof toolApproval === "function") {
     return Object(async (options: { toolCall: { toolCallId: string; toolName: string; input: unknown } }) => {
       const { toolCallId, toolName, input } = options.toolCall;
-      return decided(await toolApproval(options), callQuestion(toolCallId, toolName, input));
+      return decided(await toolApproval(options), () => decisions(toolCallId, toolName, input));
     });
   }
   const policies = Object.entries(toolApproval).map(([name, own]) => {
     const policy: Policy = async (input, options) =>
-      decided(typeof own === "function" ? await own(input, options) : own, callQuestion(options.toolCallId, name, input));
+      decided(typeof own === "function" ? await own(input, options) : own, () => decisions(options.toolCallId, name, input));
     return [name, own && policy];
   });
   return Object.fromEntries(policies);
 }
 
-function decided(status: ToolApprovalStatus, question: Question): ToolApprovalStatus {
+function decided(status: ToolApprovalStatus, decision: () => unknown): ToolApprovalStatus {
   const isAsking = (Object(status).type ?? status) === "user-approval";
-  const { value } = Object(isAsking && recordedReplies([question]).get(question.id));
-  return value ? { type: value.approved ? "approved" : "denied", reason: value.reason } : status;
+  const { approved, reason } = Object(isAsking && decision());
+  return typeof approved === "boolean" ? { type: approved ? "approved" : "denied", reason } : status;
 }

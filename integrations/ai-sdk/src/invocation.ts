@@ -4,6 +4,11 @@ import { type Ending, type Reply, RunScope, type ScopeOptions } from "statehouse
 import { argumentsOf } from "./conversion.js";
 import type { CallOptions, Generated } from "./sdk.js";
 
+export interface InvocationOptions extends ScopeOptions {
+  /** The scope that has acquired the run before the SDK was called. */
+  readonly scope?: RunScope | undefined;
+}
+
 /** Holds the run scope of a call, and what its model steps and tool steps must tell each other. */
 export class Invocation {
   /** Undefined if the SDK does not report this call's start and end. */
@@ -18,10 +23,10 @@ export class Invocation {
   private readonly fatal = new Map<string, unknown>();
 
   constructor(
-    readonly options: ScopeOptions,
+    readonly options: InvocationOptions,
     replies: readonly Reply[] = [],
   ) {
-    this.scope = options.isInferred ? undefined : new RunScope({ ...options, mayBeDropped: true });
+    this.scope = options.scope ?? (options.isInferred ? undefined : new RunScope({ ...options, mayBeDropped: true }));
     Object.assign(this.scope?.dialog ?? {}, { replies });
   }
 

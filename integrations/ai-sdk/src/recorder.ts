@@ -21,6 +21,7 @@ import {
   isRerun,
   Recorder,
   type RunOptions,
+  type RunScope,
   type ServeAllOptions,
   type ServeOptions,
 } from "statehouse-client/runs";
@@ -30,7 +31,7 @@ import { withResults } from "./dangling.js";
 import { Hooks } from "./hooks.js";
 import { recordedApprovals } from "./interrupts.js";
 import { followCalls } from "./lifecycle.js";
-import { type Prepared, resumeServed, type ServedAgent, type ServedResult } from "./serve.js";
+import { type Prepared, resumeServed, type ServedAgent, type ServedResult, type Wrapped } from "./serve.js";
 import { protect } from "./tools.js";
 
 type Model = Exclude<LanguageModel, string>;
@@ -68,7 +69,8 @@ export class StatehouseRecorder extends Recorder {
    * Throws `GuardError` if a guard cannot apply.
    */
   wrap<Tools extends ToolSet = Record<never, never>>(parts: AgentParts<Tools>): WrappedAgent<Tools> {
-    return this.#wrap(parts, undefined);
+    const { decisions: _decisions, ...wrapped } = this.#wrap(parts);
+    return wrapped;
   }
 
   /**
@@ -85,7 +87,7 @@ export class StatehouseRecorder extends Recorder {
     if (typeof settings?.model !== "object") {
       throw new TypeError("attach takes a ToolLoopAgent or its settings, with a model object such as gateway(id)");
     }
-    const attached = new AttachedAgent<CallOptions, Tools>(name, settings, (parts, declared) => this.#wrap(parts, declared));
+    const attached = new AttachedAgent<CallOptions, Tools>(name, settings, (...given) => this.#wrap(...given), this, this.db);
     this.declare<object, TextStreamPart<Tools>>(name, agent, (served) => attached.resume(served));
     this.#originals.set(attached, agent);
     return attached;
@@ -96,7 +98,11 @@ export class StatehouseRecorder extends Recorder {
     return task();
   }
 
-  #wrap<Tools extends ToolSet>(parts: AgentParts<Tools>, declared: Declaration | undefined): WrappedAgent<Tools> {
+  #wrap<Tools extends ToolSet>(
+    parts: AgentParts<Tools>,
+    declared?: Declaration,
+    scope?: RunScope,
+  ): WrappedAgent<Tools> & Wrapped {
     const { session = currentSession(), model, tools = {} as Tools, labels, runId, context, ...others } = parts;
     if (typeof session !== "string" || session === "") {
       throw new TypeError("a recorded agent needs a session; pass the conversation's id as session");
@@ -113,6 +119,7 @@ export class StatehouseRecorder extends Recorder {
       ...checkRunOptions({ labels, runId, context }),
       origin: { tools: Object.keys(tools) },
       declared,
+      scope,
     });
     const approved = [...this.guards].filter(([, guard]) => guard.approval).map(([name]) => name);
     const twice = approved.find((name) => tools[name]?.needsApproval);
@@ -136,6 +143,7 @@ export class StatehouseRecorder extends Recorder {
         ...recordedApprovals(tools),
         ...Object.fromEntries(approved.map((name) => [name, approve(name)])),
       } as WrappedAgent<Tools>["toolApproval"],
+      decisions: (id, name) => hooks.decision(id, name),
     };
   }
 
@@ -172,7 +180,7 @@ export class StatehouseRecorder extends Recorder {
       throw new TypeError("serve takes the options of generateText with a model object, such as { model, tools, stopWhen }");
     }
     return this.serveWith(
-      (served) => resumeServed<ToolSet>((parts) => this.wrap(parts), agent, served),
+      (served) => resumeServed<ToolSet>((parts) => this.#wrap(parts), agent, served),
       options ?? {},
       this.declaredFor(agent),
     );

@@ -2,15 +2,16 @@
 
 import { generateText, type LanguageModel, type ModelMessage, streamText, type TextStreamPart, type ToolSet } from "ai";
 import { cannotRestore, type Message, type Part, type Served } from "statehouse-client/runs";
-import { withRecordedReplies } from "./interrupts.js";
+import { type Decisions, policiesOf, withDecisions, withRecordedReplies } from "./interrupts.js";
 
 type Model = Exclude<LanguageModel, string>;
 type Call<Tools extends ToolSet> = Parameters<typeof generateText<Tools>>[0];
 
-/** The result of `wrap`. */
+/** The result of `wrap` for one call, and the decisions that its run has already got. */
 export interface Wrapped {
   readonly tools: ToolSet;
   readonly toolApproval: object;
+  readonly decisions: Decisions;
 }
 
 /** The options of `generateText` that all runs share, with the model and tools as you pass them to `wrap`. */
@@ -52,9 +53,10 @@ export async function resumeServed<Tools extends ToolSet>(
 }
 
 /** Returns the wrapped parts of a call, with the call's own `toolApproval` merged in. */
-export function withWrapped({ toolApproval }: { toolApproval?: object }, wrapped: Wrapped): Wrapped {
-  const own = withRecordedReplies(toolApproval);
-  return { ...wrapped, toolApproval: typeof own === "function" ? own : { ...wrapped.toolApproval, ...own } };
+export function withWrapped({ toolApproval }: { toolApproval?: object }, { decisions, ...wrapped }: Wrapped): object {
+  const own = withDecisions(withRecordedReplies(toolApproval ?? {}), decisions);
+  const needed = withDecisions(policiesOf(wrapped.tools), decisions);
+  return { ...wrapped, toolApproval: typeof own === "function" ? own : { ...needed, ...wrapped.toolApproval, ...own } };
 }
 
 /** Returns the messages of a run's first request. */

@@ -39,7 +39,7 @@ export async function fleet(t, build, guard = {}) {
       const serving = agent.house.serve(agent.served, {
         signal: stop.signal,
         onResult: async (_run, result) => ends.push(await agent.textOf(result)),
-        onPause: (_run, pauses) => ends.push(pauses[0].kind),
+        onPause: (_run, pauses) => ends.push(pauses[0]?.kind),
         onError: (_run, error) => ends.push(String(error)),
         ...given,
       });

@@ -42,6 +42,13 @@ class Chat extends ai.AbstractChat {
     return this.lastMessage.parts.flatMap((part) => part.text ?? part.output ?? part.errorText ?? part.state ?? []);
   }
 
+  /** Presses the button of the application's own approval, and resolves once the response has ended. */
+  async press(approved = true) {
+    const { approval } = this.lastMessage.parts.find(({ state }) => state === "approval-requested");
+    await this.addToolApprovalResponse({ id: approval.id, approved });
+    await this.sendMessage();
+  }
+
   /** Sends a message, and resolves once the chat shows the wait. */
   async waitingAfter(text, kind = "approval") {
     const ended = this.sendMessage({ text });
@@ -51,9 +58,10 @@ class Chat extends ai.AbstractChat {
 }
 
 /** Opens a chat on one worker, while another serves its runs. */
-async function open(t, guard, { settings, ...options } = {}) {
+async function open(t, guard, { settings, asks, ...options } = {}) {
   const attached = (given) => {
     const built = adapter(given);
+    Object.assign(built.served.tools[asks] ?? {}, { needsApproval: true });
     return { ...built, served: built.house.attach({ ...built.served, ...settings }) };
   };
   const { worker, ...shared } = await fleet(t, attached, guard);
@@ -62,7 +70,7 @@ async function open(t, guard, { settings, ...options } = {}) {
   const routes = routesOf(ai, house, served);
   const chat = new Chat(routes);
   t.after(() => chat.stop());
-  return { ...shared, house, db, routes, chat };
+  return { ...shared, house, served, db, routes, chat };
 }
 
 test("an open chat shows each wait without a button, and gets the answer after approvals elsewhere", async (t) => {
@@ -146,10 +154,116 @@ test("a refused message and a failed run end with errors without details", async
   assert.deepEqual([chat.run.status, chat.shown], ["failed", ["refunded A"]]);
 });
 
-test("the application's own approval keeps a button that works", async (t) => {
-  const { chat } = await open(t, { approval: true }, { settings: { toolApproval: { lookup: "user-approval" } } });
+const LIMIT = { timeout: 90_000 };
+const asksFor = (name) => ({ settings: { toolApproval: { [name]: "user-approval" } } });
+const LOOKUP = { id: "l", name: "lookup", args: { order: "A" } };
+const REFUND = { id: "r", name: "refund", args: { order: "A", amount: 5 } };
+
+/** Returns a model that plans the calls of each step. */
+function planning(...steps) {
+  return (messages) => ({ calls: steps[messages.filter(({ role }) => role === "assistant").length], text: "done" });
+}
+
+for (const [name, options, approved] of [
+  ["toolApproval", asksFor("lookup"), true],
+  ["needsApproval", { asks: "lookup" }, true],
+  ["denied", asksFor("lookup"), false],
+]) {
+  test(`the application's own approval keeps a button that works before a guard's (${name})`, LIMIT, async (t) => {
+    const { chat, approve, world } = await open(t, { approval: true }, options);
+    await chat.sendMessage({ text: "check, then refund A and then B" });
+    const ended = chat.press(approved);
+    for (const length of [2, 3]) {
+      await until(() => chat.shown.length === length && chat.run?.waitingFor === "approval");
+      await approve();
+    }
+    await ended;
+    assert.deepEqual(chat.shown.slice(0, -1), [approved ? "lookup 1" : "output-denied", "refunded A", "refunded B"]);
+    assert.deepEqual([chat.run.status, world.bank, world.modelCalls], ["completed", ["A", "B"], 4]);
+  });
+}
+
+test("the application's own approval works alone", async (t) => {
+  const { chat } = await open(t, { approval: true }, asksFor("lookup"));
   await chat.sendMessage({ text: "check A" });
-  await chat.addToolApprovalResponse({ id: chat.lastMessage.parts.find(ai.isToolUIPart).approval.id, approved: true });
-  await chat.sendMessage();
+  await chat.press();
   assert.deepEqual(chat.shown, ["lookup 1", "lookup 1"]);
+});
+
+for (const [name, answer, approved] of [
+  ["after", planning([REFUND], [LOOKUP]), true],
+  ["in the same step as", planning([REFUND, LOOKUP]), true],
+  ["with a denial in the same step as", planning([REFUND, LOOKUP]), false],
+]) {
+  test(`an own approval works ${name} a guard's`, LIMIT, async (t) => {
+    const { chat, approve, world } = await open(t, { approval: true }, { ...asksFor("lookup"), answer });
+    const { ended } = await chat.waitingAfter("go");
+    await approve();
+    await ended;
+    await chat.press(approved);
+    assert.deepEqual(chat.shown, ["refunded A", approved ? "lookup 1" : "output-denied", "done"]);
+    assert.deepEqual([chat.run.status, world.bank], ["completed", ["A"]]);
+  });
+}
+
+test("an own approval does not replace the guard's for the same call", LIMIT, async (t) => {
+  const { chat, approve, world } = await open(t, { approval: true }, asksFor("refund"));
+  await chat.sendMessage({ text: "refund A" });
+  const ended = chat.press();
+  await until(() => chat.run?.waitingFor === "approval");
+  assert.deepEqual(world.bank, []);
+  await approve();
+  await ended;
+  assert.deepEqual([chat.shown, world.bank], [["refunded A", "refunded A"], ["A"]]);
+});
+
+test("an own approval does not cover a later call with the same id", LIMIT, async (t) => {
+  const answer = planning([LOOKUP], [REFUND], [LOOKUP]);
+  const { chat, approve } = await open(t, { approval: true }, { ...asksFor("lookup"), answer });
+  await chat.sendMessage({ text: "go" });
+  const ended = chat.press();
+  await until(() => chat.run?.waitingFor === "approval");
+  await approve();
+  await ended;
+  assert.deepEqual(chat.shown, ["lookup 1", "refunded A", "approval-requested"]);
+});
+
+const said = (messages) => messages.map(({ role, text = "call" }) => `${role}: ${text}`);
+const FIRST_TURN = ["user: refund A", "assistant: call", "tool: refunded A", "assistant: refunded A"];
+
+for (const isSameTab of [true, false]) {
+  test(`a queued message's history has the turn that it waited for (same tab: ${isSameTab})`, LIMIT, async (t) => {
+    const { chat, routes, house, approve, requests } = await open(t, { approval: true }, { options: { onMessage: "queue" } });
+    await chat.waitingAfter("refund A");
+    const second = isSameTab ? chat : new Chat(routes);
+    const ended = second.sendMessage({ text: "recap" });
+    await until(async () => (await house.runs("s"))[1]?.status === "queued");
+    await approve();
+    await ended;
+    assert.deepEqual(said(requests.at(-1)), [...FIRST_TURN, "user: recap"]);
+  });
+}
+
+test("the history is complete for a queued message that is served, and for the next one", LIMIT, async (t) => {
+  const { chat, house, served, approve, requests } = await open(t, { approval: true }, { options: { onMessage: "queue" } });
+  await chat.waitingAfter("refund A");
+  await chat.stop();
+  const caller = new AbortController();
+  chat.messages.push({ id: "m", role: "user", parts: [{ type: "text", text: "recap" }] });
+  const stream = served.chat({ session: "s", messages: chat.messages, abortSignal: caller.signal });
+  await until(async () => (await house.runs("s"))[1]?.status === "queued");
+  caller.abort();
+  await stream.pipeTo(new WritableStream());
+  await approve();
+  await until(async () => (await house.runs("s"))[1].status === "completed");
+  await chat.sendMessage({ text: "thanks" });
+  const history = [...FIRST_TURN, "user: recap"];
+  assert.deepEqual(requests.slice(-2).map(said), [history, [...history, "assistant: refunded A", "user: thanks"]]);
+});
+
+test("a turn that the user has removed stays out of the history", async (t) => {
+  const { chat, routes, requests } = await open(t, { approval: true });
+  await chat.waitingAfter("refund A");
+  await new Chat(routes).sendMessage({ text: "recap" });
+  assert.deepEqual(said(requests.at(-1)), ["user: recap"]);
 });

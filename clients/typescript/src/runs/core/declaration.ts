@@ -18,6 +18,8 @@ export interface Declaration {
   input?: unknown;
   /** The values that `serve` must restore. One that is not JSON, or that the mask changes, is stored as lost. */
   settings?: Readonly<Record<string, unknown>> | undefined;
+  /** Further settings that are stored only if the run must wait for its turn. The scope must have an `origin`. */
+  queuedSettings?: Readonly<Record<string, unknown>> | undefined;
   /** Makes the run id identify this answer, unless it names a run. `question` identifies the open interrupt. */
   answer?: { readonly value: unknown; readonly question: string } | undefined;
   /** Set if the run can be handed back before its first model request. */

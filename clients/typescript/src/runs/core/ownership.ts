@@ -387,12 +387,13 @@ export class Ownership {
 
   private requestAdmission(mode: Mode, waitMs: number): Promise<Acquisition> {
     this.options.signal?.throwIfAborted();
+    const { queuedSettings } = this.options.declared ?? {};
     const mayQueue = mode === "new" && this.rule.on_running !== undefined;
     const params = {
       ...this.request(mode),
       ...(mayQueue && {
         settings: this.settingsWith(undefined),
-        queued_settings: this.firstRequest && this.settingsWith(this.firstRequest),
+        queued_settings: (this.firstRequest ?? queuedSettings) && this.settingsWith(this.firstRequest, queuedSettings),
       }),
       answer: mode === "continue" ? this.answer : undefined,
       wait_ms: waitMs,
@@ -425,9 +426,10 @@ export class Ownership {
   }
 
   /** A request has the whole history, so it is stored only for a run that must wait. */
-  private settingsWith(request: RunInput | undefined): RunStart["settings"] {
+  private settingsWith(request: RunInput | undefined, more?: object): RunStart["settings"] {
     const origin = this.options.origin && originSetting(this.originNote, request);
-    return membersOf({ settings: { ...this.options.declared?.settings, [ORIGIN]: origin } }, this.settings.masked).settings;
+    return membersOf({ settings: { ...this.options.declared?.settings, [ORIGIN]: origin, ...more } }, this.settings.masked)
+      .settings;
   }
 
   private handedBack(): Error {

@@ -1,9 +1,11 @@
-/** Gives a binding the recorded replies to the application's own interrupts during a rerun. */
+/** Gives a binding the recorded replies to the application's own interrupts, in a rerun or a resumed run. */
 
 import { runningTool } from "../common/context.js";
-import type { Question, Reply } from "../events/interrupts.js";
+import { digest } from "../common/digest.js";
+import { type Question, RAISED, type Reply, repliesTo } from "../events/interrupts.js";
 import { currentRerun } from "./active-rerun.js";
 import type { RunScope } from "./scope.js";
+import { currentLane } from "./settings.js";
 
 /** For bindings: returns whether a rerun may answer the interrupts of the calling code. */
 export function hasRecordedReplies(): boolean {
@@ -23,4 +25,23 @@ export function recordedReplies(questions: readonly Question[], scope?: RunScope
     rerun.join(settings);
   }
   return rerun.replies(questions, scope?.dialog.input.length ? scope.dialog : undefined);
+}
+
+/**
+ * For bindings: returns the value of the reply that a tool call got, if a resumed run is repeating the response that planned
+ * it. `args` are the model's. A call of another response has no reply, even if it has the same id and arguments.
+ */
+export function earlierReply(scope: RunScope, id: string, tool: string, args: unknown): unknown {
+  const run = scope.runs().find((one) => scope.owns(one));
+  const plan = run?.path.given(currentLane(run.settings, undefined), digest([id, tool, run.settings.masked(args)]));
+  if (!run?.path.isReplayed(plan)) {
+    return undefined;
+  }
+  const { log } = run.settings.journals.get(run.sessionId);
+  const own = [...log.events.values()].filter(({ payload }) => payload.run === run.id && !payload.parent && !payload.duplicate);
+  const position = own.findIndex(({ payload }) => payload.key === plan);
+  const next = own
+    .slice(position + 1)
+    .find(({ type, payload }) => type === "llm_response" || (type === RAISED && payload.id === id && payload.tool === tool));
+  return position >= 0 && next?.type === RAISED ? repliesTo(log, next).at(-1)?.payload.value : undefined;
 }
