@@ -1,8 +1,6 @@
 /** Starts, acquires and releases the record of a run. */
 
 import { isDeepStrictEqual } from "node:util";
-import { onAbort } from "../../aborts.js";
-import { pause } from "../../calls.js";
 import type { AcquireMode, AcquireRun, ReleaseStatus, RunStart, RunStatus } from "../../contract.js";
 import { Fenced, Refused } from "../../errors.js";
 import { newId } from "../../ids.js";
@@ -24,8 +22,9 @@ import {
 } from "../common/run-info.js";
 import { isUnreachable, type Journal, type Write } from "../events/journal.js";
 import type { Origin, OriginNote } from "../events/origin.js";
-import { type Acquisition, SERVER_WAIT_MS } from "../events/protocol.js";
+import type { Acquisition } from "../events/protocol.js";
 import { type Pause, RunPaused } from "../guards/guard.js";
+import { Admission, type Applicant } from "./admission.js";
 import { type Declaration, type DeclaredMembers, membersOf, type StoredSettings } from "./declaration.js";
 import { Dialog } from "./dialog.js";
 import type { Halt } from "./halt.js";
@@ -36,8 +35,6 @@ import { Worker } from "./worker.js";
 const BACKGROUND_PREFIX = "statehouse-background-";
 const AWAITED_MAX = 16;
 const ERROR_CHARS_MAX = 2000;
-/** How often an invocation that waits for an owner in its own process asks the server anyway. */
-const LOCAL_WAIT_MS = 15_000;
 
 /** Which unfinished runs an invocation may continue: one with equal input, any, or also one that has just ended. */
 export type Mode = AcquireMode;
@@ -64,7 +61,6 @@ export interface OwnershipOptions extends RunOptions {
 /** The part of a model request by which the server recognizes a repeated invocation. */
 export type RunInput = Pick<ModelRequest, "messages" | "instructions" | "summaries">;
 
-type Verdict = Exclude<Acquisition, { verdict: "wait" | "queued" }>;
 type InputDigests = Pick<RunStart, "input" | "history" | "instructions">;
 
 /** Returns the digests of a run's input, from the real values. */
@@ -204,7 +200,7 @@ export class Ownership {
       const remedy = "resume the session, or send the message again";
       throw new RunLost(`this run began during an outage, but session ${journal.id} has one to continue; ${remedy}`, "FENCED");
     }
-    const answer = await this.admission(mode, mayWait);
+    const answer = await new Admission(this.settings, journal.id, this.applicant(mode), this.options.signal).verdict(mayWait);
     if (answer.verdict === "skipped") {
       throw new RunLost(`run ${this.info.id} is no longer ready`, "FENCED");
     }
@@ -315,74 +311,19 @@ export class Ownership {
     });
   }
 
-  /** Returns the first verdict that is not to wait. */
-  private async admission(mode: Mode, mayWait: boolean): Promise<Verdict> {
-    const first = await this.awaitOwner(mode, mayWait);
-    if (first.verdict !== "queued") {
-      return first;
-    }
-    const answer = await this.awaitTurn(first.run.id);
-    if (answer.verdict !== "skipped") {
-      return answer;
-    }
-    // Another worker took the queued run while this one had no lease.
-    return this.isNamed ? this.admission(mode, mayWait) : Promise.reject(this.handedBack());
-  }
-
-  /** Waits in the queue. A caller that leaves hands its message over to `serve`. */
-  private async awaitTurn(id: string): Promise<Verdict> {
-    [this.info, this.wasQueued] = [{ ...this.info, id }, true];
-    const [{ worker, info }, waiter] = [this, newId()];
-    const [{ journals, ownedRuns, leaseMs }, { signal }] = [this.settings, this.options];
-    const caller = { session_id: info.sessionId, agent: info.agent, ...this.fence, worker: worker.id, lease_ms: leaseMs };
-    const params = { ...caller, mode: "new", is_waiting: true, wait_ms: SERVER_WAIT_MS };
-    // The lease shows that the caller is still there. A stop arrives as a verdict.
-    worker.add(waiter, () => undefined);
-    ownedRuns.queued++;
-    try {
-      while (!ownedRuns.isDraining) {
-        const answer = await journals.calls.execute<Acquisition>(
-          "runs.acquire",
-          params,
-          { signal },
-          { serverWaitMs: SERVER_WAIT_MS },
-        );
-        if (answer.verdict !== "queued" && answer.verdict !== "wait") {
-          return answer;
-        }
-      }
-      throw this.handedBack();
-    } catch (error) {
-      await this.sendRelease("ready").catch(() => worker.retire());
-      signal?.throwIfAborted();
-      throw isUnreachable(error) ? this.handedBack() : this.failed(error);
-    } finally {
-      ownedRuns.queued--;
-      // By then, a run that has got its turn is owned, and its heartbeats continue without a gap.
-      setImmediate(() => worker.remove(waiter));
-    }
-  }
-
-  private async awaitOwner(mode: Mode, mayWait: boolean): Promise<Exclude<Acquisition, { verdict: "wait" }>> {
-    let answer = await this.requestAdmission(mode, 0);
-    if (answer.verdict !== "wait") {
-      return answer;
-    }
-    if (!mayWait) {
-      throw new RunLost(`another worker owns run ${this.info.id}`, "FENCED");
-    }
-    const { duplicates } = this.settings.ownedRuns;
-    const endTurn = await duplicates.turn(this.info.sessionId, answer.run?.id ?? this.info.id, this.options.signal);
-    try {
-      while (answer.verdict === "wait") {
-        await this.awaitLocalOwner(answer.run?.id);
-        answer = await this.requestAdmission(mode, SERVER_WAIT_MS);
-      }
-      return answer;
-    } finally {
-      // By then, the next duplicate finds this one among the local owners.
-      setImmediate(endTurn);
-    }
+  private applicant(mode: Mode): Applicant {
+    return {
+      id: () => this.info.id,
+      isNamed: () => this.isNamed,
+      request: (waitMs) => this.requestAdmission(mode, waitMs),
+      enterQueue: (id) => {
+        [this.info, this.wasQueued] = [{ ...this.info, id }, true];
+        return { worker: this.worker, invocation: this.invocation };
+      },
+      leaveQueue: () => this.sendRelease("ready"),
+      handedBack: () => this.handedBack(),
+      failed: (error) => this.failed(error),
+    };
   }
 
   private requestAdmission(mode: Mode, waitMs: number): Promise<Acquisition> {
@@ -409,20 +350,6 @@ export class Ownership {
         ownedRuns.queued -= count;
       })
       .catch((error: unknown) => Promise.reject(this.failed(error)));
-  }
-
-  /** Many duplicates that polled the server would use up the requests that their originals need. */
-  private async awaitLocalOwner(id: string | undefined): Promise<void> {
-    const owner = id === undefined ? undefined : this.settings.ownedRuns.find(this.info.sessionId, id);
-    if (owner !== undefined) {
-      const wake = new AbortController();
-      const listeners = [owner.ownership.released, this.options.signal].map((one) => onAbort(one, () => wake.abort()));
-      await pause(Math.min(LOCAL_WAIT_MS, this.settings.leaseMs), wake.signal);
-      for (const forget of listeners) {
-        forget();
-      }
-      this.options.signal?.throwIfAborted();
-    }
   }
 
   /** A request has the whole history, so it is stored only for a run that must wait. */
