@@ -113,7 +113,7 @@ class TestCreateAgent(Contract):
         build().invoke(request, thread("s"), interrupt_after=["tools"])
         state = build().invoke(request, thread("s"))
         assert (paid, state["receipt"], state["messages"][2].artifact) == (["A"], Receipt("A"), {"@id": 7})
-        assert shop.types("s") == ONE_PAYMENT
+        assert shop.types("s") == [*ONE_PAYMENT[:5], "interrupt_raised", *ONE_PAYMENT[5:]]
 
     def test_structured_output_is_rerun(self, shop):
         def ask():
