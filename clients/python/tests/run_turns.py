@@ -6,13 +6,14 @@ import queue
 import threading
 import uuid
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
 from refunds import freeze, isolated
 from run_conversations import eventually
 
-from statehouse.runs import Recorder, RunLost, RunStopped, SessionBusy
+from statehouse.runs import Diverged, Recorder, Recording, RunLost, RunStopped, SessionBusy
 
 WAIT = 60
 
@@ -124,7 +125,13 @@ class Desk:
 
 
 class Turns:
-    """`agent(desk, **options)` has `house`, `served`, `async say(text)` for the session "s", and `text_of(result)`."""
+    """`agent(desk, **options)` has `house`, `served`, `async say(text)` for the session "s", and `text_of(result)`.
+
+    During a rerun, it keeps its history in memory.
+    """
+
+    rerun_stops = (RunStopped,)
+    """What the caller of a stopped turn must catch during a rerun."""
 
     @pytest.fixture
     def desk(self, statehouse_client):
@@ -168,6 +175,42 @@ class Turns:
         assert [one.payload.get("stopped") for one in desk.db.sessions.events("s", types=["error"])] == [True]
         assert desk.db.sessions.state("s").errors == 0
         assert (asyncio.run(agent.say("hello")), desk.paid) == ("ramble, hello", [])
+
+    def test_rerun_stops_where_the_recording_stopped(self, desk, tmp_path):
+        def stop(text):
+            desk.busy.clear()
+            desk.proceed.clear()
+            answer = desk.send(self.agent(desk), text)
+            desk.operator.stop("s")
+            if text != "ramble":
+                desk.proceed.set()
+            with pytest.raises(RunStopped):
+                answer.result(WAIT)
+
+        async def converse(texts):
+            agent = self.agent(desk)
+            for text in texts[:-1]:
+                with suppress(*self.rerun_stops):
+                    await agent.say(text)
+            await agent.say(texts[-1])
+
+        stop("ramble")
+        stop("pay A")
+        asyncio.run(self.agent(desk).say("hello"))
+        stop("pay B")
+        Recording.fetch(desk.db, "s").save(tmp_path / "s.json")
+        recording = Recording.load(tmp_path / "s.json")
+        with recording.rerun() as run:
+            asyncio.run(converse([turn.text for turn in run.turns]))
+        assert (run.result.status, desk.paid) == ("same", ["A", "B"])
+        with pytest.raises(Diverged), recording.rerun():
+            asyncio.run(converse(["ramble", "pay A", "goodbye"]))
+
+        # The stop may also fall between a plan and its call.
+        plan = max(at for at, one in enumerate(recording.events) if one["type"] == "llm_response")
+        del recording.events[plan + 1 :]
+        with recording.rerun() as run:
+            asyncio.run(converse(run.inputs))
 
     def test_interrupting_message_sees_the_payment_that_was_in_flight(self, desk):
         agent = self.agent(desk, on_message="interrupt")

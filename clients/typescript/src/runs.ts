@@ -54,7 +54,7 @@ export { isPatched, patch, reportFailedPatch, sharedState } from "./runs/core/pa
 export { requirePrivateNames } from "./runs/core/private-names.js";
 export type { Progress } from "./runs/core/progress.js";
 export type { RecorderOptions } from "./runs/core/recorder-options.js";
-export { earlierReply, hasRecordedReplies, recordedReplies } from "./runs/core/replies.js";
+export { deferReplies, earlierReply, hasRecordedReplies, recordedReplies, settleReplies } from "./runs/core/replies.js";
 export { beforeRerun } from "./runs/core/rerun-hooks.js";
 export type { Ending } from "./runs/core/run.js";
 export { currentRun, RunScope, resuming, type ScopeOptions } from "./runs/core/scope.js";

@@ -64,12 +64,49 @@ def build(house, first=asking, route=lambda state: "first", **options):
     return graph.add_edge("first", "clerk").compile(InMemorySaver(), **options)
 
 
+def texts(graph, thread="s"):
+    return [one.text for one in graph.get_state(config(thread)).values["messages"]]
+
+
 def check_reruns(db, graph):
-    expected = [one.text for one in graph.get_state(config()).values["messages"]]
     for model in "recorded", "live":
         with Recording.fetch(db, "s").rerun(model=model) as run:
-            *_, state = (graph.invoke({"messages": turn.text}, config(run.id)) for turn in run.turns)
-        assert ([one.text for one in state.pop("messages")], state, run.result.status) == (expected, {}, "same")
+            for turn in run.turns:
+                graph.invoke({"messages": turn.text}, config(run.id))
+        assert (texts(graph, run.id), run.result.status) == (texts(graph), "same")
+
+
+@pytest.mark.parametrize("model", ["recorded", "live"])
+def test_rerun_leaves_an_interrupt_to_code_that_answers_it(db, house, model):
+    graph = build(house)
+
+    def converse(thread):
+        for text in "ab":
+            [question] = graph.invoke({"messages": text}, config(thread))["__interrupt__"]
+            assert graph.get_state(config(thread)).interrupts == (question,)
+            assert "__interrupt__" not in graph.invoke(Command(resume=f"CC-{text}"), config(thread))
+
+    converse("s")
+    with Recording.fetch(db, "s").rerun(model=model) as run:
+        converse(run.id)
+    assert (texts(graph, run.id), run.result.status) == (texts(graph), "same")
+    assert run.result.now.answers == run.result.recorded.answers
+
+
+def test_last_interrupt_of_an_async_graph_is_answered_as_the_rerun_ends(db, house):
+    graph = build(house)
+    for input in {"messages": "pay"}, Command(resume="CC-7"):
+        graph.invoke(input, config())
+    recording = Recording.fetch(db, "s")
+
+    async def compare():
+        with recording.rerun() as one:
+            await graph.ainvoke({"messages": "pay"}, config(one.id))
+        async with recording.rerun() as other:
+            await graph.ainvoke({"messages": "pay"}, config(other.id))
+        assert texts(graph, one.id) == texts(graph, other.id) == texts(graph)
+
+    asyncio.run(compare())
 
 
 def test_answer_is_recorded_once_and_can_be_followed(db, house):

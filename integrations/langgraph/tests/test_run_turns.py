@@ -5,12 +5,14 @@ import asyncio
 import pytest
 from langchain.agents import create_agent
 from langchain_openai import ChatOpenAI
+from langgraph.checkpoint.memory import InMemorySaver
 from refunds import isolated
 from run_turns import WAIT, Turns
 
 from langgraph_checkpoint_statehouse import StatehouseSaver
 from langgraph_checkpoint_statehouse.middleware import StatehouseMiddleware
-from statehouse.runs import RunLost
+from statehouse.runs import Recording, RunLost, RunStopped
+from statehouse.runs.binding import current_rerun
 
 CONFIG = {"configurable": {"thread_id": "s"}}
 
@@ -19,7 +21,7 @@ class Attached:
     def __init__(self, desk, **options):
         self.house = StatehouseMiddleware(desk.db, "support", **options)
         model = ChatOpenAI(model="m", base_url=desk.url, api_key="none", default_headers={"Connection": "close"})
-        saver = StatehouseSaver(desk.db, namespace=desk.db.options.namespace)
+        saver = InMemorySaver() if current_rerun() else StatehouseSaver(desk.db, namespace=desk.db.options.namespace)
         self.served = self.build(model, [desk.tool(self.house)], checkpointer=saver)
 
     def build(self, *parts, **options):
@@ -50,7 +52,11 @@ class Blocking(Attached):
         return self.text_of((await asyncio.to_thread(list, chunks))[-1][1])
 
 
-class TestAttached(Turns):
+class GraphTurns(Turns):
+    rerun_stops = ()
+
+
+class TestAttached(GraphTurns):
     agent = Attached
 
     def test_worker_that_is_overtaken_before_it_reads_the_thread_writes_nothing(self, desk):
@@ -91,6 +97,17 @@ class TestAttached(Turns):
         other.served.checkpointer.aget_tuple = read_and_wait
         assert asyncio.run(other.say("hello")) == "think, hello"
 
+    def test_rerun_ignores_the_kept_text_of_an_aborted_response(self, desk):
+        agent = Attached(desk)
+        answer = desk.send(agent, "ramble")
+        desk.operator.stop("s")
+        with pytest.raises(RunStopped):
+            answer.result(WAIT)
+        asyncio.run(agent.say([("assistant", "and and"), ("user", "hello")]))
+        with Recording.fetch(desk.db, "s").rerun() as run:
+            agent = Attached(desk)
+            assert [asyncio.run(agent.say(turn.text)) for turn in run.turns][-1] == "ramble, hello"
+
     def test_fork_does_not_wait(self, desk):
         agent = Attached(desk)
         asyncio.run(agent.say("hello"))
@@ -100,11 +117,11 @@ class TestAttached(Turns):
         assert agent.text_of(fork.result(WAIT)) == "hello, instead"
 
 
-class TestStreamedWithMiddleware(Turns):
+class TestStreamedWithMiddleware(GraphTurns):
     agent = StreamedWithMiddleware
 
 
-class TestBlocking(Turns):
+class TestBlocking(GraphTurns):
     agent = Blocking
     # A thread cannot be canceled.
     test_queued_message_is_served_after_its_caller_has_gone = None

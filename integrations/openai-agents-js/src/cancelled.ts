@@ -1,16 +1,26 @@
 /** Recovers the turn of a cancelled run, so that the model knows which of its calls took effect. */
 
-import type { AgentInputItem } from "@openai/agents";
-import { cannotRestore, type Message, type Recorder, type RunInfo, textPart } from "statehouse-client/runs";
+import type { AgentInputItem, Session } from "@openai/agents";
+import { cannotRestore, type Message, type Recorder, type RunInfo, type RunStopped, textPart } from "statehouse-client/runs";
 import { neutral } from "./conversion.js";
 import { restore } from "./serve.js";
 
 const KEPT_PARTS = new Set<unknown>(["text", "tool_call", "tool_call_response"]);
 
 /** Returns the items of a cancelled run that belong after `items`. They come from the recording, since its worker may be dead. */
-export async function cancelledTurn(recorder: Recorder, run: RunInfo, items: AgentInputItem[]): Promise<AgentInputItem[]> {
+export async function cancelledTurn(
+  recorder: Recorder,
+  run: Pick<RunInfo, "id" | "sessionId" | "cancellation">,
+  items: AgentInputItem[],
+): Promise<AgentInputItem[]> {
   const messages = await recorder.unstoredTurn(run, neutral(items));
   return restore(messages.map(textsAndCalls), () => cannotRestore(run, "turn"), items);
+}
+
+/** Adds a stopped turn to a rerun's session, as the next run did in the recording. */
+export async function keepStoppedTurn(recorder: Recorder, { runId, sessionId }: RunStopped, session: Session): Promise<void> {
+  const run = { id: runId, sessionId, cancellation: { by: undefined, reason: undefined, isStop: true } };
+  await session.addItems(await cancelledTurn(recorder, run, await session.getItems()));
 }
 
 /** A provider could reject masked attachments or reasoning in every later request. */

@@ -29,6 +29,7 @@ import {
   type RunOptions,
   RunPaused,
   RunScope,
+  RunStopped,
   resuming,
   type ServeAllOptions,
   type Served,
@@ -37,6 +38,7 @@ import {
 import { type ActiveRun, activeRun, enclosingSession, innermost } from "./active.js";
 import { type AnyAgent, Copies, checkSetup, guardUnrecordedAgents, isWrapped, originalOf, startingAgents } from "./agents.js";
 import { requiringCharges } from "./asides.js";
+import { keepStoppedTurn } from "./cancelled.js";
 import { itemsOf, neutral } from "./conversion.js";
 import { observeServers } from "./failures.js";
 import { Fence } from "./fence.js";
@@ -270,6 +272,9 @@ export class StatehouseRunner extends Recorder {
       if (isOwner && this.hasGuards && start && state) {
         // The caller must learn of the pause even if this write fails.
         await keepUnwritten(slot, scope.enter(currentRun).id, start, state).catch(() => undefined);
+      }
+      if (error instanceof RunStopped && session && isRerun()) {
+        await keepStoppedTurn(this, error, session);
       }
       await scope.end({ error }).catch(() => undefined);
       throw error;

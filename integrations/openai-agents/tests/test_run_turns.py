@@ -1,8 +1,9 @@
 """Second messages and stops."""
 
-from agents import Agent, OpenAIChatCompletionsModel, function_tool
+from agents import Agent, OpenAIChatCompletionsModel, SQLiteSession, function_tool
 from openai import AsyncOpenAI
 from run_turns import Turns
+from statehouse.runs.binding import current_rerun
 
 from statehouse_openai_agents import StatehouseRunner, StatehouseSession
 
@@ -14,8 +15,11 @@ class Plain:
         self.db, self.house = desk.db, StatehouseRunner(desk.db, "support", **options)
         model = OpenAIChatCompletionsModel("m", AsyncOpenAI(base_url=desk.url, api_key="none"))
         self.served = Agent(name="support", model=model, tools=[function_tool(desk.tool(self.house))])
+        self.memory = current_rerun() and SQLiteSession("s")
 
     async def say(self, text):
+        if self.memory:
+            return self.text_of(await self.run(text, self.memory))
         async with StatehouseSession("s", self.db, namespace=self.db.options.namespace) as session:
             return self.text_of(await self.run(text, session))
 

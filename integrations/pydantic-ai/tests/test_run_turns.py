@@ -1,17 +1,19 @@
 """Second messages and stops."""
 
 import asyncio
+from contextlib import nullcontext
 from types import SimpleNamespace
 
 import pytest
 from openai import AsyncOpenAI
 from pydantic_ai import Agent, Conversation
+from pydantic_ai.conversation_store import InMemoryConversationStore
 from pydantic_ai.models.openai import OpenAIChatModel
 from pydantic_ai.providers.openai import OpenAIProvider
 from refunds import isolated
 from run_turns import WAIT, Provider, Turns
 from statehouse.runs import GuardError, RunLost, RunStopped
-from statehouse.runs.binding import RunScope
+from statehouse.runs.binding import RunScope, current_rerun
 
 from statehouse_pydantic_ai import StatehouseCapability, StatehouseConversationStore
 
@@ -23,9 +25,10 @@ class Stored:
         self.db, self.house = desk.db, StatehouseCapability(desk.db, "support", **options)
         provider = OpenAIProvider(openai_client=AsyncOpenAI(base_url=desk.url, api_key="none"))
         self.served = self.house.attach(Agent(OpenAIChatModel("m", provider=provider), tools=[desk.tool(self.house)]))
+        self.memory = current_rerun() and nullcontext(InMemoryConversationStore())
 
     async def say(self, text):
-        async with StatehouseConversationStore(self.db, namespace=self.db.options.namespace) as store:
+        async with self.memory or StatehouseConversationStore(self.db, namespace=self.db.options.namespace) as store:
             options = {"store": store, "conversation_id": "s", "event_stream_handler": self.handler}
             return self.text_of(await self.house.run(self.served, text, **options))
 

@@ -1,7 +1,7 @@
 // Second messages and stops, through a binding and a provider's real SDK.
 //
 // A binding gives its `Recorder` class and `build(house, { db, namespace, url, pay, store })`. `store` is a map that the agents of one
-// test share. It returns:
+// test share. During a rerun, the history is kept in memory. It returns:
 //   say(text, signal)   resolves to the answer in the session "s"
 //   ask(text)           calls the model directly
 //   served              the agent to pass to serve
@@ -9,11 +9,16 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
+import { rm } from "node:fs/promises";
 import { createServer } from "node:http";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { test } from "node:test";
 import {
+  Diverged,
   Recorder as Operator,
+  Recording,
   RunHandedBack,
   RunLost,
   RunStopped,
@@ -183,6 +188,42 @@ export function testTurns(label, binding) {
     assert.deepEqual([errors, (await desk.db.sessions.state("s")).errors], [[true], 0]);
     assert.equal(Number((await desk.db.budgets.get("agent:support"))[0].spent.money), 1);
     assert.deepEqual([await agent.say("hello"), desk.paid], [seen("ramble", "hello"), []]);
+  });
+
+  scenario("a rerun stops where the recording stopped", async (desk) => {
+    const agent = await desk.agent();
+    const stop = async (text) => {
+      const { length } = desk.paid;
+      desk.gate = new Promise((proceed) => Object.assign(desk, { proceed }));
+      const stopped = assert.rejects(agent.say(text), RunStopped);
+      await until(() => desk.paid.length + desk.rambling > length);
+      await desk.operator.stop("s");
+      desk.proceed();
+      await stopped;
+      await until(() => desk.rambling === 0);
+    };
+    await stop("ramble");
+    await stop("pay A");
+    await stop("pay ramble");
+    await agent.say("hello");
+    await stop("pay B");
+    const file = join(tmpdir(), `${randomUUID()}.json`);
+    await (await Recording.fetch(desk.db, "s")).save(file);
+    const recording = await Recording.load(file).finally(() => rm(file));
+    const converse = async ({ inputs }) => {
+      desk.store.clear();
+      const { say } = await desk.agent();
+      for (const text of inputs.slice(0, -1)) {
+        await say(text).catch((error) => (error instanceof RunStopped && !binding.returnsAtStop) || Promise.reject(error));
+      }
+      await say(inputs.at(-1));
+    };
+    await recording.rerun(converse);
+    await assert.rejects(recording.rerun(() => converse({ inputs: ["ramble", "pay A", "goodbye"] })), Diverged);
+    // The stop may also fall between a plan and its call.
+    recording.events.splice(recording.events.findLastIndex(({ type }) => type === "llm_response") + 1);
+    await recording.rerun(converse);
+    assert.deepEqual(desk.paid, ["A", "B"]);
   });
 
   scenario("an interrupting message waits for the payment that was in flight", async (desk) => {

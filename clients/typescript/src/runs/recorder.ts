@@ -302,7 +302,7 @@ export class Recorder {
   }
 
   /** For bindings: returns the masked input, tool calls and results of an ended run that a stored conversation lacks. */
-  unstoredTurn(run: RunInfo, conversation: readonly Message[]): Promise<Message[]> {
+  unstoredTurn(run: Pick<RunInfo, "id" | "sessionId" | "cancellation">, conversation: readonly Message[]): Promise<Message[]> {
     return unstoredTurn(this.settings, run, conversation);
   }
 

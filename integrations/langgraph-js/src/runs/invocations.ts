@@ -24,9 +24,11 @@ import {
   checkRunOptions,
   currentSession,
   type Declaration,
+  deferReplies,
   type Ending,
   hasRecordedReplies,
   isInsideRun,
+  isRerun,
   type ModelCall,
   type ModelRequest,
   type Pause,
@@ -35,7 +37,9 @@ import {
   type RunOptions,
   RunPaused,
   RunScope,
+  RunStopped,
   recordedReplies,
+  settleReplies,
   sharedState,
   toolSession,
 } from "statehouse-client/runs";
@@ -148,6 +152,8 @@ class Invocation {
   private readonly stop = new AbortController();
   private readonly source: Chunks;
   private readonly listener = new EndListener();
+  /** Calls `drain` in the caller's context. */
+  private readonly resume: (input: unknown) => Promise<void>;
   private hasRun = false;
   /** The interrupts that the stream has delivered. */
   private reported: Interrupt[] | undefined;
@@ -204,6 +210,7 @@ class Invocation {
     if (this.shown.length > 0) {
       catchToolErrors(graph);
     }
+    this.resume = AsyncResource.bind((next: unknown) => this.drain(next, original));
     this.source = this.run(original);
   }
 
@@ -303,7 +310,7 @@ class Invocation {
         await this.starter?.noteReplies(start.input);
         const { fence, restored } = this.starter ?? {};
         const fenced = fence && { configurable: { ...config.configurable, ...restored, [FENCE]: fence } };
-        yield* this.answering(start.input, (input) => original.call(this.graph, input, { ...config, ...fenced }));
+        yield* this.asking(original.call(this.graph, start.input, { ...config, ...fenced }));
         await this.requireTruthfulEnd();
       } else {
         yield* valuesChunk(Object(config), start.values);
@@ -312,7 +319,7 @@ class Invocation {
     } catch (thrown) {
       const error = this.stop.signal.reason instanceof StatehouseError ? this.stop.signal.reason : thrown;
       ending = isGraphInterrupt(error) || isParentCommand(error) ? { isInterrupted: isGraphInterrupt(error) } : { error };
-      throw error;
+      this.throwUnlessReplayed(error);
     } finally {
       signal?.removeEventListener("abort", abort);
       const isLeft = ending === closed || (signal?.aborted === true && "error" in ending);
@@ -326,11 +333,17 @@ class Invocation {
     }
   }
 
-  /** Runs the graph. A rerun continues it for as long as the recording answers its interrupts. */
-  private async *answering(input: unknown, stream: (input: unknown) => Chunks): Chunks {
+  /** After a recorded stop, a rerun goes on with its next turn. */
+  private throwUnlessReplayed(error: unknown): void {
+    if (!(error instanceof RunStopped && this.starter && isRerun())) {
+      throw error;
+    }
+  }
+
+  /** Notes the graph's interrupts. A rerun delivers them last, since the consumer may leave at one. */
+  private async *asking(stream: Chunks): Chunks {
     const [mayAnswer, withheld] = [this.starter && this.graph.checkpointer && hasRecordedReplies(), [] as unknown[]];
-    this.listener.interrupts = undefined;
-    for await (const chunk of stream(input)) {
+    for await (const chunk of stream) {
       const interrupts = this.starter && interruptsIn(chunk);
       if (interrupts) {
         // The consumer may leave at this chunk, which aborts the graph, and answer at once.
@@ -345,7 +358,20 @@ class Invocation {
     }
     await this.noteQuestions();
     const next = mayAnswer ? continuation(recordedReplies(this.scope.dialog.questions, this.scope)) : undefined;
-    yield* next === undefined ? withheld : this.answering(next, stream);
+    if (next !== undefined && this.session) {
+      deferReplies(this.session, () => this.resume(next));
+    }
+    yield* withheld;
+  }
+
+  /** Continues the thread in another invocation, whose chunks nobody reads. */
+  private async drain(input: unknown, original: StreamIterator): Promise<void> {
+    const { signal: _signal, callbacks: _callbacks, runId: _runId, ...config } = this.config;
+    const { checkpoint_id: _checkpoint, ...values } = config.configurable ?? {};
+    const chunks = new Invocation(this.graph, input, { ...config, configurable: values }, original).chunks();
+    for (let next = await chunks.next(); !next.done; ) {
+      next = await chunks.next();
+    }
   }
 
   private async noteQuestions(): Promise<void> {
@@ -361,6 +387,9 @@ class Invocation {
     const id = attachment ? this.session || noSession() : this.session;
     if (!isOutermost || !id || isInsideRun()) {
       return { input };
+    }
+    if (graph.checkpointer && hasRecordedReplies()) {
+      await settleReplies(id, scope);
     }
     const isAttached = attachment !== undefined;
     this.starter = new Starter({ graph, input, config, session: id, scope, declared, recorders, isAttached });

@@ -11,7 +11,7 @@ import { testClient } from "statehouse-client/testing";
 import { z } from "zod";
 import { all, each, events, testOwnApprovals } from "../../../testing/runs/interrupts.js";
 import { MODEL } from "../../../testing/runs/model-server.js";
-import { OLD } from "../../../testing/runs/rerun-world.js";
+import { OLD, worldOf } from "../../../testing/runs/rerun-world.js";
 
 const schema = z.object({ order: z.string(), amount: z.number().default(0) });
 const llm = new FakeListChatModel({ responses: ["net"] });
@@ -57,14 +57,15 @@ async function checkReruns({ db, graph }, inputs) {
   }
   const expected = each((await graph.getState(config())).values.messages, "text");
   for (const model of ["recorded", "live"]) {
-    let state;
+    let thread;
     const converse = async ({ id, turns }) => {
       for (const { text } of turns) {
-        state = await graph.invoke(said(text), config(id));
+        thread = config(id);
+        await graph.invoke(said(text), thread);
       }
     };
     await (await Recording.fetch(db, "s")).rerun(converse, { model });
-    assert.deepEqual([each(state.messages, "text"), Object.keys(state)], [expected, ["messages"]]);
+    assert.deepEqual(each((await graph.getState(thread)).values.messages, "text"), expected);
   }
 }
 
@@ -106,4 +107,35 @@ test("house.model streams its chunks", async () => {
   await checkReruns(parts, [said("terms?")]);
   assert.deepEqual(chunks, ["n|e|t", "net", "n|e|t"]);
   assert.equal((await events(parts.db, "llm_response", "error")).length, 2);
+});
+
+test("a rerun leaves an interrupt to code that answers it", async () => {
+  const { db, graph } = await build();
+  const converse = async ({ id }) => {
+    for (const text of "ab") {
+      const [question] = (await graph.invoke(said(text), config(id))).__interrupt__;
+      assert.equal((await graph.getState(config(id))).tasks[0].interrupts[0].id, question.id);
+      assert.deepEqual(Object.keys(await graph.invoke(answer(`CC-${text}`), config(id))), ["messages"]);
+    }
+  };
+  await converse({ id: "s" });
+  const recording = await Recording.fetch(db, "s");
+  await recording.rerun(converse);
+  const { status, now } = await recording.rerun(converse, { model: "live" });
+  assert.deepEqual([status, now.answers], ["same", ["net", "net"]]);
+});
+
+test("an offline rerun pauses where a tool's guarded function waited", async (t) => {
+  const { db, url, functions } = await worldOf(t, { recorded: { A: ["refund A 80"] } });
+  const house = new StatehouseMiddleware(db, "support");
+  const pay = house.guard({ name: "pay", key: ({ order }) => order, approval: true }, functions.refund);
+  const agent = createAgent({
+    model: new ChatOpenAI({ model: MODEL, apiKey: "none", configuration: { baseURL: url } }),
+    tools: [tool((args) => pay(args), { name: "refund", schema })],
+    middleware: [house],
+    checkpointer: new MemorySaver(),
+  });
+  const ask = async ({ id }) => (await agent.invoke(said("A"), config(id))).__interrupt__[0].value;
+  const pause = await ask({ id: "s" });
+  assert.deepEqual(await (await Recording.fetch(db, "s")).rerun(ask), pause);
 });

@@ -6,7 +6,7 @@ import { ChatOpenAI } from "@langchain/openai";
 import { createAgent, createMiddleware, tool } from "langchain";
 import { StatehouseSaver } from "langgraph-checkpoint-statehouse";
 import { StatehouseMiddleware } from "langgraph-checkpoint-statehouse/middleware";
-import { RunLost } from "statehouse-client/runs";
+import { isRerun, RunLost } from "statehouse-client/runs";
 import { z } from "zod";
 import { until } from "../../../testing/runs/conversations.js";
 import { serveOne } from "../../../testing/runs/declared.js";
@@ -27,7 +27,11 @@ function binding(agentOf, { isStream, options } = {}) {
   const build = (house, { db, namespace, url, pay }) => {
     const model = new ChatOpenAI({ model: "m", apiKey: "none", configuration: { baseURL: url } });
     const tools = [tool(pay, { name: "pay", schema: z.object({ order: z.string() }) })];
-    const served = agentOf(house, { model, tools, checkpointer: new StatehouseSaver({ client: db, namespace }) });
+    const served = agentOf(house, {
+      model,
+      tools,
+      checkpointer: isRerun() ? new MemorySaver() : new StatehouseSaver({ client: db, namespace }),
+    });
     const stream = async (input, given) =>
       (await collect(served.stream(input, { ...given, streamMode: ["messages", "values"] }))).at(-1)[1];
     const say = (messages, signal) =>
@@ -35,7 +39,7 @@ function binding(agentOf, { isStream, options } = {}) {
     const ask = async (text) => (isStream ? await collect(model.stream(text)) : [await model.invoke(text)])[0].text;
     return { served, say, ask, textOf };
   };
-  return { Recorder: StatehouseMiddleware, options, build };
+  return { Recorder: StatehouseMiddleware, options, build, returnsAtStop: true };
 }
 
 const attached = binding((house, parts) => house.attach(createAgent(parts)));

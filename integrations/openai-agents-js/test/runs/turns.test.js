@@ -1,6 +1,7 @@
 // Second messages and stops.
-import { Agent, OpenAIChatCompletionsModel, run, setTracingDisabled, tool } from "@openai/agents";
+import { Agent, MemorySession, OpenAIChatCompletionsModel, run, setTracingDisabled, tool } from "@openai/agents";
 import { OpenAI } from "openai";
+import { isRerun } from "statehouse-client/runs";
 import { StatehouseRunner, StatehouseSession } from "statehouse-openai-agents";
 import { z } from "zod";
 import { testTurns } from "../../../testing/runs/turns.js";
@@ -18,7 +19,7 @@ function binding({ isAttached, stream }) {
     const tools = [tool({ name: "pay", description: "Pays.", parameters: z.object({ order: z.string() }), execute: pay })];
     const agent = new Agent({ name: "support", model, tools });
     const served = isAttached ? house.attach(agent) : agent;
-    const session = new StatehouseSession({ sessionId: "s", client: db, namespace });
+    const session = isRerun() ? new MemorySession() : new StatehouseSession({ sessionId: "s", client: db, namespace });
     const say = (text, signal) => house.run(served, text, { session, signal, stream }).then(textOf);
     return { served, say, ask: (text) => run(new Agent({ name: "clerk", model }), text, { stream }).then(textOf), textOf };
   };

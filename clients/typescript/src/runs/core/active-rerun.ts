@@ -69,6 +69,14 @@ export interface ActiveRerun extends RerunEvents {
   readonly hasQuestions: boolean;
   /** Returns the recorded replies by question id. `invocation` is given if it began with a user message. */
   replies(questions: readonly Question[], invocation: object | undefined): Map<string, Reply>;
+  /** By session, the function that gives the recorded replies if the application does not reply itself. */
+  readonly deferred: Map<string, () => Promise<void>>;
+  /** Continues one session or all, for as long as the recording answers their questions. */
+  giveReplies(session?: string): Promise<void>;
+  /** Notes an invocation that replies to a session's questions. */
+  continueTurn(session: string, invocation: object): void;
+  /** Follows the outermost agent's requests, to stop a turn where the recording stopped. */
+  readonly stops: { note(request: ModelRequest, invocation: object): void };
   /** Checks the result of a live tool. */
   compare(key: string, name: string, content: Json): void;
   /** Present in a live rerun: notes that a live tool has thrown. */

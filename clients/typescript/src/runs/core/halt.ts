@@ -1,6 +1,7 @@
 /** Stops an attempt at a step boundary: for a hand-back, a cancellation, a stop, a hold on its model calls, or an outage. */
 
 import { pause } from "../../calls.js";
+import { RunStopped } from "../common/run-info.js";
 
 /** A parallel tool may be waiting for the step that has stopped. */
 const WAIT_MS_MAX = 60_000;
@@ -47,6 +48,15 @@ export class Halt {
   /** Returns whether a guarded call of this run encloses a step. A stop spares it, or the call's outcome would be unknown. */
   isInGuardedCall(enclosing: readonly Enclosing[]): boolean {
     return enclosing.some(({ run, entered, isOver }) => run.halt === this && entered !== undefined && !isOver);
+  }
+
+  /** Throws the error that a rerun has given a step. A recorded stop halts the attempt, like a real one. */
+  raiseRecorded(error: unknown, enclosing: readonly Enclosing[]): Promise<never> {
+    if (!(error instanceof RunStopped)) {
+      return Promise.reject(error);
+    }
+    this.stop(error);
+    return this.raise(this.error, enclosing);
   }
 
   /** Throws a step's error. The halt's own waits for the parallel steps, since the framework would abort them. */

@@ -28,7 +28,11 @@ export class ModelCall extends ModelStep {
   /** Records the request. Returns the native form of a recorded response, or undefined if the model must be called. */
   async begin(): Promise<Json | undefined> {
     if (this.rerun !== undefined) {
-      return this.live ? this.live.begin() : this.rerun.model(this.lane, this.whole);
+      try {
+        return this.live ? this.live.begin() : this.rerun.model(this.lane, this.whole);
+      } catch (error) {
+        return this.owner.halt.raiseRecorded(error, this.enclosing);
+      }
     }
     this.leave = this.owner.hold();
     this.owner.hasAnswered = false;

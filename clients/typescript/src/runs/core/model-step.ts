@@ -50,6 +50,9 @@ export abstract class ModelStep {
     this.model = request.model;
     owner.members.add(settings);
     this.rerun?.join(settings);
+    if (lane.parent === undefined) {
+      this.rerun?.stops.note(request, owner.ownership.dialog);
+    }
     this.live = this.rerun?.liveCall?.(settings, request, lane.parent === undefined ? owner.ownership.dialog : undefined);
     this.setup = maskFields(settings.masked, {
       model: request.model,

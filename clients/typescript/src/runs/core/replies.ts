@@ -45,3 +45,14 @@ export function earlierReply(scope: RunScope, id: string, tool: string, args: un
     .find(({ type, payload }) => type === "llm_response" || (type === RAISED && payload.id === id && payload.tool === tool));
   return position >= 0 && next?.type === RAISED ? repliesTo(log, next).at(-1)?.payload.value : undefined;
 }
+
+/** For bindings: has a rerun call `reply` before the session's next message or at its end, unless the caller replies first. */
+export function deferReplies(session: string, reply: () => Promise<void>): void {
+  currentRerun.getStore()?.deferred.set(session, reply);
+}
+
+/** For bindings: gives the deferred replies before a new message, or drops them before a continuation. */
+export async function settleReplies(session: string, scope: RunScope): Promise<void> {
+  const rerun = currentRerun.getStore();
+  await (scope.options.isContinuation ? rerun?.continueTurn(session, scope.dialog) : rerun?.giveReplies(session));
+}

@@ -226,7 +226,7 @@ export class ToolCall {
     const { key, recorded } = rerun.tool(this.digest, this.planned(), this.guard !== undefined);
     this.events.key = key;
     if (recorded instanceof Error) {
-      throw recorded;
+      return this.events.run.halt.raiseRecorded(recorded, this.enclosing);
     }
     if (recorded !== undefined) {
       return recorded;

@@ -13,10 +13,17 @@ import type { Settings } from "./settings.js";
  * Returns the run's input, tool calls and results that `history` lacks, as they were recorded. Returns nothing if it is not
  * the history that the run continued, or if it lacks no call and the run was not stopped.
  */
-export async function unstoredTurn(settings: Settings, run: RunInfo, history: readonly Message[]): Promise<Message[]> {
+export async function unstoredTurn(
+  settings: Settings,
+  run: Pick<RunInfo, "id" | "sessionId" | "cancellation">,
+  history: readonly Message[],
+): Promise<Message[]> {
   const journal = settings.journals.get(run.sessionId);
-  await journal.locked(() => journal.catchUp());
-  const { log } = journal;
+  const rerun = currentRerun.getStore();
+  if (rerun === undefined) {
+    await journal.locked(() => journal.catchUp());
+  }
+  const { log } = rerun ?? journal;
   const own = [...log.events.values()].filter(({ payload }) => payload.run === run.id && !payload.parent);
   const request = own.find(({ type }) => type === "llm_request");
   const first = (request ? log.request(request).messages : []) as readonly Message[];
@@ -35,7 +42,7 @@ export async function unstoredTurn(settings: Settings, run: RunInfo, history: re
   if ((plans.length === 0 && !run.cancellation?.isStop) || !isContinued) {
     return [];
   }
-  const dangling = await danglingCalls(settings, run.sessionId, [...steps, ...plans], currentRerun.getStore());
+  const dangling = await danglingCalls(settings, run.sessionId, [...steps, ...plans], rerun);
   const results = (position: number): Message[] =>
     dangling
       .filter(({ index }) => Math.max(index - steps.length, -1) === position)

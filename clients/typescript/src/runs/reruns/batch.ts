@@ -154,7 +154,12 @@ class Batch {
       return new RerunResult(recording.sessionId).with({ status: "error", detail: errorText(error), error, repeat });
     }
     const { refusal } = this.mode.allowance;
-    const { result } = await rerun.run((input) => (refusal ? Promise.reject(refusal) : this.bounded(() => this.task(input))));
+    const converse = async (input: RerunInput): Promise<void> => {
+      await this.task(input);
+      // The timeout covers the last replies too.
+      await rerun.giveReplies();
+    };
+    const { result } = await rerun.run((input) => (refusal ? Promise.reject(refusal) : this.bounded(() => converse(input))));
     for (const tool of rerun.permitted) {
       this.permitted.add(tool);
     }

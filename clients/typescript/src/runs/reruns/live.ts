@@ -86,6 +86,13 @@ export class LiveRerun extends Rerun implements LiveCallOwner {
     return replies;
   }
 
+  override continueTurn(session: string, invocation: object): void {
+    super.continueTurn(session, invocation);
+    if (this.turn === this.interruptedTurn) {
+      this.invocation = invocation;
+    }
+  }
+
   protected override isDue(question: RunEvent): boolean {
     return this.baseline.turnOf(question) === Math.min(this.turn, Math.max(this.baseline.turns.length - 1, 0));
   }

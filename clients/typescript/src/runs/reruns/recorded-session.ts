@@ -75,15 +75,25 @@ export class RecordedSession {
     return new Date(this.times.get(key) ?? "");
   }
 
+  /** Returns the pause of a call, or of a guarded function or a subagent's call that is unfinished inside it. */
   pause(step: string): { pause: Pause } | undefined {
     const wait = this.ofType(...WAITS).findLast((one) => stepOf(one.payload.key) === step);
     const call = this.log.events.get(`${step}/called`)?.payload;
     const kind = wait?.type === "approval_requested" ? "approval" : "outcome_unknown";
     const place = { session: this.sessionId, tool: String(call?.name), arguments: call?.arguments as Json };
     if (wait === undefined) {
-      return this.isInterrupted(step) ? { pause: { kind: "interrupt", id: "", ...place } } : undefined;
+      return (
+        this.pauseInside(step) ?? (this.isInterrupted(step) ? { pause: { kind: "interrupt", id: "", ...place } } : undefined)
+      );
     }
     return { pause: { kind, id: wait.payload.id ?? "", ...place } };
+  }
+
+  private pauseInside(step: string): { pause: Pause } | undefined {
+    const { events } = this.log;
+    const inner = this.ofType("tool_called").flatMap(({ payload }) => (payload.parent === step ? stepOf(payload.key) : []));
+    const unfinished = events.has(`${step}/error/0`) ? [] : inner.filter((one) => !events.has(`${one}/result`));
+    return unfinished.map((one) => this.pause(one)).find(Boolean);
   }
 
   /** Returns whether the application's own interrupt has left a tool without an outcome. */

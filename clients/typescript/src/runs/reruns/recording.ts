@@ -54,6 +54,8 @@ export class Recording {
     /** The labels and the context of each run, by its id. */
     readonly runs: Readonly<Record<string, RunOptions>> = {},
     readonly costUsd?: number,
+    /** The ids of the runs that a stop has ended. */
+    readonly stoppedRuns: readonly string[] = [],
   ) {}
 
   /**
@@ -104,8 +106,9 @@ export class Recording {
         }
       }
     }
-    const runs = events.some(({ payload }) => payload.run) ? await runsOf(db, sessionId) : {};
-    return new Recording(sessionId, events, state, false, runs, costs.reduce(addUsd, 0) || undefined);
+    const runs = events.some(({ payload }) => payload.run) ? await runsOf(db, sessionId) : [];
+    const stopped = runs.flatMap(({ id, cancellation }) => (cancellation?.isStop ? id : []));
+    return new Recording(sessionId, events, state, false, optionsOf(runs), costs.reduce(addUsd, 0) || undefined, stopped);
   }
 
   /** Reads a file that `save` or the dashboard wrote. */
@@ -114,6 +117,7 @@ export class Recording {
     const file = decode(text) as
       | (Pick<Recording, "events" | "state" | "runs"> & {
           cost_usd?: number | null;
+          stopped_runs?: string[];
           format: string;
           v: number;
           session_id: string;
@@ -122,13 +126,22 @@ export class Recording {
     if (file?.format !== FORMAT || file.v !== 1) {
       throw new TypeError(`${path} is not a Statehouse recording of version 1`);
     }
-    return new Recording(file.session_id, file.events, file.state, true, file.runs, file.cost_usd ?? undefined);
+    return new Recording(
+      file.session_id,
+      file.events,
+      file.state,
+      true,
+      file.runs,
+      file.cost_usd ?? undefined,
+      file.stopped_runs,
+    );
   }
 
   /** Writes the recording as JSON, one event per line. The file contains the conversation and the values read. */
   async save(path: string | URL): Promise<void> {
-    const { sessionId, state, runs, costUsd } = this;
-    const head = encode({ format: FORMAT, v: 1, session_id: sessionId, state, runs, cost_usd: costUsd }, "the recording").text;
+    const { sessionId, state, runs, costUsd, stoppedRuns } = this;
+    const more = { runs, cost_usd: costUsd, ...(stoppedRuns.length > 0 && { stopped_runs: stoppedRuns }) };
+    const head = encode({ format: FORMAT, v: 1, session_id: sessionId, state, ...more }, "the recording").text;
     const events = this.events.map((event) => encode(event, "the event").text);
     await writeFile(path, `${head.slice(0, -1)},"events":[\n${events.join(",\n")}\n]}\n`);
   }
@@ -156,7 +169,8 @@ export class Recording {
 
   /** @internal */
   prepare(mode: RerunMode): Rerun {
-    const scope = { ...mode, seeds: this.isFromFile ? this.state : undefined, runs: this.runs, costUsd: this.costUsd };
+    const { runs, costUsd, stoppedRuns } = this;
+    const scope = { ...mode, seeds: this.isFromFile ? this.state : undefined, runs, costUsd, stoppedRuns };
     return new (mode.isLive ? LiveRerun : Rerun)(this.sessionId, this.events, scope);
   }
 }
@@ -183,7 +197,7 @@ export function rerunMode(o: Omit<RerunOptions, "model"> & { model?: string | un
   return { isLive: model === "live", live: new Set(live), isCurrent: state === "current", ignore, allowance };
 }
 
-async function runsOf(db: Statehouse, sessionId: string): Promise<Record<string, RunOptions>> {
+async function runsOf(db: Statehouse, sessionId: string): Promise<RunInfo[]> {
   const runs: RunInfo[] = [];
   let after: string | undefined;
   do {
@@ -191,5 +205,9 @@ async function runsOf(db: Statehouse, sessionId: string): Promise<Record<string,
     runs.push(...page.runs.map(runInfo));
     after = page.next ?? undefined;
   } while (after !== undefined);
+  return runs;
+}
+
+function optionsOf(runs: readonly RunInfo[]): Record<string, RunOptions> {
   return Object.fromEntries(runs.map(({ id, labels, context }) => [id, { labels, ...(context !== undefined && { context }) }]));
 }

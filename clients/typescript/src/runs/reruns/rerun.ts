@@ -11,7 +11,7 @@ import { type Masker, masker } from "../common/masker.js";
 import { maskSecrets } from "../common/masking.js";
 import { errorText, type Message, textOf } from "../common/messages.js";
 import { isPlaceholder } from "../common/placeholders.js";
-import type { RunOptions } from "../common/run-info.js";
+import { type RunOptions, RunStopped } from "../common/run-info.js";
 import {
   type ActiveRerun,
   currentRerun,
@@ -34,6 +34,7 @@ import type { Ignore } from "./ignore.js";
 import { RecordedInterrupts } from "./interrupts.js";
 import { RecordedSession } from "./recorded-session.js";
 import { RerunResult, type RerunStatus } from "./report.js";
+import { RecordedStops } from "./stops.js";
 
 function nativeOf({ payload, sequence }: RunEvent): Json {
   if (isPlaceholder(payload.native)) {
@@ -71,6 +72,7 @@ export interface RerunScope extends RerunMode {
   readonly seeds: Readonly<Record<string, readonly RecordedValue[]>> | undefined;
   readonly runs: Readonly<Record<string, RunOptions>>;
   readonly costUsd: number | undefined;
+  readonly stoppedRuns: readonly string[];
 }
 
 /** A thrown value, which may itself be undefined. */
@@ -111,6 +113,8 @@ export class Rerun implements ActiveRerun {
   private masked: Masker | undefined;
   readonly hasQuestions: boolean;
   private readonly interrupts: RecordedInterrupts;
+  readonly stops: RecordedStops;
+  readonly deferred = new Map<string, () => Promise<void>>();
   private isClosed = false;
 
   constructor(
@@ -124,6 +128,7 @@ export class Rerun implements ActiveRerun {
     this.isReleasedFormat = requests.every(({ payload }) => payload.run === undefined && !payload.aside);
     this.asides = new Set(requests.filter(({ payload }) => payload.aside));
     this.interrupts = new RecordedInterrupts(this.log);
+    this.stops = new RecordedStops(sessionId, this.log, scope.stoppedRuns);
     this.hasQuestions = !scope.ignore.hasInterrupts && this.recorded.ofType(RAISED).length > 0;
     this.pending = new Set(this.recorded.requests);
     this.guarded = new Set([...guardedTools(events), ...(scope.guarded ?? [])]);
@@ -147,14 +152,29 @@ export class Rerun implements ActiveRerun {
     rerunsInProgress.set(this, performance.now());
     try {
       outcome = { value: await currentRerun.run(this, task, this.input) };
+      await this.giveReplies();
     } catch (error) {
-      outcome = { thrown: { error } };
+      outcome = error instanceof RunStopped && !this.scope.isLive ? this.afterStop(error) : { thrown: { error } };
     }
     this.isClosed = true;
     rerunsInProgress.delete(this);
     const result = this.conclude(outcome.thrown);
     await this.forks.close();
     return { ...outcome, result };
+  }
+
+  async giveReplies(session?: string): Promise<void> {
+    // A continuation that asks again adds an entry, which this loop then visits.
+    for (const [id, reply] of this.deferred) {
+      if (id === (session ?? id)) {
+        this.deferred.delete(id);
+        await reply();
+      }
+    }
+  }
+
+  continueTurn(session: string, _invocation: object): void {
+    this.deferred.delete(session);
   }
 
   join({ masked, guards }: Settings): void {
@@ -209,7 +229,7 @@ export class Rerun implements ActiveRerun {
   }
 
   protected conclude(thrown: Failure | undefined): RerunResult {
-    const missed = [...this.pending].find((one) => this.entered.has(one.payload.parent) && this.recorded.response(one));
+    const [missed] = this.missed;
     const failure = this.fault ?? (thrown?.error instanceof RunPaused && !missed ? undefined : thrown);
     if (missed !== undefined && failure === undefined) {
       const last = this.log.request(missed).messages.at(-1);
@@ -223,21 +243,19 @@ export class Rerun implements ActiveRerun {
     this.requireNoDifference();
     const expected = [...this.pending].filter(({ payload }) => laneName(payload) === laneName(lane));
     const [next] = expected;
-    if (next === undefined) {
-      this.diverge(undefined, `${lane.agent} makes another model request`, undefined, request.messages.at(-1));
-    }
-    const now = this.scope.ignore.request(request);
+    const now = this.scope.ignore.request(this.stops.withoutPartialText(request));
     const text = canonical(now);
     // Parallel branches may send their requests in any order, but none may skip a turn.
     const match = this.recorded.sameTurn(expected).find((one) => canonical(this.compared(one)) === text);
     if (match === undefined) {
+      this.stopBefore(expected);
+      if (next === undefined) {
+        this.diverge(undefined, `${lane.agent} makes another model request`, undefined, request.messages.at(-1));
+      }
       this.diverge(next.sequence, "the model request differs", this.compared(next), now);
     }
     this.pending.delete(match);
-    const response = this.recorded.response(match);
-    if (response === undefined) {
-      throw this.recorded.error(match.payload.key);
-    }
+    const response = this.replay(match);
     for (const call of callDigests(response)) {
       this.plans.set(call, response.payload.key);
     }
@@ -247,7 +265,7 @@ export class Rerun implements ActiveRerun {
   aside(lane: Lane, request: { readonly messages: readonly unknown[] }, mayHaveRecorder = false): Json | undefined {
     this.requireNoDifference();
     const expected = [...this.asides].filter(({ payload }) => payload.parent === lane.parent);
-    const now = this.scope.ignore.request(request);
+    const now = this.scope.ignore.request(this.stops.withoutPartialText(request));
     const text = canonical(now);
     const equal = expected.filter((one) => canonical(this.compared(one)) === text);
     // A resumed run has made the call again, and continued with the later response.
@@ -259,14 +277,11 @@ export class Rerun implements ActiveRerun {
       if (isOfSubagent || this.isReleasedFormat || (pending[0] && pending[0].payload.run === undefined)) {
         return undefined;
       }
+      this.stopBefore(expected);
       this.diverge(next?.sequence, "a model request outside the main loop differs", next && this.compared(next), now);
     }
     this.asides.delete(match);
-    const response = this.recorded.response(match);
-    if (response === undefined) {
-      throw this.recorded.error(match.payload.key);
-    }
-    return nativeOf(response);
+    return nativeOf(this.replay(match));
   }
 
   tool(digest: string, call: PlannedCall, isGuarded: boolean): RecordedOutcome {
@@ -274,6 +289,10 @@ export class Rerun implements ActiveRerun {
     const key = this.callKey(digest);
     if (!this.log.events.has(`${key}/called`)) {
       const then = this.recorded.ofType("tool_called").find(({ payload }) => payload.call_id === call.call_id);
+      const stop = then?.payload.run === this.stops.run ? undefined : this.stops.before(this.missed);
+      if (stop !== undefined) {
+        return { key, recorded: stop };
+      }
       const recorded = then && { call_id: call.call_id, name: then.payload.name, arguments: then.payload.arguments };
       this.diverge(then?.sequence, "the tool call differs", recorded, call);
     }
@@ -284,7 +303,9 @@ export class Rerun implements ActiveRerun {
     const result = this.log.events.get(`${key}/result`);
     return {
       key,
-      recorded: result ? { substitute: resultOf(result) } : (this.recorded.pause(key) ?? this.recorded.error(key)),
+      recorded: result
+        ? { substitute: resultOf(result) }
+        : (this.recorded.pause(key) ?? this.stops.during(key) ?? this.recorded.error(key)),
     };
   }
 
@@ -345,8 +366,34 @@ export class Rerun implements ActiveRerun {
     return step;
   }
 
+  private get missed(): RunEvent[] {
+    return [...this.pending].filter((one) => this.entered.has(one.payload.parent) && this.recorded.response(one));
+  }
+
+  private replay(request: RunEvent): RunEvent {
+    const [{ key, run }, response] = [request.payload, this.recorded.response(request)];
+    this.stops.run = run;
+    if (response === undefined) {
+      throw this.stops.during(key) ?? this.recorded.error(key);
+    }
+    return response;
+  }
+
+  private stopBefore(expected: readonly RunEvent[]): void {
+    const stop = this.stops.before([...expected, ...this.missed]);
+    if (stop !== undefined) {
+      throw stop;
+    }
+  }
+
+  /** Only the stop of the last turn may end the task. */
+  private afterStop(cause: RunStopped): { thrown?: Failure } {
+    const error = new Error(`${cause.message}; catch RunStopped, and send the next turn`, { cause });
+    return this.missed.length > 0 ? { thrown: { error } } : {};
+  }
+
   private compared(request: RunEvent): unknown {
-    return this.scope.ignore.request(this.log.request(request));
+    return this.scope.ignore.request(this.stops.withoutPartialText(this.log.request(request)));
   }
 
   protected requireNoDifference(): void {

@@ -3,7 +3,7 @@
 import copy
 import re
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import Future
 from contextlib import contextmanager, suppress
 from dataclasses import replace
@@ -17,11 +17,11 @@ from langchain_core.runnables import RunnableConfig
 from langgraph._internal._config import ensure_config, merge_configs
 from langgraph._internal._constants import CONFIG_KEY_CHECKPOINTER, CONFIG_KEY_DURABILITY, TASKS
 from langgraph.checkpoint.base import BaseCheckpointSaver
-from langgraph.errors import EmptyInputError
+from langgraph.errors import EmptyInputError, GraphDrained
 from langgraph.runtime import RunControl
 from langgraph.types import Command, Interrupt, StateSnapshot
 
-from statehouse.runs import GuardError, Recorder, RunNotRestorable, RunSuperseded
+from statehouse.runs import GuardError, Recorder, RunNotRestorable, RunStopped, RunSuperseded
 from statehouse.runs.binding import (
     Answer,
     Declaration,
@@ -97,10 +97,9 @@ class Invocation:
         self._stored: Future[BaseException | None] | None = None
         self._is_admitted = self._has_events = False
         self._scope: RunScope | None = None
-        self.is_continued = False
-        """Whether a rerun has answered the graph's interrupts, so that it must be called again with `input`."""
+        self._given_config = self.config
         self.withheld: list[Any] = []
-        """The chunks with interrupts that a rerun may still answer."""
+        """The chunks with interrupts in a rerun. They come last, since the consumer may leave at one."""
         self._reported: list[Interrupt] | None = None
 
     @property
@@ -110,8 +109,13 @@ class Invocation:
 
     def begin(self) -> Plan[None]:
         """Owns the run, unless its first step can start it, and decides with which input the graph continues it."""
+        rerun = current_rerun() if self._thread else None
+        if rerun and self._mode == "new":
+            yield Call(rerun._deferred.give, rerun._deferred.agive, self._session_id)
         is_answer = self._is_named and self._mode == "continue"
         self._open(Answer(_answer_of(self.input), (yield from self._question())) if is_answer else None)
+        if rerun and self._mode != "new":
+            rerun._continue_turn(self._session_id, self.scope)
         if self._is_eager:
             yield from self._take_run()
         if self._is_repeated:
@@ -156,8 +160,8 @@ class Invocation:
         return True
 
     def note_interrupts(self) -> Plan[None]:
-        """Makes the interrupts at which the graph has stopped part of its run. A rerun answers them as recorded."""
-        scope, self.is_continued, self._reported = self.scope, False, None
+        """Makes the interrupts at which the graph has stopped part of its run."""
+        scope, self._reported = self.scope, None
         if not (self._entry or self._is_admitted or current_rerun()):
             return
         scope.dialog.questions = questions = yield from self._ending.questions(self._thread)
@@ -166,8 +170,20 @@ class Invocation:
         scope.dialog.input = latest_messages(self._given)
         if not self._is_admitted:
             yield from self._admit(None)
-        for input in continuations(recorded_replies(scope, questions)) if self._thread else ():
-            self.input, self.is_continued, self.withheld = input, True, []
+
+    def defer_replies(self, drain: Callable[[Graph, Any, RunnableConfig, Json], object]) -> None:
+        """In a rerun, leaves the recorded answers for `drain` to give, unless the caller continues the thread itself."""
+        if (rerun := current_rerun()) and self._thread:
+            for input in continuations(recorded_replies(self.scope, self.scope.dialog.questions)):
+                config = merge_configs(self._given_config, {"configurable": {"thread_id": self._session_id}})
+                config["configurable"].pop("checkpoint_id", None)
+                rerun._deferred.add(self._session_id, partial(drain, self._graph, input, config, self.options))
+
+    def is_expected(self, error: BaseException) -> bool:
+        """Whether an error only ends the stream. After a recorded stop, a rerun goes on with its next turn."""
+        if isinstance(error, RunStopped):
+            return current_rerun() is not None
+        return self.is_at_breakpoint and isinstance(error, GraphDrained)
 
     def check_end(self) -> Plan[None]:
         """Raises if a graph has found nothing to continue although a call was approved, as after a node was renamed."""

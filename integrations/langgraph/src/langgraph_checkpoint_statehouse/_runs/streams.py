@@ -15,7 +15,6 @@ from uuid import uuid4
 from langchain_core.runnables import RunnableConfig
 from langgraph._internal._config import ensure_config, merge_configs
 from langgraph.checkpoint.base import BaseCheckpointSaver
-from langgraph.errors import GraphDrained
 from langgraph.pregel import Pregel
 
 from statehouse.runs import current_run
@@ -74,25 +73,21 @@ def _stream(original: Any, graph: Graph, input: Any, config: RunnableConfig | No
         check = lost_context_check()
         with enter():
             graph = with_enclosing_guards(graph, check)
-        while True:
-            with closing(original(graph, input, config, **options)) as chunks:
-                while True:
-                    with enter():
-                        chunk = next(chunks, chunks)
-                    if chunk is chunks:
-                        break
-                    if own is None or own.delivers(chunk):
-                        yield chunk
-            if own:
-                run(own.note_interrupts())
-            if not (own and own.is_continued):
-                break
-            input = own.input
+        with closing(original(graph, input, config, **options)) as chunks:
+            while True:
+                with enter():
+                    chunk = next(chunks, chunks)
+                if chunk is chunks:
+                    break
+                if own is None or own.delivers(chunk):
+                    yield chunk
         if own:
+            run(own.note_interrupts())
+            own.defer_replies(_drain)
             yield from own.withheld
             run(own.check_end())
     except BaseException as error:
-        if not (own and own.is_at_breakpoint and isinstance(error, GraphDrained)):
+        if not (own and own.is_expected(error)):
             failure = error
             raise
     finally:
@@ -112,31 +107,37 @@ async def _astream(
         check = lost_context_check()
         with enter():
             graph = with_enclosing_guards(graph, check)
-        while True:
-            async with aclosing(original(graph, input, config, **options)) as chunks:
-                while True:
-                    with enter():
-                        chunk = await anext(chunks, chunks)
-                    if chunk is chunks:
-                        break
-                    if own is None or own.delivers(chunk):
-                        yield chunk
-            if own:
-                await arun(own.note_interrupts())
-            if not (own and own.is_continued):
-                break
-            input = own.input
+        async with aclosing(original(graph, input, config, **options)) as chunks:
+            while True:
+                with enter():
+                    chunk = await anext(chunks, chunks)
+                if chunk is chunks:
+                    break
+                if own is None or own.delivers(chunk):
+                    yield chunk
         if own:
+            await arun(own.note_interrupts())
+            own.defer_replies(_adrain)
             for chunk in own.withheld:
                 yield chunk
             await arun(own.check_end())
     except BaseException as error:
-        if not (own and own.is_at_breakpoint and isinstance(error, GraphDrained)):
+        if not (own and own.is_expected(error)):
             failure = error
             raise
     finally:
         if own:
             await arun(own.end(failure, isinstance(failure, GeneratorExit | CancelledError)))
+
+
+def _drain(graph: Graph, input: Any, config: RunnableConfig, options: Json) -> None:
+    for _ in graph.stream(input, config, **options):
+        pass
+
+
+async def _adrain(graph: Graph, input: Any, config: RunnableConfig, options: Json) -> None:
+    async for _ in graph.astream(input, config, **options):
+        pass
 
 
 def _place(graph: Graph, input: Any, config: RunnableConfig | None, options: Json) -> tuple[Invocation | None, Enter]:

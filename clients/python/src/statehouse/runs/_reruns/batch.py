@@ -152,7 +152,7 @@ class Batch:
         try:
             with rerun:
                 self._allowance.require()
-                await self._call(task, rerun)
+                await self._call(task, rerun, rerun._deferred.agive)
         except Exception:
             if rerun._result is None:
                 raise
@@ -169,11 +169,16 @@ class Batch:
             return replace(result, status=status, detail=failed.detail, error=error)
         return result
 
-    async def _call(self, function: Callable[[Any], object], argument: object) -> object:
+    async def _call(
+        self, function: Callable[[Any], object], argument: object, then: Callable[[], Awaitable[None]] | None = None
+    ) -> object:
         async def call() -> object:
             work = partial(function, argument)
             value = work() if iscoroutinefunction(function) else await in_thread(work)
-            return await value if isawaitable(value) else value
+            value = await value if isawaitable(value) else value
+            if then:
+                await then()
+            return value
 
         running = asyncio.create_task(call())
         try:

@@ -62,7 +62,7 @@ class LiveRerun(Rerun, ActiveLiveRerun):
         """The requests without a response; None while one is in flight."""
         self._cost, self._unpriced, self._model_calls = Decimal(0), 0, 0
 
-    def __exit__(self, kind: object, error: BaseException | None, trace: object) -> bool:
+    def _conclude(self, error: BaseException | None) -> bool:
         self._close()
         if not isinstance(error, Exception | None):
             return False
@@ -166,6 +166,12 @@ class LiveRerun(Rerun, ActiveLiveRerun):
             replies = super()._replies(questions, invocation)
             self._interrupted_turn, self._is_between_turns = self._turn, not replies
             return replies
+
+    def _continue_turn(self, session_id: str, invocation: object) -> None:
+        with self._lock:
+            super()._continue_turn(session_id, invocation)
+            if self._turn == self._interrupted_turn:
+                self._invocation = invocation
 
     def _is_due(self, question: RunEvent) -> bool:
         return self._baseline.turn_of(question) == min(self._turn, max(len(self._baseline.turns) - 1, 0))

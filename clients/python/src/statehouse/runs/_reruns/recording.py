@@ -14,7 +14,7 @@ from ...exceptions import NotFound
 from ...review import RunFilter
 from ...sync.client import Client
 from .._common.clients import blocking_client
-from .._common.info import RunOptions, info_of
+from .._common.info import RunInfo, RunOptions, info_of
 from .._common.masker import Masker
 from .._common.masking import mask_secrets
 from .._common.messages import Json
@@ -60,6 +60,8 @@ class Recording:
     runs: dict[str, RunOptions] = field(default_factory=dict)
     """The labels and the context of each run, by its id."""
     cost_usd: Decimal | None = None
+    stopped_runs: list[str] = field(default_factory=list)
+    """The ids of the runs that a stop has ended."""
 
     @classmethod
     def find(
@@ -112,8 +114,10 @@ class Recording:
                             "value": Masker(mask)(entry.value),
                         }
                         state.setdefault(event.payload["key"].partition("/reads/")[0], []).append(place | value)
-            runs = _runs_of(client, session_id) if any("run" in one["payload"] for one in events) else {}
-        return cls(session_id, events, state, runs=runs, cost_usd=cost or None)
+            runs = _runs_of(client, session_id) if any("run" in one["payload"] for one in events) else []
+        options = {run.id: _options_of(run) for run in runs}
+        stopped = [run.id for run in runs if run.cancellation and run.cancellation.is_stop]
+        return cls(session_id, events, state, runs=options, cost_usd=cost or None, stopped_runs=stopped)
 
     @classmethod
     def load(cls, path: str | os.PathLike[str]) -> "Recording":
@@ -122,13 +126,22 @@ class Recording:
         if not isinstance(content, dict) or (content.get("format"), content.get("v")) != (_FORMAT, 1):
             raise ValueError(f"{path} is not a Statehouse recording of version 1")
         runs, cost = content.get("runs", {}), Decimal(str(content.get("cost_usd") or 0)) or None
-        return cls(content["session_id"], content["events"], content["state"], True, runs, cost)
+        return cls(
+            content["session_id"],
+            content["events"],
+            content["state"],
+            True,
+            runs,
+            cost,
+            content.get("stopped_runs", []),
+        )
 
     def save(self, path: str | os.PathLike[str]) -> None:
         """Writes the recording as JSON. The file contains the conversation and the values read."""
         content = {"format": _FORMAT, "v": 1, "session_id": self.session_id, "events": self.events, "state": self.state}
         more = {"runs": self.runs, "cost_usd": float(self.cost_usd) if self.cost_usd else None}
-        text = json.dumps(content | more, indent=1, ensure_ascii=False)
+        stops = {"stopped_runs": self.stopped_runs} if self.stopped_runs else {}
+        text = json.dumps(content | more | stops, indent=1, ensure_ascii=False)
         Path(path).write_text(text + "\n", encoding="utf-8", errors="backslashreplace")
 
     def rerun(
@@ -159,20 +172,21 @@ class Recording:
 
     def _rerun(self, mode: RerunMode, allowance: Allowance, guarded: Collection[str] = ()) -> Rerun:
         seeds = self.state if self.is_from_file else None
-        setup = RerunSetup(mode.ignore, self.runs, self.cost_usd, guarded)
+        setup = RerunSetup(mode.ignore, self.runs, self.cost_usd, guarded, self.stopped_runs)
         given = (self.session_id, self.events, mode.live, seeds, mode.is_current, setup)
         return LiveRerun(*given, allowance) if mode.is_live else Rerun(*given)
 
 
-def _runs_of(db: Client, session_id: str) -> dict[str, RunOptions]:
-    runs: dict[str, RunOptions] = {}
+def _runs_of(db: Client, session_id: str) -> list[RunInfo]:
+    runs: list[RunInfo] = []
     request = {"session_id": session_id}
     while True:
         page = db.query("runs.list", request)
-        for run in map(info_of, page["runs"]):
-            runs[run.id] = {"labels": run.labels}
-            if run.context is not None:
-                runs[run.id]["context"] = run.context
+        runs += map(info_of, page["runs"])
         if page.get("next") is None:
             return runs
         request["after"] = page["next"]
+
+
+def _options_of(run: RunInfo) -> RunOptions:
+    return {"labels": run.labels} if run.context is None else {"labels": run.labels, "context": run.context}

@@ -15,7 +15,7 @@ from ... import _ambient
 from ..._ids import new_id
 from ...options import Options
 from .._common.digest import canonical, to_json
-from .._common.info import RunOptions
+from .._common.info import RunOptions, RunStopped
 from .._common.masker import Masker
 from .._common.masking import mask_secrets
 from .._common.messages import Json, error_text, text_of
@@ -28,12 +28,14 @@ from .._events.log import Lane, RunEvent, step_of
 from .._guards.guard import GuardError, RunPaused
 from .allowance import SpendingLimitReached
 from .baseline import Baseline, Turn, guarded_tools
+from .deferred_replies import DeferredReplies
 from .errors import Diverged, RecordedError
 from .forks import Forks
 from .ignore import Ignore
 from .interrupts import RecordedInterrupts
 from .recorded_session import RecordedSession
 from .report import RerunResult, RerunStatus, Transcript
+from .stops import RecordedStops
 
 _Self = TypeVar("_Self", bound="Rerun")
 
@@ -46,6 +48,7 @@ class RerunSetup:
     runs: Mapping[str, RunOptions] = field(default_factory=dict)
     cost_usd: Decimal | None = None
     guarded: Collection[str] = ()
+    stopped_runs: Collection[str] = ()
 
 
 class Rerun(ActiveRerun):
@@ -79,6 +82,8 @@ class Rerun(ActiveRerun):
         self._recorded = RecordedSession(session_id, events)
         self._log = self._recorded.log
         self._interrupts = RecordedInterrupts(self._log)
+        self._deferred = DeferredReplies()
+        self._stops = RecordedStops(session_id, self._log, self._setup.stopped_runs)
         self._plans: dict[str, str] = {}
         """The last replayed response that planned each tool call."""
         self._pending, self._asides = list(self._recorded.requests), list(self._recorded.asides)
@@ -123,19 +128,27 @@ class Rerun(ActiveRerun):
         return self
 
     def __exit__(self, kind: object, error: BaseException | None, trace: object) -> bool | None:
-        self._close()
-        if isinstance(error, KeyboardInterrupt | CancelledError):
+        try:
+            if error is None:
+                self._deferred.give()
+        except BaseException as late:
+            if not self._conclude(late):
+                raise
             return None
-        missed = [one for one in self._pending if one.lane[1] in self._entered and self._recorded.response(one)]
-        if missed and not (error or self._error or self._fault):
-            last = self._log.request(missed[0].key)["messages"][-1:]
-            self._error = Diverged(missed[0].sequence, "the run ended before this model request", last, [])
-        # A framework may have wrapped the difference, or turned it into a message to the model.
-        failure = self._error or self._fault or error
-        self._result = self._result_after(None if isinstance(failure, RunPaused) and not missed else failure)
-        if failure is not None and failure is not error:
-            raise failure
-        return None
+        return self._conclude(error)
+
+    async def __aenter__(self: _Self) -> _Self:
+        return self.__enter__()
+
+    async def __aexit__(self, kind: object, error: BaseException | None, trace: object) -> bool | None:
+        try:
+            if error is None:
+                await self._deferred.agive()
+        except BaseException as late:
+            if not self._conclude(late):
+                raise
+            return None
+        return self._conclude(error)
 
     def timeline(self, options: Options) -> int:
         """Returns the number of the timeline that replaces a client's own in the current step."""
@@ -177,6 +190,27 @@ class Rerun(ActiveRerun):
 
     def _abort(self, error: Exception) -> None:
         self._fault = self._fault or error
+
+    def _conclude(self, error: BaseException | None) -> bool | None:
+        """Sets the result, and returns whether the error is suppressed."""
+        self._close()
+        if isinstance(error, KeyboardInterrupt | CancelledError):
+            return None
+        missed = self._missed()
+        if missed and not (error or self._error or self._fault):
+            last = self._log.request(missed[0].key)["messages"][-1:]
+            self._error = Diverged(missed[0].sequence, "the run ended before this model request", last, [])
+        # A framework may have wrapped the difference, or turned it into a message to the model.
+        failure = self._error or self._fault or error
+        if isinstance(failure, RunStopped):
+            failure = RuntimeError(f"{failure}; catch RunStopped, and send the next turn") if missed else None
+        self._result = self._result_after(None if isinstance(failure, RunPaused) and not missed else failure)
+        if failure is not None and failure is not error:
+            raise failure
+        return failure is None
+
+    def _missed(self) -> list[RunEvent]:
+        return [one for one in self._pending if one.lane[1] in self._entered and self._recorded.response(one)]
 
     def _close(self) -> None:
         IN_PROGRESS.pop(self, None)
@@ -226,23 +260,20 @@ class Rerun(ActiveRerun):
     def _aside(self, lane: Lane, request: Json) -> Any:
         with self._lock:
             self._require_no_difference()
+            self._stops.note(request)
             expected, text = [one for one in self._asides if one.lane == lane], self._compared_text(request)
-            if not expected:
-                self._diverge(None, f"{lane[0]} makes another model request", [], request["messages"][-1:])
             matches = [one for one in expected if self._compared_text(self._log.request(one.key)) == text]
             if not matches:
-                self._request_differs(expected[0], request)
+                self._unmatched(lane, expected, request)
             # A retry follows only the provider's own exception, so the attempt that succeeded is replayed.
             match = next(filter(self._recorded.response, matches), matches[0])
             self._asides.remove(match)
-            if response := self._recorded.response(match):
-                self._plans.update(dict.fromkeys(response.call_digests, response.key))
-                return _native(response)
-            raise self._recorded.error(match.key)
+            return self._replay_response(match)
 
     def _model(self, lane: Lane, request: Json, mask: Masker) -> Any:
         with self._lock:
             self._require_no_difference()
+            self._stops.note(request)
             expected, text = [one for one in self._pending if one.lane == lane], self._compared_text(request)
             # Parallel branches may send their requests in any order, but none may skip a turn.
             matches = (
@@ -257,24 +288,30 @@ class Rerun(ActiveRerun):
                 if not one.run and self._compared_text(mask(self._log.request(one.key))) == text
             )
             match = next(matches, None) or next(released, None)
-            if not expected:
-                self._diverge(None, f"{lane[0]} makes another model request", [], request["messages"][-1:])
             if match is None:
-                self._request_differs(expected[0], request)
+                self._unmatched(lane, expected, request)
+            self._pending.remove(match)
             return self._replay_response(match)
 
     def _compared_text(self, request: Json) -> str:
-        return canonical(self._setup.ignore.request(request))
+        return canonical(self._comparable(request))
 
-    def _request_differs(self, expected: RunEvent, request: Json) -> NoReturn:
-        recorded, now = map(self._setup.ignore.request, (self._log.request(expected.key), request))
-        self._diverge(expected.sequence, "the model request differs", recorded, now)
+    def _comparable(self, request: Json) -> Any:
+        return self._setup.ignore.request(self._stops.without_partial_text(request))
+
+    def _unmatched(self, lane: Lane, expected: Sequence[RunEvent], request: Json) -> NoReturn:
+        if stop := self._stops.before([*expected, *self._missed()]):
+            raise stop
+        if not expected:
+            self._diverge(None, f"{lane[0]} makes another model request", [], request["messages"][-1:])
+        recorded, now = map(self._comparable, (self._log.request(expected[0].key), request))
+        self._diverge(expected[0].sequence, "the model request differs", recorded, now)
 
     def _replay_response(self, request: RunEvent) -> Any:
         response = self._recorded.response(request)
-        self._pending.remove(request)
+        self._stops.run = request.run
         if response is None:
-            raise self._recorded.error(request.key)
+            raise self._stops.during(request.key) or self._recorded.error(request.key)
         self._plans.update(dict.fromkeys(response.call_digests, response.key))
         return _native(response)
 
@@ -289,19 +326,26 @@ class Rerun(ActiveRerun):
                     one for one in self._recorded.of_type("tool_called") if one.payload["call_id"] == call["call_id"]
                 )
                 then = next(same, None)
+                if not (then and then.run == self._stops.run) and (stop := self._stops.before(self._missed())):
+                    return key, stop
                 recorded = then and {name: then.payload[name] for name in call}
                 self._diverge(then.sequence if then else None, "the tool call differs", recorded, call)
             if not is_guarded and self._permit_tool(call["name"]):
                 self._entered.add(key)
                 return key, None
-            result = events.get(f"{key}/result")
-            return key, result.result if result else self._recorded.pause(key) or self._recorded.error(key)
+            if result := events.get(f"{key}/result"):
+                return key, result.result
+            return key, self._recorded.pause(key) or self._stops.during(key) or self._recorded.error(key)
 
     def _replies(self, questions: Sequence[Question], invocation: object) -> dict[str, Reply]:
         if self._setup.ignore.has_interrupts:
             return {}
         with self._lock:
             return self._interrupts.take(questions, self._mask or Masker(mask_secrets), self._is_due)
+
+    def _continue_turn(self, session_id: str, invocation: object) -> None:
+        """Notes an invocation that replies to a session's questions."""
+        self._deferred.discard(session_id)
 
     def _is_asked_about(self, call: Json) -> bool:
         """Whether a call went on to the application's own approval, so that it may never have reached its guard."""

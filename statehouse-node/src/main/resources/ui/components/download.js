@@ -25,7 +25,7 @@ export function DownloadTest({ cache, count }) {
         const { signal } = new AbortController();
         await action.run(async () => {
             const { recordingOf } = await import("../conversations/recording.js");
-            setFile(saveJson(await recordingOf(cache.id, await cache.range(1, count, signal), signal), cache.id));
+            setFile(saveJson(await recordingOf(cache.ns, cache.id, await cache.range(1, count, signal), signal), cache.id));
         });
         setOpen(true);
     };

@@ -3,6 +3,7 @@ import { ApiError, eachOf, orNull, read } from "../api.js";
 import { isRecorded } from "./events.js";
 import { asList } from "./messages.js";
 import { refOf } from "./reads.js";
+import { listRuns } from "./runs.js";
 import { joinParts } from "./store.js";
 
 /**
@@ -26,11 +27,12 @@ async function valueRead(recorded, signal) {
 /**
  * Returns the file's text. Payloads and values are copied as text, so that every digit is preserved.
  *
+ * @param {string} ns
  * @param {string} id
  * @param {import("./events.js").StoredEvent[]} events the whole session
  * @param {AbortSignal} signal
  */
-export async function recordingOf(id, events, signal) {
+export async function recordingOf(ns, id, events, signal) {
     if (events.some(event => event.payload?.["statehouse.error"])) {
         throw new ApiError("LIMIT_EXCEEDED", "This run has an event that is too large for the browser. Save it with Recording.fetch instead.");
     }
@@ -42,5 +44,8 @@ export async function recordingOf(id, events, signal) {
         const values = await eachOf(group.flatMap(({ payload }) => asList(payload.reads)), one => valueRead(one, signal));
         state.push(`${JSON.stringify(key)}:[${values.filter(Boolean).join(",")}]`);
     }
-    return `{"format":"statehouse-recording","v":1,"session_id":${JSON.stringify(id)},\n"events":[\n${lines.join(",\n")}\n],\n"state":{\n${state.join(",\n")}\n}}\n`;
+    const { runs } = await listRuns(ns, { session_id: id }, Infinity, signal);
+    const stopped = runs.filter(run => run.cancellation?.is_stop).map(run => run.id);
+    const stops = stopped.length ? `"stopped_runs":${JSON.stringify(stopped)},` : "";
+    return `{"format":"statehouse-recording","v":1,"session_id":${JSON.stringify(id)},${stops}\n"events":[\n${lines.join(",\n")}\n],\n"state":{\n${state.join(",\n")}\n}}\n`;
 }
