@@ -8,19 +8,19 @@ import { restore } from "./serve.js";
 const KEPT_PARTS = new Set<unknown>(["text", "tool_call", "tool_call_response"]);
 
 /** Returns the items of a cancelled run that belong after `items`. They come from the recording, since its worker may be dead. */
-export async function cancelledTurn(
-  recorder: Recorder,
-  run: Pick<RunInfo, "id" | "sessionId" | "cancellation">,
-  items: AgentInputItem[],
-): Promise<AgentInputItem[]> {
+export async function cancelledTurn(recorder: Recorder, run: RunInfo, items: AgentInputItem[]): Promise<AgentInputItem[]> {
   const messages = await recorder.unstoredTurn(run, neutral(items));
   return restore(messages.map(textsAndCalls), () => cannotRestore(run, "turn"), items);
 }
 
 /** Adds a stopped turn to a rerun's session, as the next run did in the recording. */
-export async function keepStoppedTurn(recorder: Recorder, { runId, sessionId }: RunStopped, session: Session): Promise<void> {
-  const run = { id: runId, sessionId, cancellation: { by: undefined, reason: undefined, isStop: true } };
-  await session.addItems(await cancelledTurn(recorder, run, await session.getItems()));
+export async function keepStoppedTurn(recorder: Recorder, stop: RunStopped, session: Session): Promise<void> {
+  const items = await session.getItems();
+  const messages = await recorder.unstoredTurn(stop, neutral(items));
+  const fail = (): never => {
+    throw new Error(`cannot restore the stopped turn of run ${stop.runId}`);
+  };
+  await session.addItems(restore(messages.map(textsAndCalls), fail, items));
 }
 
 /** A provider could reject masked attachments or reasoning in every later request. */

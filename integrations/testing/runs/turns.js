@@ -219,7 +219,10 @@ export function testTurns(label, binding) {
       await say(inputs.at(-1));
     };
     await recording.rerun(converse);
-    await assert.rejects(recording.rerun(() => converse({ inputs: ["ramble", "pay A", "goodbye"] })), Diverged);
+    await assert.rejects(
+      recording.rerun(() => converse({ inputs: ["ramble", "pay A", "goodbye"] })),
+      Diverged,
+    );
     // The stop may also fall between a plan and its call.
     recording.events.splice(recording.events.findLastIndex(({ type }) => type === "llm_response") + 1);
     await recording.rerun(converse);

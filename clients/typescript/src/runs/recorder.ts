@@ -6,7 +6,7 @@ import type { Json } from "../json.js";
 import { namedSession, observeReads } from "./common/context.js";
 import { maskMessages } from "./common/masker.js";
 import type { Message, ModelRequest } from "./common/messages.js";
-import { type Hold, holdOf, type RunInfo, type RunStatus, runInfo } from "./common/run-info.js";
+import { type Hold, holdOf, type RunInfo, type RunStatus, type RunStopped, runInfo } from "./common/run-info.js";
 import { currentRerun } from "./core/active-rerun.js";
 import { AsideCall, asideCall } from "./core/aside-call.js";
 import { confirmation } from "./core/confirmation.js";
@@ -302,7 +302,7 @@ export class Recorder {
   }
 
   /** For bindings: returns the masked input, tool calls and results of an ended run that a stored conversation lacks. */
-  unstoredTurn(run: Pick<RunInfo, "id" | "sessionId" | "cancellation">, conversation: readonly Message[]): Promise<Message[]> {
+  unstoredTurn(run: RunInfo | RunStopped, conversation: readonly Message[]): Promise<Message[]> {
     return unstoredTurn(this.settings, run, conversation);
   }
 

@@ -3,7 +3,7 @@
 import { isSame } from "../common/digest.js";
 import { maskMessages } from "../common/masker.js";
 import { type Message, toolMessage } from "../common/messages.js";
-import type { RunInfo } from "../common/run-info.js";
+import type { RunInfo, RunStopped } from "../common/run-info.js";
 import { danglingCalls } from "../events/dangling.js";
 import { callIds } from "../events/events.js";
 import { currentRerun } from "./active-rerun.js";
@@ -15,16 +15,17 @@ import type { Settings } from "./settings.js";
  */
 export async function unstoredTurn(
   settings: Settings,
-  run: Pick<RunInfo, "id" | "sessionId" | "cancellation">,
+  run: RunInfo | RunStopped,
   history: readonly Message[],
 ): Promise<Message[]> {
+  const [id, isStop] = "runId" in run ? [run.runId, true] : [run.id, run.cancellation?.isStop];
   const journal = settings.journals.get(run.sessionId);
   const rerun = currentRerun.getStore();
   if (rerun === undefined) {
     await journal.locked(() => journal.catchUp());
   }
   const { log } = rerun ?? journal;
-  const own = [...log.events.values()].filter(({ payload }) => payload.run === run.id && !payload.parent);
+  const own = [...log.events.values()].filter(({ payload }) => payload.run === id && !payload.parent);
   const request = own.find(({ type }) => type === "llm_request");
   const first = (request ? log.request(request).messages : []) as readonly Message[];
   const [input, steps] = [first.slice(history.length), history.slice(first.length)];
@@ -39,7 +40,7 @@ export async function unstoredTurn(
     input.every(({ role }) => role !== "assistant" && role !== "tool") &&
     steps.every(({ role }) => role !== "user") &&
     isSame(maskMessages(settings.masked, history.slice(0, first.length)), first.slice(0, history.length));
-  if ((plans.length === 0 && !run.cancellation?.isStop) || !isContinued) {
+  if ((plans.length === 0 && !isStop) || !isContinued) {
     return [];
   }
   const dangling = await danglingCalls(settings, run.sessionId, [...steps, ...plans], rerun);

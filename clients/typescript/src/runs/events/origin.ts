@@ -48,7 +48,7 @@ export function originOf(log: Log, run: string): Origin | undefined {
 }
 
 /** For bindings: throws the error for an argument of the framework that `serve` cannot rebuild. */
-export function cannotRestore({ id, sessionId }: Pick<RunInfo, "id" | "sessionId">, name: string): never {
+export function cannotRestore({ id, sessionId }: RunInfo, name: string): never {
   const remedy = `return ${name} from the option prepare of serve, and retry the run`;
   throw new RunNotRestorable(
     `cannot restore the ${name} of run ${id} in session ${sessionId} (masked or not recorded); ${remedy}`,

@@ -54,7 +54,7 @@ class RecordedStops:
         return None if any(one.run == self.run for one in remaining) else self._stop()
 
     def _stop(self) -> RunStopped | None:
-        if self.run not in self._runs:
+        if self.run is None or self.run not in self._runs:
             return None
         details = {"reason": "run_lost", "session_id": self._session_id, "run_id": self.run}
         return RunStopped(f"run {self.run} of session {self._session_id} was stopped", "FENCED", details)
