@@ -83,3 +83,18 @@ test("an outage at a queued message's first request leaves it to serve", async (
   assert.notEqual((await desk.statuses())[1], "failed");
   assert.equal((await serving).text, "thanks");
 });
+
+test("a message whose first request was lost is served elsewhere, with the tools that it offered", async (t) => {
+  const desk = await Desk.open(t, binding(wrapped, { options: { onMessage: "queue", reserve: "1" } }));
+  await desk.db.budgets.set("agent:support", { money: "10" });
+  const failing = async (url, init) =>
+    /budget\.reserve/.test(init.body) ? Response.json({ code: "unavailable" }, { status: 503 }) : fetch(url, init);
+  const [{ house, served }, other] = [await desk.agent({}, { fetch: failing, timeoutMs: 5000 }), await desk.agent()];
+  const { model, tools } = served;
+  await assert.rejects(generateText({ ...house.wrap({ session: "s", runId: "1", model, tools }), prompt: "pay A" }));
+  await house.flush();
+  assert.deepEqual(await desk.statuses(), ["ready"]);
+  desk.proceed();
+  const result = await serveOne(other.house, other.served, { prepare: () => ({ prompt: "pay A" }) });
+  assert.equal(result.text, "pay A, paid A");
+});

@@ -59,7 +59,7 @@ export interface OwnershipOptions extends RunOptions {
 }
 
 /** The part of a model request by which the server recognizes a repeated invocation. */
-export type RunInput = Pick<ModelRequest, "messages" | "instructions" | "summaries">;
+export type RunInput = Pick<ModelRequest, "messages" | "instructions" | "summaries" | "tools">;
 
 type InputDigests = Pick<RunStart, "input" | "history" | "instructions">;
 
@@ -90,7 +90,7 @@ export class Ownership {
   origin: Origin | undefined;
   /** Whether this invocation has waited for its turn. */
   wasQueued = false;
-  private readonly rule: TurnRule;
+  readonly rule: TurnRule;
   private firstRequest: RunInput | undefined;
   private answer: AcquireRun["answer"];
   private readonly declared: DeclaredMembers;
@@ -333,7 +333,7 @@ export class Ownership {
     const params = {
       ...this.request(mode),
       ...(mayQueue && {
-        settings: this.settingsWith(undefined),
+        settings: this.settingsWith({ tools: this.firstRequest?.tools }),
         queued_settings: (this.firstRequest ?? queuedSettings) && this.settingsWith(this.firstRequest, queuedSettings),
       }),
       answer: mode === "continue" ? this.answer : undefined,
@@ -353,7 +353,7 @@ export class Ownership {
   }
 
   /** A request has the whole history, so it is stored only for a run that must wait. */
-  private settingsWith(request: RunInput | undefined, more?: object): RunStart["settings"] {
+  private settingsWith(request: Partial<RunInput> | undefined, more?: object): RunStart["settings"] {
     const origin = this.options.origin && originSetting(this.originNote, request);
     return membersOf({ settings: { ...this.options.declared?.settings, [ORIGIN]: origin, ...more } }, this.settings.masked)
       .settings;

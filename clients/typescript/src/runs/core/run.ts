@@ -275,9 +275,9 @@ export class Run {
     if (error !== undefined && !isUnreachable(error)) {
       return error instanceof RunHandedBack ? "ready" : error instanceof RunPaused ? "paused" : "failed";
     }
-    // The server may have stored a first request whose response was lost. If the run failed, the queue would overtake it.
-    const mayBeStored = this.canHandBack || (this.ownership.isOwned && this.settings.onMessage === "queue");
-    if (this.settings.ownedRuns.loops > 0 && mayBeStored && isOutage(error ?? ending.error)) {
+    // A queue is served, possibly by another process. If its run failed, the next message would overtake it.
+    const isInQueue = this.ownership.isOwned && this.ownership.rule.on_message === "queue";
+    if ((isInQueue || (this.settings.ownedRuns.loops > 0 && this.canHandBack)) && isOutage(error ?? ending.error)) {
       return "ready";
     }
     if (this.pauses.all.length > 0 || ending.isInterrupted) {
