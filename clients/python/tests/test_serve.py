@@ -159,17 +159,10 @@ def test_an_outage_hands_the_run_back(house):
 
 def test_an_outage_before_the_first_request_keeps_the_place_in_the_queue(statehouse_client):
     house = House(statehouse_client, on_message="queue")
-
-    async def send():
-        async with house.serving(echo):
-            with pytest.raises(Unavailable):
-                async with RunScope("s", house, mode="new") as scope:
-                    await scope.aacquire()
-                    raise Unavailable("no leader")
-            await until(lambda: house.runs("s")[0].status in ("completed", "failed"))
-
-    asyncio.run(asyncio.wait_for(send(), 60))
-    assert house.runs("s")[0].status == "completed"
+    with pytest.raises(Unavailable), RunScope("s", house, mode="new") as scope:
+        scope.acquire()
+        raise Unavailable("no leader")
+    assert house.runs("s")[0].status == "ready"
 
 
 def test_a_step_that_outlasts_the_grace_period_is_handed_back(house):

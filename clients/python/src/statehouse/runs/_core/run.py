@@ -309,9 +309,10 @@ class Run:
     def release_after(self, error: BaseException) -> None:
         """Fails the run. A serving recorder hands it back instead if an outage or the shutdown caused the error."""
         is_shut_down = self.settings.is_draining and not isinstance(error, Exception)
-        # A message that may be queued is stored with its run. If that failed, the next message would overtake it.
-        is_stored = self.is_started and (self.was_queued or self._declared["on_message"] == "queue")
-        is_transient = self.settings.loops and (self.is_resumable or is_stored) and (is_shut_down or _is_outage(error))
+        # A queue is served, possibly by another process. If its run failed, the next message would overtake it.
+        is_in_queue = self.is_started and self._declared["on_message"] == "queue"
+        is_served = is_in_queue or (self.settings.loops and (self.is_resumable or self.was_queued))
+        is_transient = is_served and (is_shut_down or _is_outage(error))
         self.release("ready" if is_transient else "failed", error_text(error))
 
     def release_if_dropped(self) -> None:
