@@ -5,7 +5,7 @@ import logging
 import secrets
 import threading
 import time
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import partial
@@ -19,30 +19,26 @@ from ...sync.client import Client
 from .._common.abort import Abort, StopSignal
 from .._common.digest import digest, to_json
 from .._common.info import (
-    RunCancelled,
-    RunConflict,
     RunHandedBack,
     RunInfo,
     RunLost,
     RunNotRestorable,
     RunOptions,
     RunStatus,
-    RunStopped,
-    RunSuperseded,
-    SessionBusy,
     info_of,
 )
 from .._common.messages import Json, error_text
 from .._common.threads import holding, long_wait, waiting
 from .._events.journal import UNREACHABLE, WAIT_SECONDS, Journal, Write
 from .._events.log import Track
-from .._guards.guard import Pause, RunPaused
+from .._guards.guard import Pause
 from .control import list_runs
 from .declaration import Declaration, StoredSettings, members_of, turn_rule
 from .dialog import Dialog
 from .enclosing_tool import EnclosingTool, is_in_guarded, outward
 from .path import RunPath
 from .settings import Settings
+from .verdicts import cancelled_error, is_outage, lost_error, raise_if_conflict, require_admitted
 
 Mode = Literal["new", "continue", "resume"]
 End = Literal["completed", "failed", "paused", "ready"]
@@ -50,7 +46,6 @@ End = Literal["completed", "failed", "paused", "ready"]
 _log = logging.getLogger("statehouse.runs")
 
 _ERROR_CHARACTERS_MAX = 2000
-_CAUSES_MAX = 10
 _BACKGROUND_PREFIX = "statehouse-background-"
 _AWAITED_MAX = 16
 _SIBLING_CHECK_SECONDS = 0.01
@@ -245,12 +240,12 @@ class Run:
             raise self.lost(outer=outer)
 
     def hand_back(self) -> RunLost:
-        self.stop = self.stop or _stopped(RunHandedBack, self.info, "was handed back for another worker to continue")
+        self.stop = self.stop or lost_error(RunHandedBack, self.info, "was handed back for another worker to continue")
         return self.stop
 
     def stop_if_among(self, invocations: list[str]) -> None:
         if self._invocation in invocations and not self._stop_signal.is_set:
-            self.stop = _cancelled(self.info, is_stop=True)
+            self.stop = cancelled_error(self.info, is_stop=True)
             self._stop_signal.set()
 
     def abort(self, outer: EnclosingTool | None) -> Abort:
@@ -270,7 +265,7 @@ class Run:
 
     def lost(self, refusal: Refused | None = None, outer: EnclosingTool | None = None) -> RunLost:
         if refusal and refusal.details.get("cause") == "cancelled":
-            self.stop = _cancelled(self.info, "is_stop" in refusal.details)
+            self.stop = cancelled_error(self.info, "is_stop" in refusal.details)
         if self.stop:
             self.stopped_calls.update(one.key for one in outward(outer))
             return self.stop
@@ -312,7 +307,7 @@ class Run:
         # A queue is served, possibly by another process. If its run failed, the next message would overtake it.
         is_in_queue = self.is_started and self._declared["on_message"] == "queue"
         is_served = is_in_queue or (self.settings.loops and (self.is_resumable or self.was_queued))
-        is_transient = is_served and (is_shut_down or _is_outage(error))
+        is_transient = is_served and (is_shut_down or is_outage(error))
         self.release("ready" if is_transient else "failed", error_text(error))
 
     def release_if_dropped(self) -> None:
@@ -355,14 +350,7 @@ class Run:
                 raise self.hand_back()
             self.was_queued = self._may_own = False
             return self._ask(mode)
-        if answer["verdict"] == "cancelled":
-            raise _cancelled(info_of(answer["run"]))
-        if answer["verdict"] == "paused":
-            if not answer.get("pause") and (hold := answer.get("run", {}).get("hold")):
-                raise RunPaused(Pause("hold", hold["scope"], self.info.session_id, "", None))
-            raise RunPaused(self._pause_of(answer.get("pause")))
-        if answer["verdict"] == "superseded":
-            raise RunSuperseded(f"a later message has superseded this run of session {self.info.session_id}")
+        require_admitted(answer, self.info.session_id)
         return answer
 
     def _await_owner(self, mode: Mode, run_id: str) -> Json:
@@ -416,19 +404,10 @@ class Run:
         try:
             return self._journal().call("runs.acquire", request, wait)
         except Refused as refusal:
-            if refusal.details.get("reason") in ("other_input", "other_entry"):
-                raise RunConflict(f"in session {self.info.session_id}, {refusal}") from refusal
-            if refusal.details.get("reason") == "session_busy":
-                raise SessionBusy(str(refusal)) from refusal
+            raise_if_conflict(refusal, self.info.session_id)
             if refusal.details.get("cause") == "cancelled":
                 raise self.lost(refusal) from None
             raise
-
-    def _pause_of(self, stored: Mapping[str, str] | None) -> Pause:
-        if not stored:
-            return Pause("interrupt", "", self.info.session_id, "", None)
-        place = (stored["ref"], self.info.session_id, stored.get("tool") or "", stored.get("arguments"))
-        return Pause("approval" if stored["kind"] == "approval" else "outcome_unknown", *place)
 
     def _accept(self, answer: Json | None) -> None:
         """Takes the ownership that the server has granted. Without an answer, the run is created after the outage."""
@@ -502,9 +481,9 @@ class Run:
             return
         later = takewhile(lambda one: one.id != now.id, reversed(runs))
         if any(one.attempt and not one.id.startswith(_BACKGROUND_PREFIX) and self._is_peer(one) for one in later):
-            raise _cancelled(now)
+            raise cancelled_error(now)
         if now.attempt > self.info.attempt or now.status == "superseded":
-            raise _stopped(RunLost, now, "was superseded, or another worker has taken it over")
+            raise lost_error(RunLost, now, "was superseded, or another worker has taken it over")
 
     def _is_peer(self, other: RunInfo) -> bool:
         return self._supersede == "session" or other.agent == self.info.agent
@@ -514,7 +493,7 @@ class Run:
         stored = self.db.query("runs.get", {"session_id": self.info.session_id, "id": self.info.id})
         now = info_of(stored)
         if now.status == "cancelled":
-            self.stop = _cancelled(now)
+            self.stop = cancelled_error(now)
         if self.stop or now.status == "superseded" or now.attempt > self.info.attempt:
             raise self.lost()
         if unused := stored.get("unused_approvals"):
@@ -547,25 +526,6 @@ class Run:
 
     def _journal(self) -> Journal:
         return self.settings.journals.get(self.info.session_id)
-
-
-def _stopped(kind: type[RunLost], run: RunInfo, fate: str) -> RunLost:
-    details = {"reason": "run_lost", "session_id": run.session_id, "run_id": run.id}
-    return kind(f"run {run.id} of session {run.session_id} {fate}", "FENCED", details)
-
-
-def _cancelled(run: RunInfo, is_stop: bool = False) -> RunLost:
-    if is_stop or (run.cancellation and run.cancellation.is_stop):
-        return _stopped(RunStopped, run, "was stopped")
-    return _stopped(RunCancelled, run, "was cancelled")
-
-
-def _is_outage(error: BaseException | None) -> bool:
-    for _ in range(_CAUSES_MAX):
-        if error is None or isinstance(error, UNREACHABLE):
-            return error is not None
-        error = error.__cause__
-    return False
 
 
 def is_idle(run: Run) -> bool:
