@@ -18,20 +18,23 @@ class OwnApprovals(WithWorld):
     """A subclass sets `build(world, is_stream, is_direct)`, which returns a recorder and `async ask(session, text, reply)`.
 
     The application approves each refund if `reply` is True, and rejects it if that is a reason. With `is_direct`, the answer
-    is "A=41", which the model does not say.
+    is "A=41", which the model does not say. A fourth argument says who replies in a rerun: "program" or "recording".
     """
 
     @pytest.mark.parametrize("is_stream", [False, True])
-    def test_approvals_are_recorded_and_rerun(self, world, is_stream):
+    @pytest.mark.parametrize("replier", ["program", "recording"])
+    def test_approvals_are_recorded_and_rerun(self, world, is_stream, replier):
         world.recorded = {name: [f"refund {name} 5"] for name in "ABC"}
-        house, ask = self.build(world, is_stream, False)
+        house, ask = self.build(world, is_stream, False, replier)
+        replies = {"A": f"no {SECRET}", "B": True, "C": None}
 
         async def converse(run):
+            assert run.inputs == [turn.text for turn in run.turns] == [*replies]
             for turn in run.turns:
-                await ask(run.id, turn.text, None)
+                await ask(run.id, turn.text, replies[turn.text] if replier == "program" else None)
 
         async def compare():
-            for text, reply in ("A", f"no {SECRET}"), ("B", True), ("C", None):
+            for text, reply in replies.items():
                 await ask("s", text, reply)
             for model in "recorded", "live":
                 report = await arerun_all([Recording.fetch(world.db, "s")], converse, model=model)

@@ -31,11 +31,6 @@ export type Decisions = (id: string, name: string, input: unknown) => unknown;
 
 const ofRerun: Decisions = (id, name, input) => recordedReplies([callQuestion(id, name, input)]).get(id)?.value;
 
-/** During a rerun, returns the `toolApproval` that gives the tools with `needsApproval` their recorded decisions. */
-export function recordedApprovals(tools: ToolSet): object | undefined {
-  return withRecordedReplies(policiesOf(hasRecordedReplies() ? tools : {}));
-}
-
 /** Returns the `toolApproval` that is equivalent to the tools' `needsApproval`. */
 export function policiesOf(tools: ToolSet): object {
   const policies = Object.entries(tools).flatMap(([name, { needsApproval: needs }]) => {

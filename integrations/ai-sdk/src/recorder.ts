@@ -29,7 +29,6 @@ import { AttachedAgent } from "./attached.js";
 import { type ChatOptions, ChatSource } from "./chat.js";
 import { withResults } from "./dangling.js";
 import { Hooks } from "./hooks.js";
-import { recordedApprovals } from "./interrupts.js";
 import { followCalls } from "./lifecycle.js";
 import { type Prepared, resumeServed, type ServedAgent, type ServedResult, type Wrapped } from "./serve.js";
 import { protect } from "./tools.js";
@@ -139,10 +138,7 @@ export class StatehouseRecorder extends Recorder {
     return {
       model: wrapLanguageModel({ model, middleware: hooks.middleware }),
       tools: Object.fromEntries(Object.entries(tools).map(([name, tool]) => [name, hooks.wrapTool(name, tool)])) as Tools,
-      toolApproval: {
-        ...recordedApprovals(tools),
-        ...Object.fromEntries(approved.map((name) => [name, approve(name)])),
-      } as WrappedAgent<Tools>["toolApproval"],
+      toolApproval: Object.fromEntries(approved.map((name) => [name, approve(name)])) as WrappedAgent<Tools>["toolApproval"],
       decisions: (id, name) => hooks.decision(id, name),
     };
   }

@@ -55,7 +55,7 @@ export async function resumeServed<Tools extends ToolSet>(
 /** Returns the wrapped parts of a call, with the call's own `toolApproval` merged in. */
 export function withWrapped({ toolApproval }: { toolApproval?: object }, { decisions, ...wrapped }: Wrapped): object {
   const own = withDecisions(withRecordedReplies(toolApproval ?? {}), decisions);
-  const needed = withDecisions(policiesOf(wrapped.tools), decisions);
+  const needed = withDecisions(withRecordedReplies(policiesOf(wrapped.tools)), decisions);
   return { ...wrapped, toolApproval: typeof own === "function" ? own : { ...needed, ...wrapped.toolApproval, ...own } };
 }
 

@@ -22,7 +22,7 @@ LLM = GenericFakeChatModel(messages=repeat("net thirty days"))
 
 
 class TestOwnApprovals(OwnApprovals):
-    def build(self, world, is_stream, is_direct):
+    def build(self, world, is_stream, is_direct, replier="program"):
         house = StatehouseMiddleware(world.db, "support", **world.options())
         agent = create_agent(
             ChatOpenAI(model=MODEL, base_url=world.url, api_key="x", max_retries=0, streaming=is_stream),

@@ -287,7 +287,7 @@ export class StatehouseRunner extends Recorder {
       const all = { ...start.options, ...options, session: start.session } as NonStreamRunOptions<unknown, AnyAgent>;
       const { agent: first, input: from } = start;
       const run = (next: Input | AnyState) => this.within(sessionId, () => this.#runner(runConfig).run(first, next, all));
-      return withRecordedReplies(await run(from), run);
+      return active.isAttached ? withRecordedReplies(await run(from), run) : run(from);
     };
     const result = await scope.enter(() => activeRun.run(active, () => withSiblings(execute))).catch(fail);
     // The state keeps the recorded copy, with which it can be run again.

@@ -15,13 +15,15 @@ OUTPUT = [str, DeferredToolRequests]
 
 
 class TestOwnApprovals(OwnApprovals):
-    def build(self, world, is_stream, is_direct):
+    def build(self, world, is_stream, is_direct, replier="program"):
         model = OpenAIChatModel(MODEL, provider=OpenAIProvider(base_url=world.url, api_key="x"))
         house, histories = StatehouseCapability(world.db, "support", **world.options()), {}
         tools = [Tool(one, requires_approval=not is_direct) for one in world.tools()]
         agent = Agent(model, instructions=OLD, tools=tools, capabilities=[house], output_type=OUTPUT)
         if is_direct:
             agent.output_validator(lambda text: text.removeprefix("Old: "))
+        if replier == "recording":
+            agent = house.attach(agent)
 
         async def ask(session, text, reply, **options):
             options |= {"conversation_id": session, "message_history": histories.get(session)}
@@ -44,7 +46,7 @@ def test_rerun_gives_a_deferred_call_its_result(statehouse_client, model):
         raise CallDeferred
 
     house = StatehouseCapability(statehouse_client, "support")
-    agent = Agent(Scripted(), tools=[ask_user], capabilities=[house], output_type=OUTPUT)
+    agent = house.attach(Agent(Scripted(), tools=[ask_user], output_type=OUTPUT))
     paused = agent.run_sync("hi", conversation_id="s")
     results = DeferredToolResults(calls={paused.output.calls[0].tool_call_id: "CC-7"})
     agent.run_sync(conversation_id="s", message_history=paused.all_messages(), deferred_tool_results=results)

@@ -20,18 +20,21 @@ export const each = (items, name) => items.map((one) => one[name]);
 /**
  * `build(world, stream, isDirect)` returns a recorder and `ask(session, text, reply)`. The application approves each refund if
  * `reply` is true, and rejects it if that is a reason. With `isDirect`, the answer is "A=41", which the model does not say.
+ * A fourth argument says who replies in a rerun: "program", or one of `automatic`.
  */
-export function testOwnApprovals(build) {
-  for (const stream of [false, true]) {
-    test(`own approvals are recorded and rerun (stream: ${stream})`, async (t) => {
+export function testOwnApprovals(build, automatic = ["recording"]) {
+  for (const [replier, stream] of ["program", ...automatic].flatMap((one) => [false, true].map((stream) => [one, stream]))) {
+    test(`own approvals are recorded and rerun (${replier}, stream: ${stream})`, async (t) => {
       const world = await worldOf(t, { recorded: { A: ["refund A 5"], B: ["refund B 5"], C: ["refund C 5"] } });
-      const [{ db }, [house, ask]] = [world, build(world, stream, false)];
-      await ask("s", "A", `no ${SECRET}`);
-      await ask("s", "B", true);
-      await ask("s", "C");
-      const converse = async ({ id, turns }) => {
+      const [{ db }, [house, ask]] = [world, build(world, stream, false, replier)];
+      const [texts, replies] = [["A", "B", "C"], { A: `no ${SECRET}`, B: true }];
+      for (const text of texts) {
+        await ask("s", text, replies[text]);
+      }
+      const converse = async ({ id, turns, inputs }) => {
+        assert.deepEqual([inputs, each(turns, "text")], [texts, texts]);
         for (const { text } of turns) {
-          await ask(id, text);
+          await ask(id, text, replier === "program" && replies[text]);
         }
       };
 
@@ -50,7 +53,9 @@ export function testOwnApprovals(build) {
       }
       assert.deepEqual([world.bank, await events(db, "run_result")], [["B"], []]);
     });
+  }
 
+  for (const stream of [false, true]) {
     test(`follow returns the answer of the caller (stream: ${stream})`, async (t) => {
       const [house, ask] = build(await worldOf(t, { recorded: { A: ["lookup A"] } }), stream, true);
       await ask("s", "A");

@@ -10,7 +10,7 @@ const inputSchema = z.object({ order: z.string(), amount: z.number().default(0) 
 const middleware = extractJsonMiddleware({ transform: (text) => text.replace("Old: ", "") });
 
 // The streamed calls ask through toolApproval, and the others through needsApproval.
-testOwnApprovals(({ db, url, functions, options }, stream, isDirect) => {
+function build({ db, url, functions, options }, stream, isDirect, replier) {
   const model = createOpenAI({ baseURL: url, apiKey: "none" }).chat(MODEL);
   const needsApproval = !(isDirect || stream);
   const tools = Object.fromEntries(
@@ -18,16 +18,25 @@ testOwnApprovals(({ db, url, functions, options }, stream, isDirect) => {
   );
   const house = new StatehouseRecorder(db, "support", isDirect ? options() : { guards: { refund: { key: (a) => a.order } } });
   const histories = {};
-  const ask = async (session, content, reply, role = "user") => {
-    const [wrapped, messages] = [house.wrap({ session, model, tools }), [...(histories[session] ?? []), { role, content }]];
-    const result = await (stream ? streamText : generateText)({
+  const toolApproval = { refund: "user-approval" };
+  const settings = { instructions: OLD, stopWhen: stepCountIs(5), ...(stream && { toolApproval }) };
+  const attached = replier === "recording" && house.attach({ model, tools, ...settings });
+  const call = (session, messages) => {
+    if (attached) {
+      return attached[stream ? "stream" : "generate"]({ session, messages });
+    }
+    const wrapped = house.wrap({ session, model, tools });
+    return (stream ? streamText : generateText)({
       ...wrapped,
+      ...settings,
       ...(isDirect && { model: wrapLanguageModel({ model: wrapped.model, middleware }) }),
-      ...(stream && { toolApproval: withRecordedReplies({ refund: "user-approval" }) }),
-      instructions: OLD,
+      ...(replier === "withRecordedReplies" && { toolApproval: withRecordedReplies(toolApproval) }),
       messages,
-      stopWhen: stepCountIs(5),
     });
+  };
+  const ask = async (session, content, reply, role = "user") => {
+    const messages = [...(histories[session] ?? []), { role, content }];
+    const result = await call(session, messages);
     await result.consumeStream?.();
     histories[session] = [...messages, ...(await result.responseMessages)];
     if (reply) {
@@ -37,4 +46,6 @@ testOwnApprovals(({ db, url, functions, options }, stream, isDirect) => {
     }
   };
   return [house, ask];
-});
+}
+
+testOwnApprovals(build, ["recording", "withRecordedReplies"]);

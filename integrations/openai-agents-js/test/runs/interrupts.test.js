@@ -9,7 +9,7 @@ import { OLD } from "../../../testing/runs/rerun-world.js";
 const parameters = z.object({ order: z.string(), amount: z.number().default(0) });
 setTracingDisabled(true);
 
-testOwnApprovals(({ db, url, functions, options }, stream, isDirect) => {
+testOwnApprovals(({ db, url, functions, options }, stream, isDirect, replier) => {
   const model = new OpenAIChatCompletionsModel(new OpenAI({ baseURL: url, apiKey: "none", maxRetries: 0 }), MODEL);
   const tools = Object.entries(functions).map(([name, execute]) =>
     tool({ name, description: name, parameters, execute, needsApproval: !isDirect }),
@@ -17,9 +17,10 @@ testOwnApprovals(({ db, url, functions, options }, stream, isDirect) => {
   const toolUseBehavior = isDirect ? "stop_on_first_tool" : "run_llm_again";
   const agent = new Agent({ name: "support", instructions: OLD, model, tools, toolUseBehavior });
   const [house, sessions] = [new StatehouseRunner(db, "support", options()), {}];
+  const target = replier === "recording" ? house.attach(agent) : agent;
   const ask = async (sessionId, input, reply) => {
     sessions[sessionId] ??= new MemorySession({ sessionId });
-    const result = await house.run(agent, input, { session: sessions[sessionId], stream });
+    const result = await house.run(target, input, { session: sessions[sessionId], stream });
     await result.completed;
     if (reply) {
       result.state[reply === true ? "approve" : "reject"](result.interruptions[0], { message: reply });

@@ -158,7 +158,8 @@ class _Invocation:
         session_id = _id_of(session, session_id)
         self._active = ActiveRun(session_id, agent.name, check_setup(self.agent, runner))
         entry = runner._entry_name(original_of(agent))
-        self._is_eager = entry is not None or runner.on_message != "supersede"
+        self._is_attached = entry is not None
+        self._is_eager = self._is_attached or runner.on_message != "supersede"
         self._scope = RunScope(
             session_id,
             runner,
@@ -185,7 +186,7 @@ class _Invocation:
                         self._active.answer = start.answer
                         options = self._configured(start.options | self._options)
                         result = await run_agent(start.agent, start.input, session=start.session, **options)
-                        while state := answered_state(self._scope, result):
+                        while self._is_attached and (state := answered_state(self._scope, result)):
                             result = await run_agent(start.agent, state, session=start.session, **options)
                 except Exception as error:
                     await self._store_open_calls(isinstance(error_of(error), RunPaused))

@@ -4,6 +4,9 @@ from typing import Any
 
 from pydantic_ai.agent import AbstractAgent, WrapperAgent
 from pydantic_ai.capabilities import AbstractCapability
+from statehouse.runs.binding import current_rerun, enclosing_session
+
+from ._interrupts import RecordedReplies
 
 _NAME = "_statehouse_name"
 
@@ -19,6 +22,8 @@ class AttachedAgent(WrapperAgent[Any, Any]):
         given = options.get("capabilities") or ()
         if not any(one is self._capability for one in (*capabilities_of(self.wrapped), *given)):
             options["capabilities"] = [*given, self._capability]
+        if current_rerun() and not enclosing_session() and not any(isinstance(one, RecordedReplies) for one in given):
+            options["capabilities"] = [*(options.get("capabilities") or ()), RecordedReplies()]
         return self.wrapped.iter(*args, **options)
 
 

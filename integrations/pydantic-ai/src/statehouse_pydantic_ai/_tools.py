@@ -41,7 +41,7 @@ from statehouse.runs.binding import (
 )
 
 from ._conversion import arguments_of, output_of, result_of
-from ._interrupts import MARK, RecordedReplies
+from ._interrupts import MARK
 from ._mcp import sent_once
 
 _EXTENDED = "_statehouse_extended"
@@ -122,8 +122,6 @@ def guard_nested_agents() -> None:
         _IS_EXTENDED.set(True)
         if (check := lost_context_check()) or guarded_session() or current_rerun():
             options["capabilities"] = [*(options.get("capabilities") or ()), _Nested(check)]
-        if current_rerun() and not enclosing_session():
-            options["capabilities"].append(RecordedReplies())
         return iterate(agent, *args, **options)
 
     setattr(extended, _EXTENDED, True)
