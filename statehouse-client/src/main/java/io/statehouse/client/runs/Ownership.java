@@ -520,9 +520,10 @@ final class Ownership {
         }
     }
 
-    /** An outage is no fault of the run, so it stays unfinished if a server will continue it. */
+    /** An outage is no fault of the run, so it stays unfinished if a server will continue it. A queue has one. */
     private boolean isServedOutage(@Nullable Throwable error) {
-        return error != null && !journal.owner.runs.servers.isEmpty() && Failures.isOutage(error);
+        boolean isInQueue = settings.onMessage().equals("queue") && !input.has("entry");
+        return error != null && (isInQueue || !journal.owner.runs.servers.isEmpty()) && Failures.isOutage(error);
     }
 
     private void sendRelease(String status, @Nullable Throwable error) {

@@ -35,7 +35,12 @@ class OutageTest {
                         ClientOptions.of(cluster.addresses()).callTimeout(Duration.ofSeconds(2)));
                 var recorder = Recorder.builder(client, "support")
                         .guard("refund", Guard.perCall())
+                        .build();
+                var unserved = Recorder.builder(client, "web")
+                        .onMessage(Recorder.OnMessage.QUEUE)
                         .build()) {
+            Run inQueue = unserved.open("queue", RunOptions.DEFAULT);
+            assertThat(inQueue.modelCall(REQUEST).begin()).isNull();
             List<String> served = new CopyOnWriteArrayList<>();
             recorder.serve(ServeOptions.DEFAULT, next -> served.add(next.info().sessionId() + ": " + next.input()));
             Run interrupted = recorder.open("interrupted", RunOptions.DEFAULT);
@@ -59,13 +64,20 @@ class OutageTest {
             try (var budgeted =
                     Recorder.builder(client, "support").reserve("0.05").build()) {
                 Run other = budgeted.run("t");
-                assertThatThrownBy(() -> other.modelCall(REQUEST).begin()).isInstanceOf(StatehouseException.class);
+                var outage = catchThrowableOfType(
+                        StatehouseException.class,
+                        () -> other.modelCall(REQUEST).begin());
+                assertThat(outage).isNotNull();
+                inQueue.fail(outage);
                 cluster.start(1);
                 await().atMost(Duration.ofMinutes(2)).ignoreExceptions().untilAsserted(() -> {
                     List<String> types = new ArrayList<>();
                     new AgentCalls(client).readEvents("s", 0, (event, stored) -> types.add(event.type));
                     assertThat(types).containsExactly("user_message", "llm_request", "llm_response");
                     assertThat(served).contains("interrupted: hello");
+                    assertThat(unserved.runs("queue"))
+                            .extracting(RunInfo::status)
+                            .containsExactly(RunInfo.Status.READY);
                 });
             }
             assertThat(payments).hasValue(0);
