@@ -10,6 +10,7 @@ import io.statehouse.node.agent.tool.ToolRecord;
 import io.statehouse.proto.agent.GuardContract;
 import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
 import io.statehouse.proto.agent.ToolContract.ToolStatus;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Decides what a later turn's model is told about a tool call without a recorded result. */
@@ -53,7 +54,7 @@ final class InterruptedCall {
             // The tool is unguarded, or a client without runs made the call.
             DocumentBuilder decided = RunEvents.payload(state.view(), state.keys(), step + "/decided");
             boolean isApproved = decided != null && decided.text("status").equals("approved");
-            return state.hasEvent(step + "/requested") && !isApproved ? WAITED : UNKNOWN;
+            return state.hasEvent(step + "/requested") && !isApproved ? WAITED : byInnerCalls(state, step);
         }
         if (call.hasEffect()
                 || isBeingRepeated(state, call, step)
@@ -64,5 +65,23 @@ final class InterruptedCall {
             return CANCELLED;
         }
         return call.effectKey() == null ? WAITED : INTERRUPTED;
+    }
+
+    /** Explains a tool that has only called guarded functions, none of which got past its approval. */
+    private static String byInnerCalls(SessionChange state, String step) {
+        DocumentBuilder called = RunEvents.payload(state.view(), state.keys(), step + "/called");
+        StoredRun run = called == null ? null : StoredRun.find(state.view(), state.keys(), called.text("run"));
+        if (run == null || run.status() == RunStatus.RUNNING) {
+            return UNKNOWN;
+        }
+        List<String> texts = RunEvents.innerSteps(state, run, step).stream()
+                .map(inner -> {
+                    GuardedCall call = GuardedCall.find(state, inner);
+                    boolean hasWaited = call != null && call.effectKey() == null && !state.hasEvent(inner + "/result");
+                    return hasWaited ? explanation(state, call, inner) : UNKNOWN;
+                })
+                .distinct()
+                .toList();
+        return texts.size() == 1 ? texts.getFirst() : UNKNOWN;
     }
 }

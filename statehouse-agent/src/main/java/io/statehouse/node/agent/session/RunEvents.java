@@ -60,6 +60,19 @@ public final class RunEvents {
         return Optional.of(new Stored(sequence, item.commitTs().value(), event.text("type"), payload));
     }
 
+    /** Returns the tool calls that began directly inside a step, up to the last change of its run. */
+    public static List<String> innerSteps(SessionChange change, StoredRun run, String step) {
+        long endTs = Objects.requireNonNull(change.view().find(change.keys().run(run.hash())))
+                .commitTs()
+                .value();
+        return after(change, run.eventsBefore())
+                .takeWhile(event -> event.commitTs <= endTs)
+                .filter(event -> event.type.equals("tool_called")
+                        && event.payload.text("parent").equals(step))
+                .map(event -> event.payload.text("key").replaceFirst("/called$", ""))
+                .toList();
+    }
+
     /** Returns whether the model response with this key ended at the token limit. */
     public static boolean isTruncated(StateView view, EventKeys keys, String responseKey) {
         return committedWith(view, keys, responseKey)
