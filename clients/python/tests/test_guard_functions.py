@@ -27,13 +27,16 @@ from statehouse.runs import (
     ResultUnavailable,
     RunLost,
     RunPaused,
+    RunStopped,
     current_call,
     once_per_run,
     outside_reruns,
 )
 from statehouse.runs._core import own_claims
+from statehouse.runs._core.run import Run
 from statehouse.runs._guards.ledger import Effect
 from statehouse.runs.binding import (
+    UNKNOWN_OUTCOME,
     ModelReply,
     ModelRequest,
     NotStarted,
@@ -295,6 +298,25 @@ def test_a_function_reconciles_the_claim_that_its_tool_has_lost(db, monkeypatch)
         return desk.pay(**ARGUMENTS)
 
     assert (desk.turn(stall_and_pay), desk.paid, desk.ledger()) == ("paid A", ["A"], [("pay/A", "succeeded")])
+
+
+@pytest.mark.parametrize(("orders", "told"), [("A", "Not executed: its run was cancelled."), ("BA", UNKNOWN_OUTCOME)])
+def test_a_stopped_tool_was_not_executed_if_its_only_call_awaited_approval(db, orders, told):
+    desk = Desk(db, approval=lambda a: a["order"] == "A")
+    assert isinstance(desk.turn(lambda: [desk.pay(one, 5) for one in orders]), Pause)
+    desk.house.stop("s")
+    history = [{"role": "assistant", "parts": [call_part("c", "pay", ARGUMENTS)]}]
+    assert [one.result.content for one in desk.house.missing_results("s", history)] == [told]
+
+
+def test_no_unguarded_tool_starts_after_a_stop_that_its_worker_has_not_noticed(db, monkeypatch):
+    monkeypatch.setattr(Run, "stop_if_among", lambda *_: None)
+    desk, sent = Desk(db), []
+    with pytest.raises(RunStopped), RunScope("s", desk.house):
+        desk.plan("mail")
+        desk.house.stop("s")
+        desk.house.tool_call("s", "c", "mail", ARGUMENTS).run(lambda: sent.append(1), ToolResult, repr)
+    assert sent == []
 
 
 def test_a_refusal_inside_a_tool_names_the_calls_that_preceded_it(db):

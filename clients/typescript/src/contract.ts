@@ -231,7 +231,7 @@ export type RunStart = {
   readonly force?: boolean | undefined;
 };
 
-/** The run on whose behalf events are recorded. With `start`, their commit creates it. With `tool`, they precede a call of that unguarded tool, and only a hold refuses them. Otherwise it is a fence. `agent` is the subagent that makes the request. A request that a hold refused is recorded by repeating it with the hold's scope in `held_by`. A request that `is_in_guarded_call` passes a stop, so that the call can finish. */
+/** The run on whose behalf events are recorded. With `start`, their commit creates it. With `tool`, they precede a call of that unguarded tool, and only a hold or a stop refuses them. Otherwise it is a fence. `agent` is the subagent that makes the request. A request that a hold refused is recorded by repeating it with the hold's scope in `held_by`. A request that `is_in_guarded_call` passes a stop, so that the call can finish. */
 export type RecordingRun = {
   readonly id: string;
   readonly invocation: string;

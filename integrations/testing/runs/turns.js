@@ -28,7 +28,10 @@ import { newNamespace, testClient } from "../../../clients/typescript/dist/esm/t
 import { until } from "./conversations.js";
 import { serveOne } from "./declared.js";
 
-/** Chat Completions. "pay X Y" calls the tool for each order, "ramble" never ends, and anything else gets the history. */
+/**
+ * Chat Completions. "pay X Y" calls the tool for each order, after pressing Stop if X is "stop".
+ * "ramble" never ends, and anything else gets the history.
+ */
 async function provide(desk, request, response) {
   const { messages, stream } = await json(request);
   const said = messages
@@ -50,6 +53,7 @@ async function provide(desk, request, response) {
     clearInterval(timer);
     desk.rambling--;
   } else if (verb === "pay") {
+    await (orders[0] === "stop" && desk.operator.stop("s"));
     const calls = orders.map((order) => ({ name: "pay", arguments: JSON.stringify({ order }) }));
     emit(
       { tool_calls: calls.map((call, index) => ({ index, id: randomUUID(), type: "function", function: call })) },
@@ -264,6 +268,13 @@ export function testTurns(label, binding) {
     desk.thoughts[0]();
     assert.match(await second.answer, /think$/);
     assert.ok((await other.say("thanks")).endsWith(seen("think", "thanks")));
+  });
+
+  scenario("no unguarded tool starts after a stop that its worker has not noticed", async (desk) => {
+    await assert.rejects((await desk.staleAgent()).say("pay stop"), RunStopped);
+    for await (const { type } of desk.db.sessions.events("s")) {
+      assert.notEqual(type, "tool_called");
+    }
   });
 
   scenario("a queued message is served after its caller has gone", async (desk) => {

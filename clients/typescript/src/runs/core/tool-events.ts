@@ -76,7 +76,8 @@ export class ToolEvents {
   beginUnguarded(): Promise<Pause | undefined> {
     const { journal } = this;
     const { fence, info } = this.run.ownership;
-    const run = { ...fence, agent: this.lane.agent, tool: this.call.name };
+    const isSpared = this.run.halt.isInGuardedCall(this.outer) || undefined;
+    const run = { ...fence, agent: this.lane.agent, tool: this.call.name, is_in_guarded_call: isSpared };
     const write = { events: this.unsent.splice(0), labels: info.labels, run };
     return journal.locked(async () => {
       try {
@@ -85,7 +86,7 @@ export class ToolEvents {
       } catch (error) {
         const scope = error instanceof Refused && error.details.reason === "held" ? error.details.scope : undefined;
         if (scope === undefined) {
-          throw error;
+          throw this.run.ownership.failed(error);
         }
         await journal.commit({ ...write, run: { ...run, held_by: scope } });
         return this.pause("hold", scope);

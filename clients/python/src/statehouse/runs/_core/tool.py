@@ -36,7 +36,7 @@ from .._guards.guard import (
 )
 from .._guards.ledger import Effect, require_recorded
 from .active_rerun import ActiveLiveRerun, ActiveRerun, active_rerun_of, stray_check
-from .enclosing_tool import outward
+from .enclosing_tool import is_in_guarded, outward
 from .own_claims import OwnClaim, await_own_claim, executing
 from .run import Run
 from .running_tool import RunningTool, current_lane, running_tool
@@ -266,7 +266,14 @@ class ToolCall:
     def _unguarded(self, describe: Describe) -> Flow:
         called, self._unsent = self._unsent, []
         caller = self._run.fence | {"agent": self._lane[0], "tool": self._call.name}
-        if hold := record_start(self._journal, called, self._run.labels(self._settings), caller):
+        caller |= {"is_in_guarded_call": True} if is_in_guarded(self._outer) else {}
+        try:
+            hold = record_start(self._journal, called, self._run.labels(self._settings), caller)
+        except Refused as refusal:
+            if refusal.details.get("reason") == "run_lost":
+                raise self._run.lost(refusal, self._outer) from None
+            raise
+        if hold:
             return Outcome(self._pause("hold", hold))
         outcome = yield Invoke(self._enter())
         if self._key in self._run.stopped_calls and isinstance(outcome.error, Exception | None):

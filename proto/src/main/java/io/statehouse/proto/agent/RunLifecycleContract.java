@@ -143,7 +143,7 @@ public final class RunLifecycleContract {
 
     /**
      * The run on whose behalf events are recorded. With {@code start}, their commit creates it. With {@code tool}, they
-     * precede a call of that unguarded tool, and only a hold refuses them. Otherwise it is a fence.
+     * precede a call of that unguarded tool, and only a hold or a stop refuses them. Otherwise it is a fence.
      * {@code agent} is the subagent that makes the request. A request that a hold refused is recorded by repeating it with
      * the hold's scope in {@code held_by}. A request that {@code is_in_guarded_call} passes a stop, so that the call can finish.
      */

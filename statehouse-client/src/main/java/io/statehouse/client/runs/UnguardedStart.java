@@ -6,7 +6,7 @@ import io.statehouse.client.StatehouseException.Refused;
 import io.statehouse.client.StatehouseException.Unavailable;
 import org.jspecify.annotations.Nullable;
 
-/** Records the beginning of an unguarded tool call, which the server refuses during a hold. */
+/** Records the beginning of an unguarded tool call, which the server refuses during a hold and after a stop. */
 final class UnguardedStart {
     private UnguardedStart() {}
 
@@ -14,6 +14,9 @@ final class UnguardedStart {
     static @Nullable String record(Run run, String tool, Write write) {
         Journal journal = run.ownership().journal;
         JsonObject caller = Trees.with(run.ownership().fence(), "agent", run.lane.agent(), "tool", tool);
+        if (run.isInGuardedCall()) {
+            caller.addProperty("is_in_guarded_call", true);
+        }
         write.options.add("run", caller);
         synchronized (journal) {
             try {
@@ -22,6 +25,9 @@ final class UnguardedStart {
                     return null;
                 }
             } catch (Refused refusal) {
+                if (Ownership.hasReason(refusal, "run_lost")) {
+                    throw new RunCancelledException(run.ownership().info().id(), journal.sessionId, true);
+                }
                 if (Ownership.hasReason(refusal, "held")) {
                     String scope = refusal.details().get("scope");
                     caller.addProperty("held_by", scope);

@@ -95,6 +95,18 @@ class RunOwnershipTest {
     }
 
     @Test
+    void unguardedToolDoesNotStartRightAfterAStop() throws Exception {
+        try (var workers = new Workers(node, options -> options)) {
+            Run run = workers.get("a").open("s", RunOptions.DEFAULT);
+            assertThat(run.modelCall(REQUEST).begin()).isNull();
+            workers.get("b").stop("s");
+
+            assertThatThrownBy(() -> refund(run, this::pay)).isInstanceOf(RunCancelledException.class);
+            assertThat(payments).isEmpty();
+        }
+    }
+
+    @Test
     void findingAboutAnEarlierClaimDoesNotSettleALaterOne() throws Exception {
         var meanwhile = new AtomicReference<@Nullable Runnable>();
         Guard guard = ONCE.settleAfter(Duration.ofMillis(1)).reconcile(arguments -> {

@@ -1,6 +1,7 @@
 package io.statehouse.node.agent.run;
 
 import io.statehouse.node.agent.method.ContractCodec;
+import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.session.EventKeys;
@@ -24,13 +25,16 @@ import io.statehouse.statemachine.view.StateView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Applies holds to tools without a guard, in the commit that records the beginning of a call. */
+/** Applies holds and stops to tools without a guard, in the commit that records the beginning of a call. */
 final class UnguardedCalls {
     private UnguardedCalls() {}
 
-    /** Throws if the call is held. A repetition with {@code held_by} instead notes that the run waits for that hold. */
+    /** Throws if the call is held or stopped. A repetition with {@code held_by} instead notes that the run waits for that hold. */
     static void admit(SessionChange change, RecordingRun run) {
         StoredRun stored = StoredRun.find(change.view(), change.keys(), run.id());
+        if (stored != null && stored.isStopped() && !Defaults.isTrue(run.isInGuardedCall())) {
+            throw RunFences.lost(run.id(), stored);
+        }
         if (run.heldBy() == null) {
             HoldScopes scopes = stored == null
                     ? HoldScopes.ofSession(change.call(), change.view(), change.sessionId())
