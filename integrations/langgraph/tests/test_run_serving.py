@@ -4,6 +4,7 @@ import uuid
 
 import pytest
 from langchain.agents import create_agent
+from langchain_core.callbacks import BaseCallbackHandler
 from langgraph.checkpoint.memory import InMemorySaver
 from refund_agent import Agent, Graph, Scripted, serve_one, thread
 from refunds import PAUSED
@@ -44,14 +45,17 @@ def test_a_hold_inside_a_deep_agents_subagent_is_served_once_lifted(shop):
     def delegating(messages):
         if messages[-1]["parts"][0].get("content") != "delegate":
             return plan(messages)
-        house.hold("agent:support")
         return "", [(uuid.uuid4().hex, "task", {"description": "pay A 5", "subagent_type": "general-purpose"})]
+
+    class Holding(BaseCallbackHandler):
+        def on_tool_start(self, *_, **__):
+            house.hold("agent:support")
 
     plan, shop.plan = shop.plan, delegating
     house = StatehouseMiddleware(shop.db, "support", guards={"refund": Guard()})
     graph = create_deep_agent(Scripted(shop=shop), shop.tools(), middleware=[house], checkpointer=InMemorySaver())
     with pytest.raises(RunPaused):
-        graph.invoke({"messages": [("user", "delegate")]}, thread("s"))
+        graph.invoke({"messages": [("user", "delegate")]}, thread("s") | {"callbacks": [Holding()]})
     assert shop.model_calls == 0
     house.lift("agent:support")
     assert (serve_one(house, graph), shop.payments) == ("Done: Done: sent 5", ["A 5"])

@@ -1,6 +1,8 @@
 """The shared recovery cases, through the OpenAI Agents SDK."""
 
-from run_recovery import Rebuilding, Recovery, UnstoredInput
+import pytest
+from run_recovery import Rebuilding, Recovery, RecoveryWorld, UnstoredInput
+from statehouse.runs.binding import RunScope
 from test_run_conversations import Awaited
 
 from statehouse_openai_agents import StatehouseSession
@@ -41,3 +43,17 @@ class TestRebuilding(Rebuilding):
 
 class TestUnstoredInput(UnstoredInput):
     adapter = Stored
+
+    @pytest.fixture(autouse=True)
+    def without_turns(self, monkeypatch):
+        """Like a session that allows several writers, whose messages neither wait nor are stored with their runs."""
+        monkeypatch.setattr(RunScope, "take_turns", lambda *_: None)
+
+
+@pytest.mark.long
+def test_resume_answers_the_input_that_was_stored_with_its_run(statehouse_client):
+    world = RecoveryWorld(statehouse_client, {"guard": {"approval": True}}, Stored)
+    world.run({"say": "refund A", "expect": ["approval"]})
+    world.run({"cancel": True})
+    world.die_at_start("check A")
+    assert (world.agent.resume("s", "check A"), world.bank) == (("done", "lookup 1"), [])
