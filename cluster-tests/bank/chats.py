@@ -43,9 +43,7 @@ class _Turn:
 
     @property
     def stop(self) -> Record | None:
-        return next(
-            (press for press in self.presses if self.number in press["stopped"]), None
-        )
+        return next((press for press in self.presses if self.number in press["stopped"]), None)
 
     @property
     def answers(self) -> list[Record]:
@@ -67,19 +65,12 @@ def answered_once_or_stopped(logs: Logs) -> Iterator[str]:
             yield from _hidden_stop(turn, run, turn.stop)
         elif any(job["status"] == "stopped" for job in turn.jobs):
             yield f"{turn} was reported as stopped, but no stop has listed it"
-        elif turn.end != "refused" and (turn.end, run["status"]) != (
-            "answered",
-            "completed",
-        ):
+        elif turn.end != "refused" and (turn.end, run["status"]) != ("answered", "completed"):
             yield f"{turn} was neither answered nor stopped; its run is {run['status']}"
-        elif turn.responses and any(
-            press["at"] < turn.responses[0]["at"] for press in turn.presses
-        ):
+        elif turn.responses and any(press["at"] < turn.responses[0]["at"] for press in turn.presses):
             yield f"{turn} was accepted before a stop, and started after it"
         # An attempt that dies or is overtaken may have delivered its answer.
-        answers = max(
-            len(turn.answers), sum(job["status"] == "answered" for job in turn.jobs)
-        )
+        answers = max(len(turn.answers), sum(job["status"] == "answered" for job in turn.jobs))
         if answers > run["attempt"]:
             yield f"{turn} was answered {answers} times in {run['attempt']} attempts"
 
@@ -88,25 +79,14 @@ def answered_in_order(logs: Logs) -> Iterator[str]:
     """Turns run one at a time in the order of acceptance, and the model sees each earlier answered turn exactly once."""
     turns, sessions = _turns(logs), defaultdict(list)
     for run in logs.store.of("run"):
-        sessions[run["session_id"]].append(
-            turns[run["session_id"], run["context"]["turn"]]
-        )
+        sessions[run["session_id"]].append(turns[run["session_id"], run["context"]["turn"]])
     for queue in sessions.values():
         for first, second in combinations(queue, 2):
             if second.acceptance and second.acceptance["at"] < first.message["at"]:
                 yield f"{first} is ahead of turn {second.number}, which was accepted before it was sent"
-            elif (
-                first.end == "answered"
-                and first.answers
-                and _starts_before(second, first.answers[0])
-            ):
+            elif first.end == "answered" and first.answers and _starts_before(second, first.answers[0]):
                 yield f"{second} started before turn {first.number} was answered"
-            elif (
-                first.stop
-                and first.stop is second.stop
-                and second.responses
-                and not first.answers
-            ):
+            elif first.stop and first.stop is second.stop and second.responses and not first.answers:
                 yield f"{second} started before turn {first.number} was stopped"
         yield from _wrong_histories(queue)
 
@@ -114,43 +94,28 @@ def answered_in_order(logs: Logs) -> Iterator[str]:
 def no_unknown_outcome_after_a_stop(logs: Logs) -> Iterator[str]:
     """A stopped run reports the result of each claim, unless the bank timed out or the worker died or lost the cluster."""
     for turn, claim in _claims_of_stopped_runs(logs):
-        is_reported = _has_result(logs, claim) or _was_released_unused(
-            logs, turn, claim
-        )
+        is_reported = _has_result(logs, claim) or _was_released_unused(logs, turn, claim)
         if claim["was_reported_unknown"] or not (claim["is_settled"] and is_reported):
             yield f"{turn} was stopped on a live worker, and left the outcome of {claim['order']} unknown"
 
 
 CHECKERS: dict[str, Callable[[Logs], Iterator[str]]] = {
-    one.__name__: one
-    for one in (
-        answered_once_or_stopped,
-        answered_in_order,
-        no_unknown_outcome_after_a_stop,
-    )
+    one.__name__: one for one in (answered_once_or_stopped, answered_in_order, no_unknown_outcome_after_a_stop)
 }
 
 
 def count(logs: Logs) -> Counter[str]:
     """Counts the queued messages by their fate, and the effective stops by their step."""
     turns = _turns(logs).values()
-    queued = [
-        turn for turn in turns if turn.acceptance and turn.acceptance["is_queued"]
-    ]
-    steps = Counter(
-        press["step"] for press in logs.driver.of("press") if press["stopped"]
-    )
+    queued = [turn for turn in turns if turn.acceptance and turn.acceptance["is_queued"]]
+    steps = Counter(press["step"] for press in logs.driver.of("press") if press["stopped"])
     served = {job["job"] for job in logs.driver.of("job") if job["kind"] == "served"}
     return Counter(
         {
             "accepted messages": sum(bool(turn.acceptance) for turn in turns),
             "queued messages answered": sum(turn.end == "answered" for turn in queued),
-            "queued messages served": sum(
-                one["job"] in served for turn in queued for one in turn.responses[:1]
-            ),
-            "queued messages stopped": sum(
-                bool(turn.stop) and not turn.responses for turn in queued
-            ),
+            "queued messages served": sum(one["job"] in served for turn in queued for one in turn.responses[:1]),
+            "queued messages stopped": sum(bool(turn.stop) and not turn.responses for turn in queued),
             "stops": steps.total(),
             "stops in a model call": steps["model"] + steps["chunk"],
             "stops in a tool call": steps["tool"],
@@ -163,15 +128,9 @@ def _hidden_stop(turn: _Turn, run: Record, press: Record) -> Iterator[str]:
     if run["status"] != "cancelled" or not run["cancellation"].get("is_stop"):
         yield f"{turn} was stopped, but the store lists its run as {run['status']}, without a stop"
     for job in turn.jobs:
-        if (
-            job["status"] == "failed"
-            and job["ended_at"] > press["at"]
-            and not _OVERTAKEN.search(job["text"])
-        ):
+        if job["status"] == "failed" and job["ended_at"] > press["at"] and not _OVERTAKEN.search(job["text"]):
             yield f"{turn} was stopped, but its caller got {job['text']}"
-        elif job["status"] == "answered" and not (
-            turn.answers and job["text"].startswith("Answer ")
-        ):
+        elif job["status"] == "answered" and not (turn.answers and job["text"].startswith("Answer ")):
             yield f"{turn} was stopped, but its caller got the answer {job['text'][:80]!r}"
 
 
@@ -184,94 +143,46 @@ def _wrong_histories(queue: list[_Turn]) -> Iterator[str]:
     pattern = ""
     for turn in queue:
         ticket = turn.message["ticket"]
-        if (
-            turn.end == "answered"
-            and turn.answers
-            and BINDINGS[turn.jobs[0]["binding"]].stores_history
-        ):
+        if turn.end == "answered" and turn.answers and BINDINGS[turn.jobs[0]["binding"]].stores_history:
             history = " ".join(turn.answers[0]["history"])
             if not re.fullmatch(pattern + ticket, history):
                 yield f"{turn} was answered from the history '{history}' instead of '{pattern}{ticket}'"
-        pattern += (
-            f"{ticket} answer " if turn.end == "answered" else f"({ticket} (answer )?)?"
-        )
+        pattern += f"{ticket} answer " if turn.end == "answered" else f"({ticket} (answer )?)?"
 
 
 def _claims_of_stopped_runs(logs: Logs) -> Iterator[tuple[_Turn, Record]]:
     """Yields the claims whose outcome nothing but the stop could have left unknown."""
     outages = logs.driver.of("outage")
     for turn in (one for one in _turns(logs).values() if one.stop):
-        runs, jobs = (
-            {(run["session_id"], run["id"]) for run in turn.runs},
-            {job["job"]: job for job in turn.jobs},
-        )
-        claims = [
-            claim
-            for claim in logs.store.of("claim")
-            if (claim["session"], claim["run"]) in runs
-        ]
-        payments = [
-            payment for payment in logs.bank.of("payment") if payment["job"] in jobs
-        ]
+        runs, jobs = ({(run["session_id"], run["id"]) for run in turn.runs}, {job["job"]: job for job in turn.jobs})
+        claims = [claim for claim in logs.store.of("claim") if (claim["session"], claim["run"]) in runs]
+        payments = [payment for payment in logs.bank.of("payment") if payment["job"] in jobs]
         for claim in claims:
-            sent = [
-                payment
-                for payment in payments
-                if payment["arguments"]["order"] == claim["order"]
-            ]
+            sent = [payment for payment in payments if payment["arguments"]["order"] == claim["order"]]
             # Only a request tells which job had a claim.
-            is_traced = len(sent) == sum(
-                one["order"] == claim["order"] for one in claims
-            )
-            holders = (
-                [jobs[payment["job"]] for payment in sent] if is_traced else turn.jobs
-            )
-            has_timed_out = any(
-                payment["outcome"] not in ("paid", "declined") for payment in sent
-            )
-            has_died = any(
-                job["status"] in ("crashed", "unavailable", "unfinished")
-                for job in holders
-            )
-            is_cut_off = any(
-                job["at"] < one["at"] < job["ended_at"]
-                for job in holders
-                for one in outages
-            )
-            if not (
-                has_timed_out
-                or has_died
-                or (is_cut_off and not claim["was_reported_unknown"])
-            ):
+            is_traced = len(sent) == sum(one["order"] == claim["order"] for one in claims)
+            holders = [jobs[payment["job"]] for payment in sent] if is_traced else turn.jobs
+            has_timed_out = any(payment["outcome"] not in ("paid", "declined") for payment in sent)
+            has_died = any(job["status"] in ("crashed", "unavailable", "unfinished") for job in holders)
+            is_cut_off = any(job["at"] < one["at"] < job["ended_at"] for job in holders for one in outages)
+            if not (has_timed_out or has_died or (is_cut_off and not claim["was_reported_unknown"])):
                 yield turn, claim
 
 
 def _has_result(logs: Logs, claim: Record) -> bool:
     """Returns whether the run itself has recorded the end of the call, which a later reconciliation would hide."""
     run = claim["session"], claim["run"]
-    events = [
-        one
-        for one in logs.store.of("event")
-        if (one["session"], one["payload"].get("run")) == run
-    ]
+    events = [one for one in logs.store.of("event") if (one["session"], one["payload"].get("run")) == run]
     calls = [one["payload"] for one in events if one["event"] == "tool_called"]
-    ended = {
-        one["payload"].get("call_id")
-        for one in events
-        if one["event"] in ("tool_result", "error")
-    }
-    return any(
-        call["arguments"].get("order") == claim["order"] and call["call_id"] in ended
-        for call in calls
-    )
+    ended = {one["payload"].get("call_id") for one in events if one["event"] in ("tool_result", "error")}
+    return any(call["arguments"].get("order") == claim["order"] and call["call_id"] in ended for call in calls)
 
 
 def _was_released_unused(logs: Logs, turn: _Turn, claim: Record) -> bool:
     """A stop between two guards of one call fails the first one's claim. Nothing has run, so there is no result."""
     jobs = {job["job"] for job in turn.jobs}
     is_paid = any(
-        one["job"] in jobs
-        and (one["arguments"]["order"], one["outcome"]) == (claim["order"], "paid")
+        one["job"] in jobs and (one["arguments"]["order"], one["outcome"]) == (claim["order"], "paid")
         for one in logs.bank.of("payment")
     )
     return str(claim.get("error")).startswith("RunStopped:") and not is_paid
@@ -279,10 +190,7 @@ def _was_released_unused(logs: Logs, turn: _Turn, claim: Record) -> bool:
 
 def _turns(logs: Logs) -> dict[tuple[str, int], _Turn]:
     driver = logs.driver
-    turns = {
-        (message["session"], message["turn"]): _Turn(message)
-        for message in driver.of("message")
-    }
+    turns = {(message["session"], message["turn"]): _Turn(message) for message in driver.of("message")}
     for acceptance in driver.of("acceptance"):
         turns[acceptance["session"], acceptance["turn"]].acceptance = acceptance
     for end in driver.of("end"):
@@ -294,9 +202,7 @@ def _turns(logs: Logs) -> dict[tuple[str, int], _Turn]:
         turns[run["session_id"], run["context"]["turn"]].runs.append(run)
     results, owners = {result["job"]: result for result in driver.of("result")}, {}
     for job in driver.of("job"):
-        result = results.get(
-            job["job"], {"status": "unfinished", "text": "", "at": driver[-1]["at"]}
-        )
+        result = results.get(job["job"], {"status": "unfinished", "text": "", "at": driver[-1]["at"]})
         turn = owners[job["job"]] = turns[job["session"], job["turn"]]
         turn.jobs.append(result | job | {"ended_at": result["at"]})
     for response in logs.model.of("response"):

@@ -21,16 +21,9 @@ class Store:
         """Returns a session's events of these types, or all of them. A session that does not exist has none."""
         try:
             return [
-                {
-                    "session": session,
-                    "sequence": event.sequence,
-                    "event": event.type,
-                    "payload": event.payload,
-                }
+                {"session": session, "sequence": event.sequence, "event": event.type, "payload": event.payload}
                 | {"labels": dict(event.extra), "cost": str(event.cost_usd)}
-                async for event in self.db.sessions.events(
-                    session, types=types, start=start
-                )
+                async for event in self.db.sessions.events(session, types=types, start=start)
             ]
         except NotFound:
             return []
@@ -44,11 +37,7 @@ class Store:
 
     async def pending_approvals(self, session: str) -> list[Record]:
         """Returns the session's requests in the approvers' queue."""
-        return [
-            one
-            for one in await self._list("approval.list", "approvals")
-            if _conversation(one) == session
-        ]
+        return [one for one in await self._list("approval.list", "approvals") if _conversation(one) == session]
 
     async def pauses(self, session: str) -> list[Record]:
         """Returns the session's open pauses."""
@@ -67,16 +56,10 @@ class Store:
         for event in await self.events(session, "tool_called"):
             tool, arguments = event["payload"]["name"], event["payload"]["arguments"]
             if tool in GUARDED_TOOLS:
-                order, step = (
-                    arguments["order"],
-                    event["payload"]["key"].removesuffix("/called"),
-                )
+                order, step = (arguments["order"], event["payload"]["key"].removesuffix("/called"))
                 orders |= dict.fromkeys(_ledger_keys(tool, order, session, step), order)
         # A restore carries some records without their keys.
-        return orders | {
-            f"@carried:{sha256(key.encode()).hexdigest()}": order
-            for key, order in orders.items()
-        }
+        return orders | {f"@carried:{sha256(key.encode()).hexdigest()}": order for key, order in orders.items()}
 
     async def calls(self) -> list[Record]:
         """Returns the records of the tool ledger."""
@@ -94,25 +77,12 @@ class Store:
             (budget,) = await self.db.budgets.get(f"session:{session}")
             # A reservation that is still open belongs to a dead worker, and is charged when it expires.
             money = sum(budget[part].get("money", 0) for part in ("spent", "reserved"))
-            log.add(
-                "charge",
-                session=session,
-                money=str(money),
-                lost_calls=budget["reservations"],
-            )
+            log.add("charge", session=session, money=str(money), lost_calls=budget["reservations"])
         for approval in await self._list("approval.list", "approvals", status="all"):
             is_outside = _conversation(approval) != approval["session"]
-            for event in (
-                await self.events(approval["session"], "approval_decided")
-                if is_outside
-                else ()
-            ):
+            for event in await self.events(approval["session"], "approval_decided") if is_outside else ():
                 log.add("event", **event)
-            log.add(
-                "approval",
-                **approval
-                | {"session": _conversation(approval), "is_outside_runs": is_outside},
-            )
+            log.add("approval", **approval | {"session": _conversation(approval), "is_outside_runs": is_outside})
         for call in await self.calls():
             log.add("call", order=orders.get(call["key"]), **call)
         for claim in await self._claims():
@@ -123,35 +93,18 @@ class Store:
         claims: list[Record] = []
         settled, unknown = {}, set()
         async for commit in self.db.replay("@tools"):
-            for record in (
-                one.value for one in commit.operations if isinstance(one.value, dict)
-            ):
+            for record in (one.value for one in commit.operations if isinstance(one.value, dict)):
                 # A record without a session is one that a restore has carried.
                 if record.get("status") == "running" and "session" in record:
-                    place = {
-                        "commit": commit.commit_ts,
-                        "run": (record.get("guard") or {}).get("run"),
-                    }
-                    claims.append(
-                        place
-                        | {
-                            name: record[name]
-                            for name in ("tool", "session", "key", "token")
-                        }
-                    )
+                    place = {"commit": commit.commit_ts, "run": (record.get("guard") or {}).get("run")}
+                    claims.append(place | {name: record[name] for name in ("tool", "session", "key", "token")})
                 elif record.get("status") in ("succeeded", "failed"):
-                    settled[record.get("key"), record.get("token")] = record.get(
-                        "error"
-                    )
+                    settled[record.get("key"), record.get("token")] = record.get("error")
                 elif record.get("reported_unknown"):
                     unknown.add((record.get("key"), record.get("token")))
         for claim in claims:
             name = claim["key"], claim["token"]
-            claim.update(
-                is_settled=name in settled,
-                was_reported_unknown=name in unknown,
-                error=settled.get(name),
-            )
+            claim.update(is_settled=name in settled, was_reported_unknown=name in unknown, error=settled.get(name))
         return claims
 
     async def _list(self, method: str, member: str, **params: Any) -> list[Record]:
@@ -175,11 +128,7 @@ def _ledger_keys(tool: str, order: str, session: str, step: str) -> list[str]:
     if tool == "refund":
         return [own, f"refund/{order}"]
     if tool == "bonus":
-        return [
-            own,
-            f"bonus/{email_of(order)}",
-            f"bonus/[email]#{_digest(email_of(order))}",
-        ]
+        return [own, f"bonus/{email_of(order)}", f"bonus/[email]#{_digest(email_of(order))}"]
     return [own]
 
 

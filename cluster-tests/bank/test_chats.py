@@ -23,24 +23,10 @@ def history() -> Logs:
     answer(logs, 0, "t0")
     respond(logs, 1, "t0 answer t1", {"tool_calls": [{}]})
     logs.bank.add("payment", job=1, arguments=ARGUMENTS, outcome="paid")
-    logs.store.add(
-        "claim",
-        session="s",
-        run=1,
-        **ARGUMENTS,
-        is_settled=True,
-        was_reported_unknown=False,
-    )
+    logs.store.add("claim", session="s", run=1, **ARGUMENTS, is_settled=True, was_reported_unknown=False)
     for event in ("tool_called", "tool_result"):
-        logs.store.add(
-            "event",
-            session="s",
-            event=event,
-            payload={"run": 1, "call_id": "c", "arguments": ARGUMENTS},
-        )
-    logs.driver.add(
-        "press", session="s", step="tool", accepted=[0, 1, 2], stopped=[1, 2]
-    )
+        logs.store.add("event", session="s", event=event, payload={"run": 1, "call_id": "c", "arguments": ARGUMENTS})
+    logs.driver.add("press", session="s", step="tool", accepted=[0, 1, 2], stopped=[1, 2])
     for turn in (1, 2):
         logs.driver.add("result", job=turn, status="stopped", text="RunStopped")
         logs.driver.add("end", session="s", turn=turn, status="interrupted")
@@ -52,30 +38,13 @@ def history() -> Logs:
 
 def send(logs: Logs, turn: int) -> None:
     logs.driver.add("message", session="s", turn=turn, ticket=f"t{turn}")
-    logs.driver.add(
-        "job",
-        job=turn,
-        session="s",
-        turn=turn,
-        kind="send",
-        binding="langchain",
-        masks_email=False,
-    )
+    logs.driver.add("job", job=turn, session="s", turn=turn, kind="send", binding="langchain", masks_email=False)
     logs.driver.add("acceptance", session="s", turn=turn, is_queued=turn > 0)
-    logs.store.add(
-        "run",
-        session_id="s",
-        id=turn,
-        context={"turn": turn},
-        status="completed",
-        attempt=1,
-    )
+    logs.store.add("run", session_id="s", id=turn, context={"turn": turn}, status="completed", attempt=1)
 
 
 def respond(logs: Logs, turn: int, seen: str, message: Record) -> None:
-    logs.model.add(
-        "response", job=turn, ticket=f"t{turn}", history=seen.split(), message=message
-    )
+    logs.model.add("response", job=turn, ticket=f"t{turn}", history=seen.split(), message=message)
     logs.driver.add("turn", session="s", turn=turn)
 
 
@@ -113,13 +82,7 @@ def test_correct_history_passes_and_is_counted() -> None:
         ("driver", "press", 0, {"accepted": [0, 1, 2, 3]}, ONCE),
         ("driver", "result", 1, {"status": "failed", "text": "KeyError"}, ONCE),
         ("driver", "result", 1, {"status": "answered", "text": ""}, ONCE),
-        (
-            "driver",
-            "result",
-            2,
-            {"status": "failed", "text": "RunHandedBack: run 2"},
-            set(),
-        ),
+        ("driver", "result", 2, {"status": "failed", "text": "RunHandedBack: run 2"}, set()),
         ("driver", "result", 3, {"status": "stopped"}, ONCE),
         ("driver", "acceptance", 2, {"at": 0}, ORDER),
         ("model", "response", 1, {"at": 0}, ORDER),
@@ -128,9 +91,7 @@ def test_correct_history_passes_and_is_counted() -> None:
         ("store", "event", 1, {"type": "lost"}, UNKNOWN),
     ],
 )
-def test_changed_record(
-    log: str, type: str, index: int, change: Record, expected: set[str]
-) -> None:
+def test_changed_record(log: str, type: str, index: int, change: Record, expected: set[str]) -> None:
     logs = history()
     getattr(logs, log).of(type)[index].update(change)
     assert violated(logs) == expected
@@ -159,9 +120,7 @@ def test_second_answer_needs_a_second_attempt() -> None:
     assert violated(logs) == set()
 
 
-@pytest.mark.parametrize(
-    "seen", ["t3", "t0 t3", "t0 answer answer t3", "t1 t0 answer t3", "t0 answer t3 t3"]
-)
+@pytest.mark.parametrize("seen", ["t3", "t0 t3", "t0 answer answer t3", "t1 t0 answer t3", "t0 answer t3 t3"])
 def test_history_has_each_answered_turn_once_and_in_order(seen: str) -> None:
     logs = history()
     logs.model[-1]["history"] = seen.split()
@@ -181,28 +140,17 @@ def test_only_a_timeout_or_the_death_of_its_holder_excuses_an_unknown_outcome() 
 
 def test_question_belongs_to_the_running_turn_and_not_to_the_latest_message() -> None:
     logs = history()
-    logs.driver.insert(
-        logs.driver.index(logs.driver.of("turn")[0]) + 1,
-        {"type": "question", "session": "s"},
-    )
+    logs.driver.insert(logs.driver.index(logs.driver.of("turn")[0]) + 1, {"type": "question", "session": "s"})
     logs.driver.add("question", session="s")
     assert [line[:9] for line in no_needless_question(logs)] == ["s: turn 0"]
 
 
 def test_each_checker_has_a_mutant() -> None:
-    assert {
-        mutant.checker for mutant in MUTANTS.values() if mutant.is_chat
-    } == CHECKERS.keys()
+    assert {mutant.checker for mutant in MUTANTS.values() if mutant.is_chat} == CHECKERS.keys()
 
 
 def test_scenario_has_bursts_and_stops() -> None:
-    (conversations,) = generate(
-        1, "current", [BINDINGS["langchain"]], 8, 3, is_chat=True
-    ).conversations.values()
+    (conversations,) = generate(1, "current", [BINDINGS["langchain"]], 8, 3, is_chat=True).conversations.values()
     turns = [turn for one in conversations for turn in one.turns]
     assert {turn.pace for turn in turns} == {"at-once", "after-acceptance", "after-end"}
-    assert {turn.stop.step for turn in turns if turn.stop} >= {
-        "queued",
-        "model",
-        "tool",
-    }
+    assert {turn.stop.step for turn in turns if turn.stop} >= {"queued", "model", "tool"}
