@@ -269,9 +269,9 @@ class ToolCall:
         caller |= {"is_in_guarded_call": True} if is_in_guarded(self._outer) else {}
         try:
             hold = record_start(self._journal, called, self._run.labels(self._settings), caller)
-        except Refused as refusal:
-            if refusal.details.get("reason") == "run_lost":
-                raise self._run.lost(refusal, self._outer) from None
+        except Refused as error:
+            if error.details.get("reason") == "run_lost":
+                raise self._run.lost(error, self._outer) from None
             raise
         if hold:
             return Outcome(self._pause("hold", hold))
