@@ -157,7 +157,8 @@ def _claims_of_stopped_runs(logs: Logs) -> Iterator[tuple[_Turn, Record]]:
         runs, jobs = ({(run["session_id"], run["id"]) for run in turn.runs}, {job["job"]: job for job in turn.jobs})
         claims = [claim for claim in logs.store.of("claim") if (claim["session"], claim["run"]) in runs]
         payments = [payment for payment in logs.bank.of("payment") if payment["job"] in jobs]
-        for claim in claims:
+        # A run that claims a key again has reconciled its lapsed claim, and has done both before the stop.
+        for claim in {one["key"]: one for one in claims}.values():
             sent = [payment for payment in payments if payment["arguments"]["order"] == claim["order"]]
             # Only a request tells which job had a claim.
             is_traced = len(sent) == sum(one["order"] == claim["order"] for one in claims)

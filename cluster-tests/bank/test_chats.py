@@ -23,7 +23,7 @@ def history() -> Logs:
     answer(logs, 0, "t0")
     respond(logs, 1, "t0 answer t1", {"tool_calls": [{}]})
     logs.bank.add("payment", job=1, arguments=ARGUMENTS, outcome="paid")
-    logs.store.add("claim", session="s", run=1, **ARGUMENTS, is_settled=True, was_reported_unknown=False)
+    logs.store.add("claim", session="s", run=1, key="k", **ARGUMENTS, is_settled=True, was_reported_unknown=False)
     for event in ("tool_called", "tool_result"):
         logs.store.add("event", session="s", event=event, payload={"run": 1, "call_id": "c", "arguments": ARGUMENTS})
     logs.driver.add("press", session="s", step="tool", accepted=[0, 1, 2], stopped=[1, 2])
@@ -104,6 +104,16 @@ def test_claim_that_a_stop_has_failed_needs_no_result_unless_it_was_paid() -> No
     assert violated(logs) == UNKNOWN
     logs.bank.of("payment")[0]["type"] = "lost"
     assert violated(logs) == set()
+
+
+def test_only_the_last_claim_of_a_key_can_be_left_by_a_stop() -> None:
+    logs = history()
+    (first,) = logs.store.of("claim")
+    logs.store.append(dict(first))
+    first["is_settled"] = False
+    assert violated(logs) == set()
+    logs.store[-1]["is_settled"] = False
+    assert violated(logs) == UNKNOWN
 
 
 def test_one_stop_finds_only_one_turn_started() -> None:
