@@ -180,13 +180,13 @@ def _has_result(logs: Logs, claim: Record) -> bool:
 
 
 def _was_released_unused(logs: Logs, turn: _Turn, claim: Record) -> bool:
-    """A stop between two guards of one call fails the first one's claim. Nothing has run, so there is no result."""
+    """A stop or a pause at a call's second guard fails the first one's claim. Nothing ran, so there is no result."""
     jobs = {job["job"] for job in turn.jobs}
     is_paid = any(
         one["job"] in jobs and (one["arguments"]["order"], one["outcome"]) == (claim["order"], "paid")
         for one in logs.bank.of("payment")
     )
-    return str(claim.get("error")).startswith("RunStopped:") and not is_paid
+    return str(claim.get("error")).startswith(("RunStopped:", "RunPaused:")) and not is_paid
 
 
 def _turns(logs: Logs) -> dict[tuple[str, int], _Turn]:

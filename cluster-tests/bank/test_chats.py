@@ -97,9 +97,10 @@ def test_changed_record(log: str, type: str, index: int, change: Record, expecte
     assert violated(logs) == expected
 
 
-def test_claim_that_a_stop_has_failed_needs_no_result_unless_it_was_paid() -> None:
+@pytest.mark.parametrize("error", ["RunStopped: run 1", "RunPaused: session s"])
+def test_claim_that_was_released_needs_no_result_unless_it_was_paid(error: str) -> None:
     logs = history()
-    logs.store.of("claim")[0]["error"] = "RunStopped: run 1"
+    logs.store.of("claim")[0]["error"] = error
     logs.store.of("event")[1]["type"] = "lost"
     assert violated(logs) == UNKNOWN
     logs.bank.of("payment")[0]["type"] = "lost"
