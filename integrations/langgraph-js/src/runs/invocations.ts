@@ -333,7 +333,7 @@ class Invocation {
     }
   }
 
-  /** After a recorded stop, a rerun goes on with its next turn. */
+  /** After a recorded stop, a rerun continues with its next turn. */
   private throwUnlessReplayed(error: unknown): void {
     if (!(error instanceof RunStopped && this.starter && isRerun())) {
       throw error;

@@ -180,7 +180,7 @@ class Invocation:
                 rerun._deferred.add(self._session_id, partial(drain, self._graph, input, config, self.options))
 
     def is_expected(self, error: BaseException) -> bool:
-        """Whether an error only ends the stream. After a recorded stop, a rerun goes on with its next turn."""
+        """Whether an error only ends the stream. After a recorded stop, a rerun continues with its next turn."""
         if isinstance(error, RunStopped):
             return current_rerun() is not None
         return self.is_at_breakpoint and isinstance(error, GraphDrained)
