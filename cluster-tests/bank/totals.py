@@ -52,14 +52,27 @@ def _unequal_sums(logs: Logs) -> Iterator[str]:
 def _miscounted_events(logs: Logs) -> Iterator[str]:
     rows = Counter((row["session_id"], row["sequence"]) for row in logs.store.of("exported"))
     duplicated = set()
+    payloads = {(event["session"], event["payload"].get("key")): event["payload"] for event in logs.store.of("event")}
     for event in logs.store.of("event"):
         count, key = rows[event["session"], event["sequence"]], event["payload"].get("key", "")
         if event["event"] == "llm_duplicate":
             duplicated.add((event["session"], key.partition("/duplicate/")[0]))
         # The copy of a duplicate is not exported. The sums show whether it really is one.
         is_copy = count == 0 and (event["session"], key.partition("/response/")[0]) in duplicated
-        if count != (event["event"] in _CALL_ENDS) and not is_copy:
+        if count not in _expected_rows(event, payloads) and not is_copy:
             yield f"{event['session']}: event {event['sequence']} ({event['event']}) is exported {count} times"
+
+
+def _expected_rows(event: Record, payloads: dict[tuple[str, str], Record]) -> set[int]:
+    """A guarded function inside a tool of the same name is part of that call, unless its outcome is unknown."""
+    if event["event"] not in _CALL_ENDS:
+        return {0}
+    payload = event["payload"]
+    step = payload.get("key", "").removesuffix("/result").partition("/error/")[0]
+    own, outer = (payloads.get((event["session"], f"{one}/called")) for one in (step, payload.get("parent")))
+    if not (own and outer and all(own[name] == outer[name] for name in ("name", "agent"))):
+        return {1}
+    return {0, 1} if event["event"] == "error" else {0} if "ledger" in payload else {1}
 
 
 def _differences_from_the_bill(logs: Logs) -> Iterator[str]:

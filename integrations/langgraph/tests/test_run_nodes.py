@@ -38,3 +38,18 @@ def test_calls_are_totaled_by_node(shop, is_async, checkpointer):
     assert totals.other is None
     assert not house.hold("tool:refund").warnings
     assert "matches no" in house.hold("tool:refnud").warnings[0]
+
+
+def test_a_guarded_function_that_is_a_tool_counts_once(shop):
+    house = StatehouseMiddleware(shop.db, "support", price=lambda *_: 0)
+
+    @house.guard(key=by_order)
+    def refund(order: str, amount: float) -> str:
+        """Refunds an order."""
+        return "paid"
+
+    agent = house.attach(create_agent(Scripted(shop=shop), [refund], checkpointer=InMemorySaver()))
+    agent.invoke(said("pay A 5"), thread("s"))
+
+    totals = shop.db.runs.totals(by="tool")
+    assert [(one.name, one.sums.tool_calls, one.sums.errors) for one in totals.groups] == [("refund", 1, 0)]

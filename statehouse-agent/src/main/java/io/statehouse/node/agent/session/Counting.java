@@ -129,7 +129,9 @@ final class Counting {
                     .forEach(key -> writers.put(key, WriterIndex.entry(change.sessionId(), event)));
             String runId = event.object("payload").text("run");
             TouchedRun run = runId.isEmpty() ? null : runs.computeIfAbsent(EventKeys.hash(runId), TouchedRun::new);
-            CountedCall call = CountedCall.of(event, offset, Group.counted(run == null ? sessionLabels : run.labels));
+            CountedCall call = WrappedCalls.isWrapped(change, event, events)
+                    ? null
+                    : CountedCall.of(event, offset, Group.counted(run == null ? sessionLabels : run.labels));
             if (call != null) {
                 calls.add(call);
             }

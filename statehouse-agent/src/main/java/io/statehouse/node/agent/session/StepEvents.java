@@ -4,6 +4,7 @@ import io.statehouse.node.agent.method.DocumentBuilder;
 
 /** Adds the events that the server records about one tool call of a run. */
 public record StepEvents(SessionChange change, ToolStep step) {
+    static final String OUTCOME_UNKNOWN = "tool_outcome_unknown";
 
     /** Returns the events of the tool call at which a pause was made. */
     public static StepEvents of(SessionChange change, Pauses.Open open, String tool) {
@@ -34,7 +35,7 @@ public record StepEvents(SessionChange change, ToolStep step) {
      */
     public void outcomeUnknown(String occurrence, String key, String error) {
         add(
-                "tool_outcome_unknown",
+                OUTCOME_UNKNOWN,
                 "unknown/" + occurrence,
                 DocumentBuilder.empty().with("id", key).with("error", error));
     }

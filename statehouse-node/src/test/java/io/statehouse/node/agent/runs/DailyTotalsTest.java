@@ -49,6 +49,27 @@ class DailyTotalsTest extends ReviewFixture {
     }
 
     @Test
+    void guardedFunctionAndItsToolAreOneCall() {
+        start("s", "r");
+        String pay = "'tool_name':'pay'";
+        String inner = "'call_id':'f','parent':'t'";
+        record("s", step("tool_called", "t/called", "r", "'call_id':'t','name':'pay'", pay));
+        record("s", step("error", "f/error/0", "r", inner, pay));
+        record("s", step("tool_result", "f/result", "r", inner + ",'ledger':'pay:A'", pay));
+        record("s", step("tool_result", "t/result", "r", "'call_id':'t'", pay));
+        assertThat(sums().toText()).contains("\"tool_calls\":1,\"errors\":0");
+
+        record("s", step("tool_result", "other/result", "r", inner + ",'ledger':'mail:A'", "'tool_name':'mail'"));
+        record("s", step("tool_result", "subagent/result", "r", inner + ",'ledger':'pay:B','agent':'b'", pay));
+        record("s", step("tool_result", "recursive/result", "r", inner, pay));
+        String unknown = step("tool_outcome_unknown", "g/unknown/0", "r", inner, pay);
+        record("s", step("error", "g/error/0", "r", inner, pay), unknown);
+
+        assertThat(sums().toText()).contains("\"tool_calls\":5,\"errors\":1");
+        assertExportMatchesTotals();
+    }
+
+    @Test
     void callsOfTwoWorkersWithTheSameKeyCountOnceEach() {
         start("s", "r", user("ada"));
         String winner = step("llm_response", "llm/a/0/response", "r", "", "'cost_usd':1");
