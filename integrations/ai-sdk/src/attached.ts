@@ -19,7 +19,7 @@ import {
   type RunScope,
   type Served,
 } from "statehouse-client/runs";
-import type { ChatOptions } from "./chat.js";
+import { type ChatOptions, endsAttempt } from "./chat.js";
 import { ChatHistory } from "./chat-history.js";
 import { ChatTurn, SHOWN } from "./chat-turn.js";
 import { statehouseTelemetry } from "./lifecycle.js";
@@ -142,7 +142,14 @@ export class AttachedAgent<CallOptions, Tools extends ToolSet> {
         ...withWrapped(own, this.wrap({ ...options, model: own.model, tools: own.tools }, declared, scope)),
       };
     };
-    return new ToolLoopAgent({ ...settings, prepareCall });
+    return new ToolLoopAgent({ ...(scope && { onError: logFailure }), ...settings, prepareCall });
+  }
+}
+
+/** Replaces the SDK's default handler in a chat, where it would also log every pause and stop. */
+function logFailure({ error }: { error: unknown }): void {
+  if (!endsAttempt(error)) {
+    console.error(error);
   }
 }
 

@@ -3,6 +3,7 @@
 import { isToolUIPart, type UIMessage, type UIMessageChunk } from "ai";
 import type { SessionEvent } from "statehouse-client";
 import type { Message, Part, Pause, RunInfo } from "statehouse-client/runs";
+import { LEFT_OPEN } from "./dangling.js";
 
 const NO_RESULT = "This call has no recorded result; see the following steps.";
 
@@ -108,6 +109,12 @@ export class ChatEvents {
     return [...(status === "paused" && !hold && this.waits.size === 0 ? this.questions : [])]
       .filter(([id]) => this.open.has(id))
       .map(([toolCallId, approvalId]) => ({ type: "tool-approval-request", toolCallId, approvalId }));
+  }
+
+  /** Returns the chunks that end the calls which a stopped or superseded run has left open. */
+  leftOpen({ status }: RunInfo): UIMessageChunk[] {
+    const ids = status === "cancelled" || status === "superseded" ? [...this.open.keys()] : [];
+    return ids.map((toolCallId) => ({ type: "tool-output-error", toolCallId, errorText: LEFT_OPEN }));
   }
 
   private noteWait(type: string, { key, id }: Payload): void {

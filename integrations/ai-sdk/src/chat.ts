@@ -17,6 +17,9 @@ export interface ChatOptions<Tools extends ToolSet> {
   readonly onError?: ((error: unknown) => string) | undefined;
 }
 
+/** Returns whether an error only reports that Statehouse has paused or ended an attempt. */
+export const endsAttempt = (error: unknown): boolean => error instanceof RunPaused || error instanceof RunLost;
+
 /** The source of a UI message stream: relays the live attempt, and then follows the recording if the run is not over. */
 export class ChatSource<Tools extends ToolSet> {
   private readonly events: ChatEvents;
@@ -106,7 +109,7 @@ export class ChatSource<Tools extends ToolSet> {
       return this.hasStoredApproval(part.toolCall.toolCallId);
     }
     const error = part.type === "error" || part.type === "tool-error" ? part.error : undefined;
-    if (error instanceof RunPaused || error instanceof RunLost) {
+    if (endsAttempt(error)) {
       this.interruption = error;
       return true;
     }
@@ -131,6 +134,7 @@ export class ChatSource<Tools extends ToolSet> {
     }
     for await (const { run, events, done } of this.recorder.follow(session, runId, { signal })) {
       yield* events.flatMap((event) => this.events.chunksOf(event));
+      yield* done ? this.events.leftOpen(run) : [];
       yield this.events.statusOf(run);
       const requests = this.events.requestsOf(run);
       if (requests.length > 0) {

@@ -3,6 +3,9 @@
 import type { ModelMessage, ToolResultPart } from "ai";
 import { callPart, isError, type Message, type Recorder, toolMessage, UNKNOWN_OUTCOME } from "statehouse-client/runs";
 
+/** What a chat shows for such a call. The model is told what is known when the next turn begins. */
+export const LEFT_OPEN = "The run ended before this call's result was recorded.";
+
 /**
  * Returns the messages with a result for each call that has none and that a later user message has left behind. The SDK
  * itself answers the calls of the last turn.
@@ -37,7 +40,7 @@ function withoutUnknownOutcomes(message: ModelMessage): ModelMessage[] {
     return [message];
   }
   const content = message.content.filter(
-    (part) => part.type !== "tool-result" || Object(part.output).value !== UNKNOWN_OUTCOME,
+    (part) => part.type !== "tool-result" || ![UNKNOWN_OUTCOME, LEFT_OPEN].includes(Object(part.output).value),
   );
   return content.length === message.content.length ? [message] : content.length > 0 ? [{ ...message, content }] : [];
 }

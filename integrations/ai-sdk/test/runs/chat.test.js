@@ -132,12 +132,26 @@ test("a chat waits for a hold on its first model call", async (t) => {
   assert.deepEqual(chat.shown, ["refunded A", "refunded A"]);
 });
 
+test("a chat logs a failure, but not a pause", async (t) => {
+  const logged = t.mock.method(console, "error", () => undefined).mock;
+  const { chat, house } = await open(t, {}, { asking: () => assert.fail("no model") });
+  await house.hold("agent:support");
+  const { ended } = await chat.waitingAfter("refund A", "hold");
+  await house.stop("s");
+  await ended;
+  assert.equal(logged.callCount(), 0);
+  await house.lift("agent:support");
+  await chat.sendMessage({ text: "recap" });
+  assert.match(String(logged.calls[0].arguments[0]), /no model/);
+});
+
 test("a cancellation ends the wait, and the chat continues", async (t) => {
   const { chat, house } = await open(t, { approval: true });
   const { ended } = await chat.waitingAfter("refund A");
   await house.cancel("s", chat.run.id);
   await ended;
   assert.deepEqual([chat.status, chat.run.status], ["ready", "cancelled"]);
+  assert.deepEqual(chat.shown, ["The run ended before this call's result was recorded."]);
   await chat.sendMessage({ text: "recap" });
   assert.match(chat.shown[0], /Not executed/);
 });
