@@ -259,15 +259,17 @@ public final class LocalCluster implements AutoCloseable {
                     .ignoreExceptionsMatching(failure -> isTransient(failure) && refusals.add(failure.toString()))
                     .until(() -> {
                         String leader = awaitLeader();
-                        return leader.equals(member)
-                                || log(leader).transferLeadership(member).join().equals(member);
+                        if (!leader.equals(member)) {
+                            log(leader).transferLeadership(member).join();
+                        }
+                        // A new leader can lose its term before it is ready, and then needs another transfer.
+                        return log(member).cluster().isReady();
                     });
         } catch (ConditionTimeoutException e) {
             // It does not tell what was ignored.
             var reasons = refusals.stream().distinct().toList();
             throw new AssertionError(member + " does not lead; refusals: " + reasons + "; halts: " + halts, e);
         }
-        await().atMost(SOON).until(() -> log(member).cluster().isReady());
     }
 
     private @Nullable String leader() {
