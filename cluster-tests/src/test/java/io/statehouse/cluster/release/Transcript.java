@@ -42,6 +42,9 @@ final class Transcript {
                         .body()
                         .strip();
                 JsonNode expected = member(step, "response");
+                if (request.contains("\"method\":\"runs.export\"")) {
+                    expected = withAnyCursor(expected);
+                }
                 // A stream has one line for each message.
                 String response = expected instanceof JsonNode.JsonArray ? "[" + body.replace('\n', ',') + "]" : body;
 
@@ -54,6 +57,11 @@ final class Transcript {
 
     static JsonNode parse(String json) throws JsonSyntaxException {
         return JsonParser.parse(json.getBytes(StandardCharsets.UTF_8), DEPTH_MAX);
+    }
+
+    /** An export's next cursor depends on the date: it moves past a day once that day can get no more calls. */
+    private static JsonNode withAnyCursor(JsonNode response) throws JsonSyntaxException {
+        return parse(JsonWriter.text(response).replaceAll("(?<=\"cursor\":\")[^\"]+", "\\$cursor"));
     }
 
     private static JsonNode member(JsonObject object, String name) {
