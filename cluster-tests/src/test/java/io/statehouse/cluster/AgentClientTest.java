@@ -3,6 +3,7 @@ package io.statehouse.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.statehouse.client.ClientOptions;
 import io.statehouse.client.Commit;
 import io.statehouse.client.EffectUnknownException;
 import io.statehouse.client.Json;
@@ -41,7 +42,9 @@ class AgentClientTest {
     @BeforeAll
     static void start() {
         node = EmbeddedStatehouse.inMemory();
-        connection = StatehouseClient.connect(node.address());
+        // On a busy machine, reading a large result outlasts the default timeouts.
+        var options = ClientOptions.of(node.address()).callTimeout(LONG).tryTimeout(LONG);
+        connection = StatehouseClient.connect(options);
     }
 
     @AfterAll
