@@ -2,15 +2,18 @@ package io.statehouse.node.expiry;
 
 import io.statehouse.node.agent.lease.LeaseConditions;
 import io.statehouse.node.agent.run.UndeliveredClaims;
+import io.statehouse.node.agent.session.DirectCalls;
 import io.statehouse.node.agent.session.EventKeys;
 import io.statehouse.node.agent.session.ExpiredSessions;
 import io.statehouse.node.agent.session.Pauses;
+import io.statehouse.node.agent.session.StoredRun;
 import io.statehouse.node.agent.session.UnfinishedRuns;
 import io.statehouse.node.reserved.LayerKeys;
 import io.statehouse.node.reserved.LeaseKeys;
 import io.statehouse.node.reserved.SessionIndexKeys;
 import io.statehouse.node.reserved.StoredApproval;
 import io.statehouse.proto.agent.ReservedKeys;
+import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Limits;
@@ -80,11 +83,18 @@ final class IdleSessions {
     private static boolean isInUse(IdleState state, String id) {
         EventKeys keys = EventKeys.of(state, id);
         return state.has(keys.session())
-                && (!UnfinishedRuns.of(state, state.view(), id).isEmpty()
+                && (UnfinishedRuns.of(state, state.view(), id).stream().anyMatch(run -> isNeeded(state, id, run))
                         || Pauses.of(state, state.view(), id).stream().anyMatch(pause -> isWaiting(state, pause))
                         || UndeliveredClaims.hasUnsettled(state, state.view(), id)
                         || state.has(LeaseKeys.heldByWriterOf(keys.agent()))
                         || state.unsettled().areIn(state, id));
+    }
+
+    /** A direct call that nobody repeats would otherwise stay forever. */
+    private static boolean isNeeded(IdleState state, String id, StoredRun run) {
+        return !DirectCalls.isLeftToCaller(id, run)
+                || (run.status() == RunStatus.RUNNING && !run.isAbandoned(state, state.view()))
+                || run.hold(state, state.view()) != null;
     }
 
     /** A pause without a run is the unfinished run of a 0.2 client. A failed run keeps its pauses even after they are over. */

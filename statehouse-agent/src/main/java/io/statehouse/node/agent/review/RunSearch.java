@@ -5,6 +5,7 @@ import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.run.RunListing;
+import io.statehouse.node.agent.session.DirectCalls;
 import io.statehouse.node.agent.session.EventKeys;
 import io.statehouse.node.agent.session.RunTally;
 import io.statehouse.node.agent.session.StoredRun;
@@ -159,7 +160,9 @@ final class RunSearch {
         EventKeys keys = EventKeys.of(call, sessionId);
         RunTally tally = RunTally.read(view, keys, run.hash());
         RunSums sums = tally.sums().describe(new Histogram());
-        String input = MessageText.input(view, keys, run);
+        String input = DirectCalls.isOfFunction(sessionId)
+                ? MessageText.ofEvent(budget.read(view.find(KeyOperation.Append.item(keys.events(), 1))))
+                : MessageText.input(view, keys, run);
         found.add(budget.respond(new FoundRun(
                 sessionId,
                 run.id(),

@@ -5,6 +5,7 @@ import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keyspace;
 import io.statehouse.node.agent.method.Method;
 import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.node.agent.session.DirectCalls;
 import io.statehouse.node.agent.session.Pauses;
 import io.statehouse.node.agent.session.RestoredSession;
 import io.statehouse.node.agent.session.StoredRun;
@@ -160,6 +161,10 @@ public final class RunAttention {
         }
         if (status == RunStatus.RUNNING || status == RunStatus.PAUSED) {
             held += run.hold(call, view) == null ? 0 : 1;
+            return;
+        }
+        // What a person can do about such a call is listed as its unused approval or its unknown outcome.
+        if (status != RunStatus.PARKED && DirectCalls.isLeftToCaller(found.sessionId(), run)) {
             return;
         }
         long since = views.stalledSinceMillis(run);

@@ -1,0 +1,59 @@
+"""Guarded calls outside any run, as an operator sees them."""
+
+import pytest
+
+from statehouse.runs import CallRefused, Recorder, RunPaused
+
+
+class Payments:
+    def __init__(self, db):
+        self.house, self.paid = Recorder(db, "payments"), []
+
+        @self.house.guard(
+            key=lambda a: a["invoice"], approval=lambda a: a["amount"] > 500, labels=lambda a: {"user": a["user"]}
+        )
+        def pay(invoice: str, amount: int, user: str) -> str:
+            self.paid.append(invoice)
+            return f"receipt of {user}"
+
+        self.pay = pay
+
+
+@pytest.mark.parametrize("scope", ["tool:pay", "agent:payments", "label:user=ada"])
+def test_a_hold_stops_the_call_until_it_is_lifted(db, scope):
+    payments = Payments(db)
+    payments.house.hold(scope, reason="incident")
+    with pytest.raises(RunPaused) as paused:
+        payments.pay("A", 5, "ada")
+    assert (paused.value.pause.id, payments.paid) == (scope, [])
+
+    payments.house.lift(scope)
+    assert (payments.pay("A", 5, "ada"), payments.paid) == ("receipt of ada", ["A"])
+
+
+def test_the_review_has_each_call_once_with_its_user_and_arguments(db):
+    payments = Payments(db)
+    for invoice, user in [("A", "ada"), ("A", "ada"), ("B", "ada"), ("C", "bob")]:
+        payments.pay(invoice, 5, user)
+    payments.house.flush()
+
+    assert {one.name: one.sums.tool_calls for one in db.runs.totals(label="user").groups} == {"ada": 2, "bob": 1}
+    assert [run.input for run in db.runs.find(text="bob")] == ['{"invoice":"C","amount":5,"user":"bob"}']
+
+
+def test_erasing_a_user_removes_their_calls_and_keeps_their_keys_used(db):
+    payments = Payments(db)
+    for user in ("ada", "bob"):
+        payments.pay(f"{user}-1", 5, user)
+        with pytest.raises(RunPaused):
+            payments.pay(f"{user}-2", 900, user)
+    payments.house.flush()
+
+    db.erasures.erase_label("user=ada", reason="request")
+
+    assert [run.labels["user"] for run in db.runs.find()] == ["bob", "bob"]
+    assert [one.arguments["user"] for one in db.approvals("").pending()] == ["bob"]
+    assert [one.name for one in db.runs.totals(label="user").groups] == ["bob"]
+    with pytest.raises(CallRefused, match="erased"):
+        payments.pay("ada-1", 5, "ada")
+    assert payments.paid == ["ada-1", "bob-1"]
