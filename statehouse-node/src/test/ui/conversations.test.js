@@ -7,7 +7,7 @@ import { digest, reconstruct, requestBefore } from "../../main/resources/ui/conv
 import { sha256 } from "../../main/resources/ui/conversations/sha256.js";
 import { stepsOfEvents, stepsOfItems } from "../../main/resources/ui/conversations/steps.js";
 import { parsePlain, stringifyPlain } from "../../main/resources/ui/json.js";
-import { splitName } from "../../main/resources/ui/names.js";
+import { splitName, titleOf } from "../../main/resources/ui/names.js";
 
 const CASES = JSON.parse(readFileSync(new URL("../../../../clients/run-cases.json", import.meta.url), "utf8"));
 
@@ -78,6 +78,11 @@ test("fields of any type in any place do not throw", () => {
         assert.ok(Array.isArray(stepsOfItems(items(value, { role: "user", content: [value] }))));
         assert.equal(stepsOfEvents(events(...["user_message", "llm_response", "tool_called", "tool_result", "error", "gap"].map(type => [type, value]))).length, 5);
     }
+});
+
+test("a call outside any run is named after its function", () => {
+    const ids = ["statehouse-call/bank/pay/4df1a634160181553b6d69d0", "statehouse-model/7", "statehouse-call/mine", "ticket-7"];
+    assert.deepEqual(ids.map(titleOf), ["bank/pay call", "model call", "statehouse-call/mine", "ticket-7"]);
 });
 
 test("a long name keeps the part that differs from its neighbors", () => {

@@ -1,4 +1,10 @@
-/** Decides which part of a long name must stay visible. */
+/** Shortens long names. */
+
+/** Returns the function of a session that holds one guarded call outside any run. */
+export const calledIn = (/** @type {string} */ id) => /^statehouse-call\/(.+)\/\w{24}$/.exec(id)?.[1];
+
+/** Returns what a session is called. The id of a call outside any run is only a hash. */
+export const titleOf = (/** @type {string} */ id) => (calledIn(id) ? `${calledIn(id)} call` : id.replace(/^statehouse-model\/.+/, "model call"));
 
 /** Shorter names fit everywhere. */
 const SHORT = 24;

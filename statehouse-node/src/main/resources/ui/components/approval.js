@@ -3,6 +3,7 @@ import { decide, hasRole, isReadOnly, mayAct } from "../actions.js";
 import { query } from "../api.js";
 import { now, useRequest } from "../hooks.js";
 import { printable } from "../json.js";
+import { titleOf } from "../names.js";
 import { href } from "../router.js";
 import { shellIn } from "../shell.js";
 import { duration } from "../time.js";
@@ -93,7 +94,7 @@ export function Approval({ ns, id, known, isListed = false, isInline = false, ma
             : isReadOnly && hasRole("APPROVER", ns, approval.action) && html`<${CopyButton} text=${command(ns, approval, { "same-as": key })}>It is this one: copy command<//>`;
     return html`<article class=${`card request ${status}`} aria-label=${`Approval for ${printable(approval.action)}`}>
         <header><b class="mono">${printable(approval.action)}</b>${user && html`<span>for user <b>${printable(user)}</b></span>`}<span class=${`chip ${chip}`}>${label}</span>${timeline && timeline !== "main" && html`<span class="chip accent">on timeline ${printable(timeline)}</span>`}<span class="grow" />${status === "pending" && html`<span class="soft">${left > 0 ? `expires in ${duration(left)}` : "expiring"}</span>`}</header>
-        <p class="soft">${requester ? printable(requester) : "An agent"}${approval.requested_by && ` (authenticated as ${printable(approval.requested_by)})`} asked <${Ago} ms=${Date.parse(approval.requested_at)} />${session && !isInline && html` in <a class="link" href=${href("conversation", { ns, id: session })}>${printable(session)}</a>`}${approval.reason && `: ${printable(approval.reason)}`}</p>
+        <p class="soft">${requester ? printable(requester) : "An agent"}${approval.requested_by && ` (authenticated as ${printable(approval.requested_by)})`} asked <${Ago} ms=${Date.parse(approval.requested_at)} />${session && !isInline && html` in <a class="link" href=${href("conversation", { ns, id: session })}>${printable(titleOf(session))}</a>`}${approval.reason && `: ${printable(approval.reason)}`}</p>
         ${labels.length > 0 && html`<div class="facts">${labels.map(([name, value]) => html`<span class="chip"><span class="cut">${printable(`${name}=${value}`)}</span></span>`)}</div>`}
         ${showsMessages && html`<${RecentMessages} ns=${ns} approval=${approval} />`}
         ${isShownWhole(approval.arguments) ? html`<${Arguments} text=${approval.arguments} />` : html`<${Box} text=${approval.arguments} name=${approval.action} isUnlimited=${true} isWhole=${isExpanded} />`}

@@ -3,6 +3,7 @@ import { cancelRun, liftHold, mayAct, releaseRestored, retryRun } from "../actio
 import { query } from "../api.js";
 import { useRequest } from "../hooks.js";
 import { printable } from "../json.js";
+import { titleOf } from "../names.js";
 import { href } from "../router.js";
 import { html, useState } from "../vendor/preact.js";
 import { ActionError, NameField, useAction } from "./action.js";
@@ -43,7 +44,7 @@ export function Run({ ns, known, isListed }) {
     const release = run.hold?.scope === RESTORE && mayAct("OPERATOR", ns) && html`<button class="button" disabled=${action.isBusy} onClick=${() => action.run(() => releaseRestored(ns, run))}>Release</button>`;
     return html`<article class="card request" aria-label=${`Run ${printable(id ?? session_id)}`}>
         <header><b class="mono">${printable(run.agent)}</b><${StatusChip} run=${run} /></header>
-        <p class="soft">${id && "Run "}<span class="mono">${printable(id ?? "A paused call")}</span> in <a class="link" href=${href("conversation", { ns, id: session_id })}>${printable(session_id)}</a>, <${Ago} ms=${Date.parse(run.since ?? run.updated_at)} /></p>
+        <p class="soft">${id && "Run "}<span class="mono">${printable(id ?? "A paused call")}</span> in <a class="link" href=${href("conversation", { ns, id: session_id })}>${printable(titleOf(session_id))}</a>, <${Ago} ms=${Date.parse(run.since ?? run.updated_at)} /></p>
         ${note && html`<p>${note}</p>`}${cancelled?.commit_ts && html`<${InFlight} ns=${ns} calls=${cancelled.in_flight} />`}
         <${ActionError} error=${action.error} />
         ${!id && isListed && release && html`<div class="form">${release}</div>`}

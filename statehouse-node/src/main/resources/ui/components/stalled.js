@@ -1,5 +1,6 @@
 /** The stalled and restored runs, unused approvals and holds on the home page. This module loads once there are some. */
 import { printable } from "../json.js";
+import { titleOf } from "../names.js";
 import { href } from "../router.js";
 import { html } from "../vendor/preact.js";
 import { Ago } from "./controls.js";
@@ -11,7 +12,7 @@ import { RESTORE } from "./status.js";
 /** @param {{ ns: string, approval: any, isListed: boolean }} props */
 const UnusedApproval = ({ ns, approval, isListed }) => html`<a class="card request" href=${href("approvals", { ns, id: approval.id })}>
     <header><b class="mono">${printable(approval.action)}</b><span class=${`chip ${isListed ? "past" : ""}`}>${isListed ? "granted but not executed" : "resolved"}</span></header>
-    <p class="soft">Approved <${Ago} ms=${Date.parse(approval.since)} /> in ${printable(approval.session ?? ns)}</p></a>`;
+    <p class="soft">Approved <${Ago} ms=${Date.parse(approval.since)} /> in ${printable(titleOf(approval.session ?? ns))}</p></a>`;
 
 const Suspension = () => html`<section class="card request" aria-label="Deletion is suspended"><h2>Deletion is suspended</h2>
     <p class="soft">Idle expiry, retention and the horizon have been stopped since a restore. Correct any policy that deleted too much, then run <span class="mono">statehousectl retention resume</span>.</p></section>`;

@@ -2,6 +2,7 @@
 import { statusOf } from "../conversations/runs.js";
 import { useQuery } from "../hooks.js";
 import { printable } from "../json.js";
+import { calledIn } from "../names.js";
 import { plural } from "../time.js";
 import { html } from "../vendor/preact.js";
 import { Actor } from "./action.js";
@@ -43,6 +44,9 @@ export function explain(ns, run) {
     }
     if (cancellation) {
         return [cancellation.is_stop ? "Stopped" : "Cancelled", byAndReason(cancellation)];
+    }
+    if (/ready|abandoned/.test(run.status) && calledIn(run.session_id) && run.entry?.startsWith("call:")) {
+        return "Continues if its caller repeats the call.";
     }
     switch (statusOf(run)) {
         case "queued":

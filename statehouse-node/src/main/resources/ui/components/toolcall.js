@@ -3,6 +3,7 @@ import { hasRole, isReadOnly, mayAct, settle } from "../actions.js";
 import { query } from "../api.js";
 import { useRequest } from "../hooks.js";
 import { parsePlain, printable } from "../json.js";
+import { titleOf } from "../names.js";
 import { href } from "../router.js";
 import { shellIn } from "../shell.js";
 import { html, useState } from "../vendor/preact.js";
@@ -49,7 +50,7 @@ export function ToolCall({ ns, name, known, isListed = false, isInline = false }
     const command = (/** @type {string} */ outcome) => shellIn(ns, "tool reconcile", [name], { [outcome]: true });
     return html`<article class=${`card request ${isUnknown ? "pending" : ""}`} aria-label=${`Tool call ${printable(tool)}`}>
         <header><b class="mono">${printable(tool)}</b><span class=${`chip ${chip}`}>${label}</span></header>
-        <p class="soft"><span class="mono">${printable(name)}</span>, attempt ${String(attempt)} by ${printable(holder)}${claimedAt && html`, <${Ago} ms=${Date.parse(claimedAt)} />`}${session && !isInline && html` in <a class="link" href=${href("conversation", { ns, id: session })}>${printable(session)}</a>`}</p>
+        <p class="soft"><span class="mono">${printable(name)}</span>, attempt ${String(attempt)} by ${printable(holder)}${claimedAt && html`, <${Ago} ms=${Date.parse(claimedAt)} />`}${session && !isInline && html` in <a class="link" href=${href("conversation", { ns, id: session })}>${printable(titleOf(session))}</a>`}</p>
         ${error && html`<p>${printable(error.replace(/^outcome unknown: /, ""))}</p>`}
         ${settledBy && !isUnknown && html`<p role="status">Settled by <${Actor} name=${settledBy} /></p>`}
         ${isUnknown && html`<p class="soft">Check the external system, then record what happened. If it did not happen, the agent may run the call again.</p>`}

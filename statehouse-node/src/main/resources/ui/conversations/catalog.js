@@ -1,6 +1,7 @@
 /** Lists and searches conversations: event sessions, which include recorded runs, and threads. */
 import { commits, eachOf, orNull, query, read } from "../api.js";
 import { parsePlain, stringifyPlain } from "../json.js";
+import { calledIn } from "../names.js";
 import { href, route } from "../router.js";
 import { EVENTS_AGENT, readEvents } from "./events.js";
 import { inputOf } from "./input.js";
@@ -227,13 +228,16 @@ export async function findConversations(namespaces, filter, limit, signal) {
 }
 
 /**
- * Returns the start of a conversation's first user message.
+ * Returns the start of a conversation's first user message, or a direct call's arguments.
  *
  * @param {Conversation} conversation
  * @param {AbortSignal} signal
  */
 export async function openingLine({ ns, id, thread }, signal) {
     const steps = thread ? stepsOfItems((await readThread(thread, { limit: PREVIEW_ITEMS }, signal)).items) : stepsOfEvents(await readEvents(ns, id, 1, 1, signal));
+    if (calledIn(id)) {
+        return preview([{ type: "text", text: stringifyPlain(steps[0]?.input ?? {}) }]);
+    }
     const first = steps.find(step => step.role === "user");
     // A graph's first event may belong to a node's own prompt.
     const given = !thread && (!first || (first.node && !AGENT_NODE.test(first.node))) ? await firstInput(ns, id, signal) : undefined;

@@ -14,6 +14,7 @@ import { readThread, threadsAmong } from "../conversations/threads.js";
 import { turnsOf } from "../conversations/turns.js";
 import { useQuery, useRequest } from "../hooks.js";
 import { printable } from "../json.js";
+import { titleOf } from "../names.js";
 import { href, namespaceOf } from "../router.js";
 import { totalCost } from "../cost.js";
 import { plural } from "../time.js";
@@ -121,7 +122,7 @@ function SessionPage({ ns, id, query }) {
         return new Map(turns.map(turn => [turn.steps.at(-1), html`<${TurnEnd} key=${`end ${turn.run || turn.steps[0].id}`} ...${{ ns, id, turn }} info=${runs.find(run => run.id === turn.run)} onScored=${session.retry}
             isScorable=${(Boolean(turn.run) && turn.steps.some(step => step.refs.length > 0)) || turn === unnamed} isPartial=${Boolean(onEarlier) && turn === turns[0]} />`]));
     }, [steps]);
-    const head = html`<${Title} ns=${ns} name=${session.data?.name || id} />${session.data && !isMissing && html`<${Totals} session=${session.data} />`}`;
+    const head = html`<${Title} ns=${ns} name=${session.data?.name || titleOf(id)} />${session.data && !isMissing && html`<${Totals} session=${session.data} />`}`;
     const stopButton = runs.some(isUnfinished) && mayAct("WRITER", ns) && html`<button class="button danger" title="Ends the running, waiting and queued turns. Guarded calls in flight finish." disabled=${stop.isBusy} onClick=${() => stop.run(() => stopSession(ns, id))}>Stop</button>`;
     const tools = session.data && !isMissing && html`${stopButton}<a class="button" href=${href("session", { ns, id })}>Raw events</a>${events.some(isRecorded) && html`<a class="button" href=${href("runs", { ns, session: id })}>Runs</a><${DownloadTest} cache=${cache} count=${count} />`}`;
     return html`<${Layout} title=${id} head=${head} tools=${tools} link=${href("conversation", { ...query, ns })} words=${["session events", [id]]}>

@@ -10,6 +10,7 @@ import { StatusChip } from "../components/status.js";
 import { totalCost } from "../cost.js";
 import { WAIT, useRequest } from "../hooks.js";
 import { printable } from "../json.js";
+import { titleOf } from "../names.js";
 import { filtersOf, labelOf } from "../review/filters.js";
 import { href, namespaceOf, setQuery } from "../router.js";
 import { digits, duration, plural } from "../time.js";
@@ -58,7 +59,7 @@ function Row({ ns, run, index, wanted }) {
     const { session_id: id, status, match, errors } = run;
     const labels = Object.entries(run.labels).filter(([name]) => name !== "agent").slice(0, LABELS_SHOWN).map(([name, value]) => `${name}=${value}`);
     return html`<li><a class="row-conversation" data-index=${index} href=${href("conversation", { ns, id, show: match?.sequence ?? run.first_sequence })}>
-        <span class="name"><b>${printable(id)}</b> <span class="faint">${printable([run.agent, ...labels].join(" · "))}</span></span>
+        <span class="name"><b>${printable(titleOf(id))}</b> <span class="faint">${printable([run.agent, ...labels].join(" · "))}</span></span>
         <span class="state">${run.scores.slice(0, SCORES_SHOWN).map((/** @type {any} */ score) => html`<${ScoreChip} score=${score} />`)}
             ${status !== "completed" ? html`<${StatusChip} run=${run} />` : errors > 0 && html`<span class="chip minus">${plural(errors, "error")}</span>`}</span>
         <span class="number cost">${[totalCost(run), duration(run.duration_ms)].filter(Boolean).join(" · ")}</span><span class="soft when"><${Ago} ms=${Date.parse(run.started_at)} /></span>

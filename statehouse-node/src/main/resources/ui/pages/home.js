@@ -8,6 +8,7 @@ import { Empty, Loaded } from "../components/states.js";
 import { LISTED_MAX, WITH_ERRORS, findConversations, linkTo, openingLine } from "../conversations/catalog.js";
 import { useCall, useDebounced, useKeys, useRequest } from "../hooks.js";
 import { printable } from "../json.js";
+import { titleOf } from "../names.js";
 import { zone } from "../preferences.js";
 import { href, setQuery } from "../router.js";
 import { totalCost } from "../cost.js";
@@ -70,7 +71,7 @@ function Row({ conversation, index }) {
     const { agent, ...labels } = session?.labels ?? {};
     const tags = Object.entries(labels).slice(0, LABELS_SHOWN).map(([name, value]) => `${name}=${value}`);
     return html`<li><a class="row-conversation" data-index=${index} aria-busy=${line.isStale} href=${linkTo(conversation, { timeline: undefined })}>
-        <span class="name"><b>${printable(session?.name || id)}</b> <span class="faint">${printable([agent ?? thread?.layout.framework, ...tags, !thread && ns === "default" ? "" : ns].filter(Boolean).join(" · "))}</span></span>
+        <span class="name"><b>${printable(session?.name || titleOf(id))}</b> <span class="faint">${printable([agent ?? thread?.layout.framework, ...tags, !thread && ns === "default" ? "" : ns].filter(Boolean).join(" · "))}</span></span>
         <span class="state">${status === "paused" && html`<span class="chip past">paused</span>`}${status === "failed" ? html`<span class="chip minus">failed</span>` : errors > 0 && html`<span class="chip minus">${plural(errors, "error")}</span>`}</span>
         <span class="soft number cost">${totalCost(tokens)}</span><span class="soft when"><${Ago} ms=${ms} /></span>
         <span class="soft opening" dir="auto">${printable(line.data ?? "")}</span></a></li>`;
