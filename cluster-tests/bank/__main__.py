@@ -167,7 +167,11 @@ def _parse() -> argparse.Namespace:
     parser.add_argument("--dir", type=Path, default=ROOT / "target" / "bank")
     options = parser.parse_args()
     conversations = _SHORT_CONVERSATIONS if options.short or options.programs else _CONVERSATIONS
-    size = {"bindings": list(BINDINGS.values()), "conversations": conversations, "faults": _FAULTS}
+    is_declared = options.programs and options.clients == "current"
+    usable = [one for one in BINDINGS.values() if is_declared or not one.needs_programs]
+    if unusable := [one.name for one in options.bindings or () if one not in usable]:
+        parser.error(f"{unusable[0]} needs --programs and the current clients")
+    size = {"bindings": usable, "conversations": conversations, "faults": _FAULTS}
     for name, value in (_MUTANT_SIZE if options.mutant else _RESTORE_SIZE if options.restore else size).items():
         if getattr(options, name) is None:
             setattr(options, name, value)

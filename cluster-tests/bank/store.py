@@ -124,12 +124,14 @@ def _conversation(approval: Record) -> str:
 
 def _ledger_keys(tool: str, order: str, session: str, step: str) -> list[str]:
     # A mutant may drop the business key.
-    own = f"{tool}@{_digest([session, step])}"
-    if tool == "refund":
-        return [own, f"refund/{order}"]
+    return [f"{tool}@{_digest([session, step])}", *business_keys(tool, order)]
+
+
+def business_keys(tool: str, order: str) -> list[str]:
+    """Returns the names that an order's key can have in the ledger, with and without a mask."""
     if tool == "bonus":
-        return [own, f"bonus/{email_of(order)}", f"bonus/[email]#{_digest(email_of(order))}"]
-    return [own]
+        return [f"bonus/{email_of(order)}", f"bonus/[email]#{_digest(email_of(order))}"]
+    return [f"refund/{order}"] if tool == "refund" else []
 
 
 def _digest(value: str | list[str]) -> str:

@@ -44,6 +44,8 @@ class Binding:
     """Whether the agent also has a subagent that lists the guarded tools without a recorder of its own."""
     stores_history: bool = True
     """If false, the application sends the history with each message."""
+    needs_programs: bool = False
+    """Whether it has only declared guards, and so needs the current clients and a scenario whose tools all have keys."""
 
 
 BINDINGS = {
@@ -57,6 +59,9 @@ BINDINGS = {
         Binding("ai-sdk", "js", "ai-sdk", stores_history=False),
         Binding("langchain-js", "js", "langgraph-js", has_bare_subagent=True),
         Binding("openai-agents-js", "js", "openai-agents-js"),
+        Binding("plain-loop", "python", "plain_loop", stores_history=False, needs_programs=True),
+        Binding("plain-loop-js", "js", "plain-loop", stores_history=False, needs_programs=True),
+        Binding("mcp", "python", "mcp_server", stores_history=False, needs_programs=True),
     )
 }
 

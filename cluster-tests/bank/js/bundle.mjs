@@ -17,6 +17,9 @@ const PACKAGES = {
 const [sources, output, ...names] = process.argv.slice(2);
 const workers = names.map((name) => name.split("."));
 
+/** Returns the package whose dependencies a worker uses. The plain loop needs only OpenAI's client and zod. */
+const packageOf = (worker) => join(ROOT, "integrations", worker === "plain-loop" ? "openai-agents-js" : worker);
+
 /** Resolves the Statehouse packages to their sources, and all others as this checkout's integration does. */
 const resolver = (integration, packaging) => ({
   name: "statehouse",
@@ -36,7 +39,7 @@ const resolver = (integration, packaging) => ({
       }
       // A framework's CommonJS build has classes of its own. The AI SDK has no such build, so a suffix duplicates its modules.
       const isCopy = namespace === "copy";
-      const resolveDir = join(ROOT, "integrations", integration);
+      const resolveDir = packageOf(integration);
       const found = await build.resolve(path, {
         kind: isCopy || packaging === "commonjs" ? "require-call" : kind,
         resolveDir,
@@ -49,7 +52,7 @@ const resolver = (integration, packaging) => ({
 
 // The tests of langgraph-js install esbuild.
 for (const integration of new Set(["langgraph-js", ...workers.map(([name]) => name)])) {
-  const install = [join(ROOT, "clients/typescript/tools/install.js"), join(ROOT, "integrations", integration)];
+  const install = [join(ROOT, "clients/typescript/tools/install.js"), packageOf(integration)];
   execFileSync(process.execPath, install, { stdio: "inherit" });
 }
 const esbuild = createRequire(join(ROOT, "integrations/langgraph-js/"))("esbuild");

@@ -71,11 +71,11 @@ class Shop:
         options |= {"price": lambda model, usage: price_of(usage.input + usage.output)}
         options |= {"mask": _mask_email} if settings["masks_email"] else {}
         options |= {"on_message": "queue"} if self.is_chat else {}
-        guards = {} if program.api == "declared" else {name: Guard(**one) for name, one in self._guards().items()}
+        guards = {} if program.api == "declared" else {name: Guard(**one) for name, one in self.guards().items()}
         house = kind(self.db, program.agent, guards=guards, **options)
         if program.subagent in ("none", "same"):
             return house, house if program.subagent == "same" else None
-        own = {name: Guard(**self._guards()[name]) for name in guards if program.subagent == "own"}
+        own = {name: Guard(**self.guards()[name]) for name in guards if program.subagent == "own"}
         return house, kind(self.db, f"{program.agent}-billing", guards=own, **options)
 
     def delegate(self, ask: Function, fallback: Function) -> Function:
@@ -85,7 +85,11 @@ class Shop:
         return tool
 
     def tools(self, house: Recorder, is_async: bool) -> list[Function]:
-        """Returns the tools as plain functions."""
+        """Returns the tools as functions, with the program's decorators and wrappers."""
+        return [self._shaped(house, tool) for tool in self.functions(is_async)]
+
+    def functions(self, is_async: bool) -> list[Function]:
+        """Returns the tools as bare functions."""
 
         def balance() -> str:
             """Returns the user's statement."""
@@ -96,7 +100,7 @@ class Shop:
             return self._pay("wire", order=order, amount=amount, email=email, memo=memo)
 
         tools: list[Callable[..., str]] = [balance, wire, *map(self._payment_tool, ("refund", "bonus", "transfer"))]
-        return [self._shaped(house, _in_thread(tool) if is_async else tool) for tool in tools]
+        return [_in_thread(tool) if is_async else tool for tool in tools]
 
     def http_client(self) -> Any:
         """Returns an HTTP client for the provider that names the job, and makes a step of each response."""
@@ -117,7 +121,8 @@ class Shop:
             event_hooks={"request": [on_request], "response": [on_response]}, verify=False
         )
 
-    def _guards(self) -> dict[str, Record]:
+    def guards(self) -> dict[str, Record]:
+        """Returns the options of each tool's guard."""
         settings = self._settings
         common: Record = {
             "safe_errors": (Declined,),
@@ -137,7 +142,7 @@ class Shop:
         if program.api == "released" or tool.__name__ not in KEYED_TOOLS:
             # A wrapper would be inside the guard, where a retry is the application's own second payment.
             return wrapped(tool, "none", program.concurrency)
-        guarded = house.guard(labels=_labels, **self._guards()[tool.__name__])(tool)
+        guarded = house.guard(labels=job_labels, **self.guards()[tool.__name__])(tool)
         # An entry function's agent may have no recorder that would tell the model of a refusal.
         kinds = (Declined, runs.CallRefused) if program.composition == "entry" else (Declined,)
         return wrapped(reporting(guarded, kinds), program.wrapper, program.concurrency)
@@ -181,7 +186,8 @@ class Shop:
             connection.close()
 
 
-def _labels(arguments: Record) -> dict[str, str]:
+def job_labels(arguments: Record) -> dict[str, str]:
+    """Returns the labels of a call outside any run."""
     return {"user": JOB.get().user, "conversation": JOB.get().session}
 
 

@@ -1,0 +1,63 @@
+"""A plain loop that pays through an MCP server. Each worker has an instance, which the official client calls in memory."""
+
+import asyncio
+from functools import wraps
+from typing import Any
+
+import mcp
+from mcp.server import MCPServer
+from mcp.server.auth.middleware.auth_context import auth_context_var
+from mcp.server.auth.middleware.bearer_auth import AuthenticatedUser
+from mcp.server.auth.provider import AccessToken
+from statehouse.runs import Pause, Recorder, RunPaused
+
+from ..logs import Record
+from ..store import business_keys
+from ..terms import KEYED_TOOLS
+from .plain_loop import looping
+from .shop import Shop, Support, job_labels
+from .steps import JOB
+from .wrappers import Function, wrapped
+
+_REPEAT_SECONDS = 0.5
+
+
+def build(shop: Shop) -> Support:
+    """Returns a loop whose payments are guarded only in the server."""
+    house, billing = shop.recorders(Recorder)
+    server, tools = MCPServer("payments", log_level="CRITICAL"), []
+    for tool in shop.functions(is_async=True):
+        if tool.__name__ in KEYED_TOOLS:
+            # The scenario's users share orders, also with those of the other bindings.
+            guard = house.mcp_guard(shared_key=True, wait=0, labels=job_labels, **shop.guards()[tool.__name__])
+            server.tool()(guard(tool))
+            tool = wrapped(_remote(shop, server, tool), shop.program.wrapper, shop.program.concurrency)
+        tools.append(tool)
+    return looping(shop, house, billing, tools)
+
+
+def _remote(shop: Shop, server: MCPServer[Any], tool: Function) -> Function:
+    """Returns a function that repeats a pending call, or pauses its own run if the call needs a person."""
+
+    @wraps(tool)
+    async def call(**arguments: Any) -> str:
+        job = JOB.get()
+        auth_context_var.set(AuthenticatedUser(AccessToken(token=job.id, client_id=job.id, scopes=[], subject=job.user)))
+        while True:
+            async with mcp.Client(server) as client:
+                result: Any = await client.call_tool(tool.__name__, arguments)
+            facts = (result.meta or {}).get("io.statehouse/call", {})
+            if facts.get("status") not in ("pending", "unconfirmed"):
+                return str(result.content[0].text)
+            if id := await asyncio.to_thread(_awaited, shop, facts, business_keys(tool.__name__, arguments["order"])):
+                raise RunPaused(Pause(facts["reason"], id, "statehouse-call/", tool.__name__, arguments))
+            await asyncio.sleep(_REPEAT_SECONDS)
+
+    return call
+
+
+def _awaited(shop: Shop, facts: Record, keys: list[str]) -> str | None:
+    """Returns the approval or the ledger key that the staff must attend to."""
+    if facts.get("reason") != "outcome_unknown":
+        return facts.get("approval")
+    return next((one["key"] for one in shop.db.tools("").list() if one["key"] in keys), None)
