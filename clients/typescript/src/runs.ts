@@ -61,7 +61,7 @@ export { currentRun, RunScope, resuming, type ScopeOptions } from "./runs/core/s
 export { nestedToolCall, type ToolCall } from "./runs/core/tool-call.js";
 export type { ToolOutcome, ToolRequest } from "./runs/core/tool-request.js";
 export { listPrice, type Price } from "./runs/costs/prices.js";
-export { withProviderUsage } from "./runs/costs/provider-usage.js";
+export { providerUsage, withProviderUsage } from "./runs/costs/provider-usage.js";
 export type { AnyEntry, Entry, EntryCallOptions, EntryOptions } from "./runs/declared/entry-function.js";
 export type { FunctionGuard } from "./runs/declared/guarded-function.js";
 export { type DanglingCall, UNKNOWN_OUTCOME } from "./runs/events/dangling.js";

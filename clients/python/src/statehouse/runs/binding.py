@@ -50,8 +50,9 @@ from ._core.scope import (
 from ._core.served import EntryPoint, Resume, ServedRun
 from ._core.steps import NotStarted
 from ._core.tool import ToolCall
-from ._costs.bills import hosted_tool_units, member, openai_bill
+from ._costs.bills import openai_bill
 from ._costs.meter import Metering, current_metering
+from ._costs.provider_usage import hosted_tool_units, member, provider_bill, with_provider_usage
 from ._events.dangling import UNKNOWN_OUTCOME, MissingResult
 from ._events.interrupts import Question, Reply
 from ._guards.guard import signaled_pause
@@ -113,6 +114,7 @@ __all__ = [
     "openai_bill",
     "or_placeholder",
     "placeholder",
+    "provider_bill",
     "record_replies",
     "recorded_replies",
     "refuse_in_rerun",
@@ -123,6 +125,7 @@ __all__ = [
     "text_part",
     "to_json",
     "tool_message",
+    "with_provider_usage",
 ]
 
 

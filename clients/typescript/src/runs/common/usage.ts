@@ -16,6 +16,10 @@ export interface Usage {
   /** The base URL of the provider's API. */
   readonly providerUrl?: string | undefined;
   readonly serviceTier?: string | undefined;
+  /** `fast` for Anthropic's fast mode. */
+  readonly speed?: string | undefined;
+  /** Set if a billed unit is unknown. The cost is then an estimate; for a lower bound, at least the reservation. */
+  readonly estimate?: "approximate" | "lower_bound" | undefined;
   /** The cost in USD, if the provider or the framework reports it. */
   readonly reportedCost?: Money | undefined;
 }

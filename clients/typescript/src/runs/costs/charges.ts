@@ -14,6 +14,8 @@ import { listPrice, type Price } from "./prices.js";
 const DECIMALS_MAX = 18;
 /** A product such as 123 * 1.5e-7 has rounding noise after this many digits. */
 const SIGNIFICANT_DIGITS = 15;
+/** The providers whose cost includes routes, fees or tools that a list price omits. */
+const REPORTS_COSTS = /openrouter|\bx[-.]?ai\b/i;
 
 /** The options of a recorder that determine charges. */
 export interface CostSettings {
@@ -44,17 +46,19 @@ export async function chargeOf(settings: CostSettings, requested: string, bill: 
   const usage = { ...bill.usage, input, output };
   const { money: reserved, tokens: reservedTokens = 0 } = settings.reserve ?? {};
   const isPartial = bill.state === "partial";
-  const cost = await costOf(settings, [...new Set([model, requested])], usage);
-  const money = isPartial && !(Number(cost?.text) > Number(reserved?.text)) ? undefined : cost;
-  const tokens = input + output > (isPartial ? reservedTokens : 0) ? input + output : undefined;
-  const isEstimate = isPartial || money === undefined;
+  const { cost, estimate } = await costOf(settings, [...new Set([model, requested])], usage);
+  const isLowerBound = isPartial || estimate === "lower_bound";
+  const isUsable = reserved === undefined ? !isPartial : !isLowerBound || Number(cost?.text) > Number(reserved.text);
+  const money = isUsable ? cost : undefined;
+  const tokens = input + output > (isLowerBound ? reservedTokens : 0) ? input + output : undefined;
+  const isEstimate = isPartial || estimate !== undefined || money === undefined;
   const counts = { input, output, cache_read: usage.cacheRead, cache_write: usage.cacheWrite, reasoning: usage.reasoning };
   return {
     metadata: {
       model,
       ...(input + output > 0 && { tokens_in: input, tokens_out: output }),
       cost_usd: money ?? reserved,
-      ...(isEstimate && { cost_basis: reserved ? "estimated" : "unknown" }),
+      ...(isEstimate && { cost_basis: (money ?? reserved) ? "estimated" : "unknown" }),
     },
     usage: Object.fromEntries(Object.entries({ ...usage.units, ...counts }).filter(([, amount]) => count(amount))),
     spent: { money, tokens, model: model || undefined, estimated: isEstimate || undefined },
@@ -67,26 +71,31 @@ export function settlement(id: string | undefined, { spent }: Pick<Charge, "spen
 }
 
 /** `models` are the responding model, and the requested one if that differs. */
-async function costOf({ price, masked }: CostSettings, models: readonly string[], usage: Usage): Promise<JsonText | undefined> {
+async function costOf(
+  { price, masked }: CostSettings,
+  models: readonly string[],
+  usage: Usage,
+): Promise<{ cost: JsonText | undefined; estimate: Usage["estimate"] }> {
   const [model = ""] = models;
   // A provider that reports no usage has not made the call free.
   const hasUsage = usage.input > 0 || usage.output > 0;
+  const listed = usage.estimate ?? (REPORTS_COSTS.test(`${usage.provider} ${usage.providerUrl}`) ? "approximate" : undefined);
   const sources = [
-    () => (hasUsage ? price?.(model, usage) : undefined),
-    () => usage.reportedCost,
-    ...(hasUsage ? models : []).map((name) => () => listPrice(name, usage)),
+    { source: () => (hasUsage ? price?.(model, usage) : undefined), estimate: usage.estimate },
+    { source: () => usage.reportedCost, estimate: undefined },
+    ...(hasUsage ? models : []).map((name) => ({ source: () => listPrice(name, usage), estimate: listed })),
   ];
-  for (const source of sources) {
+  for (const { source, estimate } of sources) {
     try {
       const cost = await source();
       if (cost !== undefined && cost !== null) {
-        return rounded(cost);
+        return { cost: rounded(cost), estimate };
       }
     } catch (error) {
       warn(`a price for a call to ${model} is ignored: ${masked(errorText(error))}`);
     }
   }
-  return undefined;
+  return { cost: undefined, estimate: usage.estimate };
 }
 
 function rounded(cost: Money): JsonText | undefined {

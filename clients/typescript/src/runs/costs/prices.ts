@@ -3,6 +3,7 @@
 import type { Money } from "../../sessions.js";
 import type { Usage } from "../common/usage.js";
 import { warn } from "../common/warn.js";
+import { loadPriceTables } from "./price-tables.js";
 
 /** Returns the cost of a model call in USD, or undefined to use the reported cost or the list price. */
 export type Price = (model: string, usage: Usage) => Money | undefined | Promise<Money | undefined>;
@@ -15,7 +16,6 @@ interface PriceTables {
   ): { total_price: number } | null;
 }
 
-const PACKAGE = "@pydantic/genai-prices";
 /** The tables compute with binary fractions; this many decimals remove their rounding error. */
 const DECIMALS = 12;
 
@@ -31,11 +31,9 @@ const unpriced = new Set<string>();
 
 /** Returns the list price from the offline tables of the optional package `@pydantic/genai-prices`. This is the default price. */
 export async function listPrice(model: string, usage: Usage): Promise<Money | undefined> {
-  tables ??= import(PACKAGE).catch(() => warn(`costs are not recorded; install ${PACKAGE} or set the option price`));
+  tables ??= loadTables();
   const tokens = {
-    // The tables require the overlap of two priced units, which providers omit if there is none.
-    cache_audio_read_tokens: 0,
-    cache_image_read_tokens: 0,
+    ...cachedMedia(usage),
     ...usage.units,
     output_reasoning_tokens: Math.min(usage.reasoning ?? 0, usage.output),
     input_tokens: usage.input,
@@ -44,7 +42,8 @@ export async function listPrice(model: string, usage: Usage): Promise<Money | un
     cache_write_tokens: usage.cacheWrite ?? 0,
   };
   const [loaded, provider] = [await tables, usage.provider?.toLowerCase()];
-  const priceContext = usage.serviceTier ? { service_tier: usage.serviceTier } : undefined;
+  const { serviceTier, speed } = usage;
+  const priceContext = { ...(serviceTier && { service_tier: serviceTier }), ...(speed && { speed }) };
   const at = (place: object, name = model) => loaded?.calcPrice(tokens, name, { ...place, priceContext });
   // Gateways name a model after its maker, as in `openai/gpt-5`.
   const [, maker, name] = /^([^/]+)\/(.+)$/.exec(model) ?? [];
@@ -53,9 +52,34 @@ export async function listPrice(model: string, usage: Usage): Promise<Money | un
     (provider && at({ providerId: PROVIDERS.get(provider) ?? provider })) ||
     (maker && at({ providerId: maker }, name)) ||
     at({});
-  if (price === null && !unpriced.has(model)) {
+  const cost = price ? Number(price.total_price.toFixed(DECIMALS)) : undefined;
+  // Tables without rates for fast mode return the standard price.
+  const lacksRates = speed === "fast" && cost && cost === (await listPrice(model, { ...usage, speed: undefined }));
+  if ((price === null || lacksRates) && !unpriced.has(model)) {
     unpriced.add(model);
-    warn(`no list price for the model '${model}'; set the option price`);
+    warn(`no list price for the model '${model}'${lacksRates ? " in fast mode" : ""}; set the option price`);
   }
-  return price ? Number(price.total_price.toFixed(DECIMALS)) : undefined;
+  return lacksRates ? undefined : cost;
+}
+
+async function loadTables(): Promise<PriceTables | undefined> {
+  const loaded = await loadPriceTables();
+  if (loaded === undefined) {
+    warn("costs are not recorded; install @pydantic/genai-prices or set the option price");
+  }
+  return loaded as PriceTables | undefined;
+}
+
+/** The tables require the overlap of cached and media tokens. If none is reported, text is cached first. */
+function cachedMedia({ input, cacheRead = 0, units = {} }: Usage): Record<string, number> {
+  const media = ["image", "video", "audio"].map(
+    (kind) => [`cache_${kind}_read_tokens`, units[`input_${kind}_tokens`] ?? 0] as const,
+  );
+  const overlaps: Record<string, number> = {};
+  let rest = media.reduce((sum, [, count]) => sum + count, cacheRead - input);
+  for (const [unit, count] of media) {
+    overlaps[unit] = units[unit] ?? Math.min(Math.max(rest, 0), count);
+    rest -= overlaps[unit];
+  }
+  return overlaps;
 }

@@ -1,54 +1,172 @@
-/** Reads the billed units that frameworks leave in a provider's own usage object. */
+/** Maps a provider's raw response to its usage. `usage-cases.json` holds the cases that all clients share. */
 
 import type { Usage } from "../common/usage.js";
 
-/** By unit, its paths at OpenAI, Anthropic, Google and Bedrock. In a list, a name selects a modality or a time to live. */
-const UNITS: Readonly<Record<string, readonly string[]>> = {
-  input_audio_tokens: [
-    "prompt_tokens_details.audio_tokens",
-    "input_tokens_details.audio_tokens",
-    "promptTokensDetails.AUDIO.tokenCount",
-  ],
-  input_image_tokens: [
-    "prompt_tokens_details.image_tokens",
-    "input_tokens_details.image_tokens",
-    "promptTokensDetails.IMAGE.tokenCount",
-  ],
-  input_video_tokens: ["prompt_tokens_details.video_tokens", "promptTokensDetails.VIDEO.tokenCount"],
-  output_audio_tokens: [
-    "completion_tokens_details.audio_tokens",
-    "output_tokens_details.audio_tokens",
-    "candidatesTokensDetails.AUDIO.tokenCount",
-  ],
-  output_image_tokens: [
-    "completion_tokens_details.image_tokens",
-    "output_tokens_details.image_tokens",
-    "candidatesTokensDetails.IMAGE.tokenCount",
-  ],
-  output_citation_tokens: ["citation_tokens"],
-  cache_audio_read_tokens: ["cacheTokensDetails.AUDIO.tokenCount"],
-  cache_image_read_tokens: ["cacheTokensDetails.IMAGE.tokenCount"],
-  cache_write_1h_tokens: ["cache_creation.ephemeral_1h_input_tokens", "cacheDetails.1h.inputTokens"],
-  web_searches: ["server_tool_use.web_search_requests", "num_search_queries"],
-};
+type Counts = Record<string, number>;
 
-/** For bindings: adds the units, the service tier and the cost in a provider's usage object to a framework's counts. */
+const TICKS_PER_USD = 1e10;
+
+/** By unit, its paths in a usage object. In a list, a name selects a modality or a time to live. */
+const PATHS: readonly (readonly [unit: string, ...paths: string[]])[] = [
+  ["input", "prompt_tokens", "input_tokens", "prompt_token_count"],
+  ["output", "completion_tokens", "output_tokens", "candidates_token_count"],
+  [
+    "cacheRead",
+    "prompt_tokens_details.cached_tokens",
+    "input_tokens_details.cached_tokens",
+    "cache_read_input_tokens",
+    "cached_content_token_count",
+  ],
+  [
+    "cacheWrite",
+    "prompt_tokens_details.cache_write_tokens",
+    "input_tokens_details.cache_write_tokens",
+    "cache_creation_input_tokens",
+    "cache_write_input_tokens",
+  ],
+  [
+    "reasoning",
+    "completion_tokens_details.reasoning_tokens",
+    "output_tokens_details.reasoning_tokens",
+    "output_tokens_details.thinking_tokens",
+    "thoughts_token_count",
+  ],
+  [
+    "cache_write_1h_tokens",
+    "cache_creation.ephemeral_1h_input_tokens",
+    "cache_details.1h.input_tokens",
+    "prompt_tokens_details.cache_creation_token_details.ephemeral_1h_input_tokens",
+  ],
+  ["output_citation_tokens", "citation_tokens"],
+  ["web_searches", "server_tool_use.web_search_requests", "num_search_queries"],
+  ...["audio", "image", "video"].flatMap((kind): [string, ...string[]][] => [
+    [
+      `input_${kind}_tokens`,
+      `prompt_tokens_details.${kind}_tokens`,
+      `input_tokens_details.${kind}_tokens`,
+      `prompt_tokens_details.${kind}.token_count`,
+    ],
+    [
+      `output_${kind}_tokens`,
+      `completion_tokens_details.${kind}_tokens`,
+      `output_tokens_details.${kind}_tokens`,
+      `candidates_tokens_details.${kind}.token_count`,
+    ],
+    [`cache_${kind}_read_tokens`, `cache_tokens_details.${kind}.token_count`],
+  ]),
+];
+
+/** For bindings: reads a response in a format of OpenAI, Anthropic, Gemini or Bedrock. `known` has the facts from elsewhere. */
+export function providerUsage(response: unknown, known: Partial<Usage> = {}): Usage {
+  // Opening a page is free.
+  const calls = items(response, "output").filter((item) => (at(item, "action.type") ?? "search") === "search");
+  const hosted = (type: string): number => calls.filter((item) => at(item, "type") === type).length;
+  const queries = items(response, "candidates").flatMap((one) => items(one, "grounding_metadata.web_search_queries"));
+  const searches = { web_searches: hosted("web_search_call") + queries.length, storage_searches: hosted("file_search_call") };
+  const serviceTier = text(response, "service_tier") ?? known.serviceTier;
+  const usage = { input: 0, output: 0, ...known, serviceTier, units: merged(Math.max, known.units ?? {}, searches) };
+  return withProviderUsage(usage, at(response, "usage") ?? at(response, "usage_metadata"));
+}
+
+/** For bindings: completes a framework's counts from a provider's usage object. Of two counts of a unit, the larger applies. */
 export function withProviderUsage(usage: Usage, raw: unknown): Usage {
-  const found = Object.entries(UNITS).map(([unit, paths]) => [unit, paths.map((path) => at(raw, path)).find(Boolean)]);
-  const units = [...Object.entries(usage.units ?? {}), ...found].filter(([, count]) => typeof count === "number" && count > 0);
-  const cost = [at(raw, "cost"), at(raw, "cost.total_cost")].find((one) => typeof one === "number");
-  // With the customer's own key, OpenRouter's cost is only its fee.
-  const upstream = (at(raw, "is_byok") && Number(at(raw, "cost_details.upstream_inference_cost"))) || 0;
+  const { counts, hasOtherModel } = withIterations(raw);
+  const { input = 0, output = 0, cacheRead, cacheWrite, reasoning, ...units } = counts;
+  const larger = (own: number | undefined, found = 0): number | undefined => (found > (own || 0) ? found : own);
+  const speed = text(raw, "speed");
   return {
     ...usage,
-    units: Object.fromEntries(units),
-    serviceTier: [at(raw, "service_tier"), usage.serviceTier].find((tier) => typeof tier === "string"),
-    reportedCost: usage.reportedCost ?? (cost === undefined ? undefined : cost + Number(upstream)),
+    input: larger(usage.input, input) ?? 0,
+    output: larger(usage.output, output) ?? 0,
+    cacheRead: larger(usage.cacheRead, cacheRead),
+    cacheWrite: larger(usage.cacheWrite, cacheWrite),
+    reasoning: larger(usage.reasoning, reasoning),
+    units: merged(Math.max, usage.units ?? {}, units),
+    serviceTier: text(raw, "service_tier") ?? text(usage, "serviceTier"),
+    ...(speed && { speed }),
+    ...reported(raw, usage),
+    ...(hasOtherModel && { estimate: "lower_bound" }),
   };
 }
 
+/** Adds the steps that Anthropic's top-level counts omit, and returns whether another model billed any of them. */
+function withIterations(raw: unknown): { counts: Counts; hasOtherModel: boolean } {
+  const steps = hasOpenAiFormat(raw) ? [] : items(raw, "iterations");
+  const isMessage = (step: unknown): boolean => ["message", "fallback_message"].includes(String(at(step, "type")));
+  const omitted = steps.filter((step) => !isMessage(step));
+  const written = steps.filter(isMessage).reduce<number>((sum, step) => sum + count(step, "output_tokens"), 0);
+  return {
+    counts: merged((one, other) => one + other, ...[raw, ...omitted].map(countsOf)),
+    // Output beyond the top-level count is from a model that declined before a fallback.
+    hasOtherModel: omitted.some((step) => at(step, "type") !== "compaction") || written > count(raw, "output_tokens"),
+  };
+}
+
+function countsOf(raw: unknown): Counts {
+  const counts: Counts = Object.fromEntries(PATHS.map(([unit, ...paths]) => [unit, count(raw, ...paths)]));
+  const cached = (counts.cacheRead ?? 0) + (counts.cacheWrite ?? 0);
+  // Anthropic and Bedrock leave cached tokens out of the input.
+  const omitted = hasOpenAiFormat(raw) || count(raw, "prompt_token_count") ? 0 : cached;
+  const input = (counts.input ?? 0) + omitted + count(raw, "tool_use_prompt_token_count");
+  const output = (counts.output ?? 0) + count(raw, "thoughts_token_count");
+  // Only the total has xAI's reasoning, Gemini's thinking in other formats, and some gateways' cached tokens.
+  const rest = input && Math.max(count(raw, "total_tokens", "total_token_count") - input - output, 0);
+  const isCache = rest === cached && rest !== counts.reasoning;
+  return { ...counts, input: input + (isCache ? rest : 0), output: output + (isCache ? 0 : rest) };
+}
+
+function hasOpenAiFormat(raw: unknown): boolean {
+  return (at(raw, "prompt_tokens") ?? at(raw, "input_tokens_details")) !== undefined;
+}
+
+function reported(raw: unknown, { reportedCost }: Usage): Pick<Usage, "reportedCost" | "estimate"> {
+  const ticks = amount(raw, "cost_in_usd_ticks");
+  const cost = ticks === undefined ? (amount(raw, "cost") ?? amount(raw, "cost.total_cost")) : ticks / TICKS_PER_USD;
+  const upstream = amount(raw, "cost_details.upstream_inference_cost");
+  // With the customer's own key, OpenRouter's cost is only its fee.
+  if (at(raw, "is_byok") ?? (upstream ?? 0) > (cost ?? 0)) {
+    return upstream === undefined
+      ? { reportedCost: undefined, estimate: "approximate" }
+      : { reportedCost: upstream + (cost ?? 0) };
+  }
+  return { reportedCost: reportedCost ?? cost };
+}
+
+/** Combines the positive counts of each unit. */
+function merged(combine: (one: number, other: number) => number, ...all: NonNullable<Usage["units"]>[]): Counts {
+  const counts: Counts = {};
+  for (const [unit, value] of all.flatMap((one) => Object.entries(one))) {
+    if (typeof value === "number" && value > 0) {
+      counts[unit] = combine(counts[unit] ?? 0, value);
+    }
+  }
+  return counts;
+}
+
+function count(raw: unknown, ...paths: string[]): number {
+  return paths.map((path) => amount(raw, path)).find(Boolean) ?? 0;
+}
+
+function amount(raw: unknown, path: string): number | undefined {
+  const value = at(raw, path);
+  return typeof value === "number" && Number.isFinite(value) && value >= 0 ? value : undefined;
+}
+
+function text(raw: unknown, path: string): string | undefined {
+  const value = at(raw, path);
+  return typeof value === "string" ? value : undefined;
+}
+
+function items(raw: unknown, path: string): unknown[] {
+  const value = at(raw, path);
+  return Array.isArray(value) ? value : [];
+}
+
+/** Follows a path whose names may also be in camel case. */
 function at(value: unknown, path: string): unknown {
   const member = (inner: unknown, name: string): unknown =>
-    Array.isArray(inner) ? inner.find((item) => (item?.modality ?? item?.ttl) === name) : Object(inner)[name];
-  return path.split(".").reduce(member, value);
+    Array.isArray(inner)
+      ? inner.find((item) => item?.modality === name.toUpperCase() || item?.ttl === name)
+      : (Object(inner)[name] ?? Object(inner)[name.replace(/_(.)/g, (_, letter) => letter.toUpperCase())]);
+  return path.split(".").reduce(member, value) ?? undefined;
 }

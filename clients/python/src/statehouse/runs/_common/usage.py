@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Any, Literal
 
 UNITS = {
     "input": "input_tokens",
@@ -31,6 +31,8 @@ class Usage:
     """`fast` for Anthropic's fast mode."""
     units: Mapping[str, float] = field(default_factory=dict, hash=False)
     """Further units by their names in `genai-prices`, such as `input_audio_tokens` and `web_searches`."""
+    estimate: Literal["approximate", "lower_bound"] | None = None
+    """Set if a billed unit is unknown. The cost is then an estimate; for a lower bound, at least the reservation."""
 
     @property
     def counts(self) -> dict[str, float]:

@@ -2,6 +2,7 @@
 
 import logging
 import math
+import re
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
@@ -18,6 +19,8 @@ from .prices import list_price
 _log = logging.getLogger("statehouse.runs")
 
 _DECIMALS_MAX = 18
+_REPORTS_COSTS = re.compile(r"openrouter|\bx[-.]?ai\b")
+"""The providers whose cost includes routes, fees or tools that a list price omits."""
 
 
 class Pricing(Protocol):
@@ -56,16 +59,19 @@ class Charge:
         if usage.counts:
             event.payload["usage"] = usage.counts
             event.metadata |= {"tokens_in": usage.input, "tokens_out": usage.output}
-        cost = _cost(settings, bill)
+        cost, estimate = _cost(settings, bill)
         spent: Json = {"money": cost, "tokens": usage.input + usage.output or None}
-        if cost is not None and not bill.is_partial:
+        if cost is not None and not (bill.is_partial or estimate):
             event.metadata["cost_usd"] = cost
             return self._write(event, "budget.settle", spent)
         # A unit that is left out is charged as it was reserved.
-        if bill.is_partial:
+        if bill.is_partial or estimate == "lower_bound":
             spent = {unit: used for unit, used in spent.items() if used and used > settings.reserve.get(unit, 0)}
         if self.reservation and "money" in settings.reserve:
-            event.metadata |= {"cost_usd": spent.get("money") or settings.reserve["money"], "cost_basis": "estimated"}
+            money = settings.reserve["money"] if spent.get("money") is None else cost
+            event.metadata |= {"cost_usd": money, "cost_basis": "estimated"}
+        elif cost is not None and not bill.is_partial:
+            event.metadata |= {"cost_usd": cost, "cost_basis": "estimated"}
         else:
             event.metadata["cost_basis"] = "unknown"
         return self._write(event, "budget.settle", spent | {"estimated": True})
@@ -75,20 +81,24 @@ class Charge:
         return Write([event], method, {"id": self.reservation} | params | model) if self.reservation else Write([event])
 
 
-def _cost(settings: Pricing, bill: Bill) -> Decimal | None:
-    """Prefers the application's price to a reported cost, and that to the list price."""
-    reported = _amount(bill.cost)
-    if not bill.usage.counts:
-        # The provider reported no usage, which does not mean that the call was free.
-        return reported
-    own = [] if settings.price is list_price else [settings.price]
-    for price in own if reported is not None else [*own, list_price]:
-        try:
-            if (cost := _amount(price(bill.model, bill.usage))) is not None:
-                return cost
-        except Exception:
-            _log.exception("the price function failed for a call to %s", bill.model)
-    return reported
+def _cost(settings: Pricing, bill: Bill) -> tuple[Decimal | None, str | None]:
+    """Returns the application's price, a reported cost or the list price, and the kind of estimate that it is."""
+    usage = bill.usage
+    if settings.price is not list_price and (own := _priced(settings.price, bill)) is not None:
+        return own, usage.estimate
+    if (reported := _amount(bill.cost)) is not None:
+        return reported, None
+    lacks_report = _REPORTS_COSTS.search(f"{usage.provider} {usage.provider_url}".lower())
+    return _priced(list_price, bill), usage.estimate or ("approximate" if lacks_report else None)
+
+
+def _priced(price: Callable[[str, Usage], Decimal | None], bill: Bill) -> Decimal | None:
+    try:
+        # A provider that reports no usage has not made the call free.
+        return _amount(price(bill.model, bill.usage)) if bill.usage.counts else None
+    except Exception:
+        _log.exception("the price function failed for a call to %s", bill.model)
+        return None
 
 
 def _amount(value: Any) -> Decimal | None:

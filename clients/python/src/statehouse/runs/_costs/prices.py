@@ -27,9 +27,13 @@ def list_price(model: str, usage: Usage) -> Decimal | None:
     context = {"service_tier": usage.service_tier, "speed": usage.speed}
     # Many providers are reached through OpenAI's client, so the URL says more than the name.
     given = {"provider_api_url": usage.provider_url, "provider_id": usage.provider}
-    for provider in [*({name: value} for name, value in given.items() if value), {}]:
+    name = model.removeprefix("models/")
+    places = [(name, {key: value}) for key, value in given.items() if value]
+    # Gateways name a model after its maker, as in `openai/gpt-5`.
+    maker, _, rest = name.partition("/")
+    for listed, provider in [*places, (name, {}), *([(rest, {"provider_id": maker})] if rest else [])]:
         with suppress(LookupError, ValueError):
-            price = prices.calc_price(units, model.removeprefix("models/"), price_context=context, **provider)
+            price = prices.calc_price(units, listed, price_context=context, **provider)
             return Decimal(price.total_price)
     _warn_once(f"no list price for the model {model!r}, so its cost is unknown; pass price=")
     return None
