@@ -208,7 +208,10 @@ class LiveRerun(Rerun, ActiveLiveRerun):
     def _tool(self, digest: str, call: Json, is_guarded: bool, is_check: bool = False) -> tuple[str, Recorded]:
         with self._lock:
             self._require_no_difference()
-            self._planned.pop(digest, None)
+            # A plain loop's guarded function does not know the id of the planned call.
+            made = call["name"], call["arguments"]
+            equal = (key for key, one in self._planned.items() if (one["name"], one["arguments"]) == made)
+            self._planned.pop(digest if digest in self._planned or digest in self._open else next(equal, digest), None)
             if is_guarded:
                 self._guarded.add(call["name"])
             if is_check and self._is_asked_about(call):
