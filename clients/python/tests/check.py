@@ -132,7 +132,7 @@ class Checks:
     def scripts(self) -> None:
         """Checks the Python programs outside the packages, and that all packages have the same version."""
         config = ("--quiet", f"--config={CLIENT}/pyproject.toml")
-        programs = (*SCRIPTS, str(BANK), BROWSER_SCRIPTS)
+        programs = (*SCRIPTS, str(BANK), BROWSER_SCRIPTS, "cluster-tests/real-model")
         self.run("format of the scripts", "ruff", "format", "--check", *config, *programs)
         self.run("lint of the scripts", "ruff", "check", *config, *programs)
         # python_adapters.py imports every framework, and only Python 3.12 has them all. hatchling is not installed.
@@ -215,7 +215,8 @@ def main() -> None:
         # Not the dev group, because grpcio-tools would choose the versions. A skipped test fails ./scripts/test --all.
         tools = ["pytest", "duckdb", "opentelemetry-api", "genai-prices; python_version >= '3.11'"]
         enter(home.with_name(f"{home.name}-{end}"), tools, [f"--resolution={resolution}", f"--editable={CLIENT}"])
-        checks.tests([CLIENT], ["--ignore=tests/test_made.py", "--ignore=tests/test_layout.py", *for_pytest])
+        ignored = [f"--ignore=tests/test_{name}.py" for name in ("made", "layout", "wrap")]
+        checks.tests([CLIENT], [*ignored, *for_pytest])
     else:
         fitting = [one for one in PACKAGES if fits(one)]
         if chosen.newest_frameworks:

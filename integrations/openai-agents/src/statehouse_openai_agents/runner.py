@@ -1,9 +1,9 @@
 """Records, guards, explains and reruns agents built with the OpenAI Agents SDK."""
 
 import dataclasses
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
-from typing import Any, TypeVar
+from typing import Any, TypeVar, cast
 
 from agents import Agent, Model, RunConfig, Runner, RunResult, RunResultStreaming, RunState, Session
 from statehouse.runs import GuardError, Recorder, RunOptions, RunPaused
@@ -31,6 +31,7 @@ from ._states import StateSlot
 from ._streams import Follow, deferred_stream, error_of
 from ._tools import guard_unrecorded_agents, sibling_calls
 
+_Wrapped = TypeVar("_Wrapped")
 _Result = TypeVar("_Result", RunResult, RunResultStreaming)
 
 guard_unrecorded_agents()
@@ -108,9 +109,16 @@ class StatehouseRunner(Recorder):
                 self._register(EntryPoint(self, f"{name}/{other.name}", self._resumption(other)), other)
         return self.wrap(root)
 
-    def wrap(self, agent: Agent[Any]) -> Agent[Any]:
-        """Returns the recorded copy of an agent. Use it for a subagent: `runner.wrap(agent).as_tool(...)`."""
-        return Copies(self).wrap(agent)
+    def wrap(self, agent: _Wrapped, *, labels: Mapping[str, str] | None = None) -> _Wrapped:
+        """Returns the recorded copy of an agent. Use it for a subagent: `runner.wrap(agent).as_tool(...)`.
+
+        It also takes a provider's client, with its `labels`, as `Recorder.wrap` does.
+        """
+        if not isinstance(agent, Agent):
+            return super().wrap(agent, labels=labels)
+        if labels is not None:
+            raise TypeError("labels apply only to a client; pass an agent's labels with its run")
+        return cast(_Wrapped, Copies(self).wrap(agent))
 
     def _entry_points(self, agent: Agent[Any]) -> list[EntryPoint]:
         agents = starting_agents(agent)

@@ -8,7 +8,7 @@ from contextvars import copy_context
 from dataclasses import dataclass
 from decimal import Decimal, InvalidOperation
 from functools import partial
-from typing import Any, Literal, TypedDict, get_args, overload
+from typing import Any, Literal, TypedDict, TypeVar, cast, get_args, overload
 
 from ..aio.client import AsyncClient
 from ..exceptions import NotFound
@@ -36,6 +36,9 @@ from ._events.log import step_of
 from ._events.reads import entry_of
 from ._guards.guard import CALL_SESSION_PREFIX, Guard, GuardError
 from ._serving.registry import Registry
+from ._wrapped.client import wrap_client
+
+_Sdk = TypeVar("_Sdk")
 
 _POLL_SECONDS = 1.0
 _REPEAT_SECONDS = 60.0
@@ -134,6 +137,18 @@ class Recorder(Declaring, RunControl):
         self._settings = Settings(journals, self.guards, held, price, Masker(mask), labels, lease, on_message, version)
         self._registry = Registry(self._settings)
         recorder_created.set()
+
+    def wrap(self, client: _Sdk, /, *, labels: Mapping[str, str] | None = None) -> _Sdk:
+        """Returns a copy of an OpenAI or Anthropic client whose model calls are recorded and charged to the budgets.
+
+        A call belongs to the run that makes it, and outside runs is a run of its own. A request that cannot be charged,
+        such as for a batch or an embedding, raises `GuardError`. The copy shares the connections of `client`.
+
+        Args:
+            labels: The labels of a call outside a run. Without it, such a call is refused in a thread that a run with
+                labels may have started.
+        """
+        return cast(_Sdk, wrap_client(self, client, None if labels is None else checked_labels(labels)))
 
     @overload
     def ready(self, *, follow: Literal[False] = False) -> list[str]: ...

@@ -51,6 +51,10 @@ class FunctionCall(ToolCall):
         # In a track of its own, its pause stays open even if the caller goes on to call a model.
         super().__init__(recorder, session_id, PlannedCall(call_id, name, sent, None, control_flow, call_id), guard)
         self._is_started = self._is_safe = False
+        if self._scope and self._scope.is_plan_truncated and not self._outer:
+            raise CallRefused(
+                f"Not executed: the response ended at the token limit, so the call of {name} may be cut off."
+            )
 
     def invoke(
         self, execute: Callable[[], T], describe: Callable[[T], ToolResult], restore: Callable[[ToolResult], T]

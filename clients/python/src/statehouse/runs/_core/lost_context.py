@@ -13,6 +13,9 @@ from .running_tool import starting_tool
 from .scope import current_scope, open_scopes
 from .settings import Settings
 
+MODEL_SESSION_PREFIX = "statehouse-model/"
+_SINGLE_CALLS = (CALL_SESSION_PREFIX, MODEL_SESSION_PREFIX)
+
 ToolCheck = Callable[[str, str], None]
 """Takes a tool's name and description, and raises `GuardError` if the tool must not run."""
 
@@ -40,14 +43,14 @@ def lost_context_check() -> ToolCheck | None:
     return check if callers else None
 
 
-def refuse_lost_labels(name: str, settings: Settings) -> None:
+def refuse_lost_labels(name: str, settings: Settings, owner: str = "the guard") -> None:
     """Raises if a function's call outside any run may be part of a run with labels, whose holds and user it would escape."""
     scopes = [] if threading.current_thread() is threading.main_thread() else open_scopes()
-    runs = (one._runs.get(settings.namespace) for one in scopes if not one.session_id.startswith(CALL_SESSION_PREFIX))
+    runs = (one._runs.get(settings.namespace) for one in scopes if not one.session_id.startswith(_SINGLE_CALLS))
     if any(run and run.info.labels.items() - settings.labels.items() for run in runs):
         raise GuardError(
             f"{name} was called without the labels of a run that may have started its thread; enter the thread with "
-            "contextvars.copy_context().run, or give the guard labels= for its calls outside runs"
+            f"contextvars.copy_context().run, or give {owner} labels= for its calls outside runs"
         )
 
 

@@ -41,6 +41,8 @@ class ModelCall:
     """One model call. Use `run` or `arun`; a streaming binding calls `abegin` and then `afinish` or `afail`."""
 
     _run: Run
+    _takes_substitutes: bool = True
+    """Whether the response to the same messages under another setup, or that of an overtaken worker, may be returned."""
 
     def __init__(self, recorder: StepRecorder, session_id: str, request: ModelRequest, branch: str | None) -> None:
         self._settings, self._request = recorder._settings, request
@@ -194,7 +196,7 @@ class ModelCall:
                 # Another worker may have recorded the user's message.
                 if run.is_started and (not journal.is_loaded or len(self._events(setup)) > 1):
                     journal.catch_up()
-                is_resuming = self._membership.is_resuming
+                is_resuming = self._membership.is_resuming and self._takes_substitutes
                 if recorded := run.path.replay(journal.log, self._track, self._digest, self._names, is_resuming):
                     return recorded
                 fence = run.fence if run.is_started and not is_missing else run.start_request(is_missing)
@@ -369,6 +371,7 @@ class ModelCall:
                 return own, True
             # An overtaken worker's response was recorded first. Both cost money, but only one plan may be carried out.
             is_usable = bool(stored.call_digests) and not stored.payload["masked"] and key not in journal.log.late
+            is_usable &= self._takes_substitutes
             fields |= {"duplicate": True} if is_usable else {"replaces": [*left, key]}
             second = self._event("llm_response", f"{key}/{new_id()}", fields, own.metadata)
             journal.append(replace(write, events=[second]))

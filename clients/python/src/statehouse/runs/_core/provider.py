@@ -45,6 +45,9 @@ class ProviderCall:
         main: Records the call as one of the agent's main loop, in place of an aside.
     """
 
+    _includes_retries: bool = True
+    """Whether the provider's client may retry inside this call."""
+
     def __init__(
         self,
         model: str,
@@ -53,7 +56,8 @@ class ProviderCall:
         bill: Callable[[Any], Bill | None],
         main: ModelCall | None = None,
     ) -> None:
-        follow_client_retries()
+        if self._includes_retries:
+            follow_client_retries()
         self._model, self._describe, self._bill = model, describe, bill
         self._recorded: ModelCall | None = None
         self._metering, outer = Metering(), current_metering()

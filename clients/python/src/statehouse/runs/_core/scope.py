@@ -77,6 +77,8 @@ class RunScope:
         """Raises the framework's interrupt for a guarded function outside tools. If it returns, the call is decided again."""
         self.is_function: bool = False
         """Whether an entry function has opened it."""
+        self.is_plan_truncated: bool = False
+        """Whether the last tool calls that a wrapped client returned to that function ended at the token limit."""
         self._mode: Mode | None = "resume" if _RESUMING.get() and mode != "new" else mode
         self._declared, self._began = declared, time.monotonic()
         tool, self._outlived = starting_tool(), outlived_run(session_id)
@@ -482,6 +484,11 @@ def current_run() -> RunInfo:
 def current_scope() -> RunScope | None:
     """Returns the scope of the run that the calling code is part of, if any."""
     return next(_scopes(), None)
+
+
+def starting_scope() -> RunScope | None:
+    """Returns the scope in which the calling code was started, even if its run has completed."""
+    return _SCOPE.get()
 
 
 def open_scopes() -> list[RunScope]:
