@@ -131,6 +131,7 @@ class Recorder(Declaring, RunControl):
         self.agent: str = agent
         self.guards: Mapping[str, Guard] = dict(guards)
         self._db = blocking_client(db)
+        self._dashboard = getattr(db, "dashboard_url", None)
         journals = Journals(self._db, agent, labels, on_error == "raise")
         held: dict[str, Decimal | int] = {} if reserve is None else {"money": _amount(reserve)}
         held |= {} if reserve_tokens is None else {"tokens": reserve_tokens}

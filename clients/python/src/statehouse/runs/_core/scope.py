@@ -491,6 +491,14 @@ def starting_scope() -> RunScope | None:
     return _SCOPE.get()
 
 
+def leave_runs() -> None:
+    """Takes the calling task out of the runs whose context it has inherited."""
+    _SCOPE.set(None)
+    _RESUMING.set(False)
+    STEP.set(None)
+    SERVED.set(None)
+
+
 def open_scopes() -> list[RunScope]:
     """Returns the scopes of all runs in progress in this process."""
     return [scope for entered in _ENTERED.valuerefs() if (scope := entered()) and not scope.is_released]

@@ -66,6 +66,8 @@ class Function:
             one.name for one in self.signature.parameters.values() if _INJECTED_ANNOTATIONS.search(str(one.annotation))
         )
         self.ignored: set[str] = {*ignore, *receiver, *annotated}
+        self.optional: set[str] = set()
+        """The ignored parameters that a served call leaves at their defaults."""
 
     def bind(self, args: tuple[Any, ...], kwargs: Json) -> BoundArguments:
         bound = self.signature.bind(*args, **kwargs)
@@ -101,7 +103,8 @@ class Function:
 
     def settings(self, bound: BoundArguments) -> Json:
         """Returns the arguments in the form from which `restored` rebuilds them."""
-        return {name: stored_form(self._annotation(name), value) for name, value in bound.arguments.items()}
+        names = (name for name in bound.arguments if name not in self.optional)
+        return {name: stored_form(self._annotation(name), bound.arguments[name]) for name in names}
 
     def restored(self, served: ServedRun) -> BoundArguments:
         """Returns the arguments with which a run began, and those that `prepare` has supplied."""
@@ -113,6 +116,10 @@ class Function:
         bound.arguments.update(values)
         bound.apply_defaults()
         return self.bind(bound.args, bound.kwargs)
+
+    def checked(self, result: Any) -> Any:
+        """Returns a result, or raises if it reports a failure."""
+        return result
 
     def describe(self, result: Any) -> ToolResult:
         if can_rebuild(self._annotation("return"), result):
@@ -127,7 +134,7 @@ class Function:
             reason = f"the stored result does not fit the return annotation of {self.name}"
             raise ResultUnavailable(UNAVAILABLE + reason) from error
 
-    def _annotation(self, name: str) -> Any:
+    def _annotation(self, name: str, include_extras: bool = False) -> Any:
         """Resolves one annotation. Another one may name a type that is imported only for type checking."""
         parameter = self.signature.parameters.get(name)
         if parameter and parameter.kind in (Parameter.VAR_POSITIONAL, Parameter.VAR_KEYWORD):
@@ -136,7 +143,8 @@ class Function:
             parameter.annotation if parameter else self.signature.return_annotation if name == "return" else Any
         )
         with suppress(Exception):
-            return get_type_hints(SimpleNamespace(__annotations__={name: annotation}), self._globals)[name]
+            holder = SimpleNamespace(__annotations__={name: annotation})
+            return get_type_hints(holder, self._globals, include_extras=include_extras)[name]
         return Any
 
     @cached_property

@@ -27,6 +27,7 @@ from .._guards.guard import CALL_SESSION_PREFIX, CallRefused, Guard, GuardError
 from .._guards.keys import key_of, once_per_run
 from .._guards.ledger import place_of
 from .function import Function
+from .pending import Pending
 
 Labels = Mapping[str, str] | Callable[[Json], Mapping[str, str]]
 
@@ -37,15 +38,29 @@ class GuardedFunction:
     def __init__(
         self, recorder: StepRecorder, function: Function, guard: Guard, labels: Labels | None, is_served: bool
     ) -> None:
+        if is_served and (missing := function.ignored - function.optional):
+            raise ValueError(f"{function.name} has execute_approved, but serve cannot supply its {min(missing)}")
+        labels = labels if labels is None or callable(labels) else checked_labels(labels)
         self.entry: str = f"{'execute' if is_served else 'call'}:{function.name}"
         """The entry point of its calls outside runs. A worker executes only those whose caller allowed it."""
         self._recorder, self._function, self._guard = recorder, function, guard
         self._labels, self._is_served = labels, is_served
 
-    def call(self, bound: BoundArguments) -> Any:
+    def call(self, bound: BoundArguments, pending: Pending | None) -> Any:
         if session_id := _ambient_session():
             return _Call(self._owned(), self._function, session_id, bound).run()
-        session_id, labels, key = self._place(bound)
+        attempt = partial(self.call_alone, bound, {})
+        return pending.call(attempt, pending.text) if pending else attempt()
+
+    async def acall(self, bound: BoundArguments, pending: Pending | None) -> Any:
+        if session_id := _ambient_session():
+            return await _Call(self._owned(), self._function, session_id, bound).arun()
+        attempt = partial(self.acall_alone, bound, {})
+        return await (pending.acall(attempt, pending.text) if pending else attempt())
+
+    def call_alone(self, bound: BoundArguments, caller: Mapping[str, str]) -> Any:
+        """Makes a call in a run of its own. The labels in `caller` override the guard's."""
+        session_id, labels, key = self._place(bound, caller)
         with self._scope(bound, session_id, labels, self._earlier_runs(session_id, key)) as scope:
             scope.acquire()
             try:
@@ -54,10 +69,8 @@ class GuardedFunction:
                 scope.release()
                 raise
 
-    async def acall(self, bound: BoundArguments) -> Any:
-        if session_id := _ambient_session():
-            return await _Call(self._owned(), self._function, session_id, bound).arun()
-        session_id, labels, key = self._place(bound)
+    async def acall_alone(self, bound: BoundArguments, caller: Mapping[str, str]) -> Any:
+        session_id, labels, key = self._place(bound, caller)
         runs = await offload(partial(self._earlier_runs, session_id, key))
         async with self._scope(bound, session_id, labels, runs) as scope:
             await scope.aacquire()
@@ -88,7 +101,7 @@ class GuardedFunction:
         name = self._function.name
         return [(self._recorder, self._guard), *((one, one.guards[name]) for one in guarding_recorders(name))]
 
-    def _place(self, bound: BoundArguments) -> tuple[str, dict[str, str], str]:
+    def _place(self, bound: BoundArguments, caller: Mapping[str, str]) -> tuple[str, dict[str, str], str]:
         """Returns the session, the labels and the key of a call outside any run. Equal calls get the same session."""
         settings, name, key = self._recorder._settings, self._function.name, self._guard.key
         if key is None or key is once_per_run:
@@ -97,12 +110,13 @@ class GuardedFunction:
                 "in a thread that has its context, or give it a key"
             )
         stray_check(name, None, is_declared=True)(time.monotonic())
-        if self._labels is None:
+        if self._labels is None and not caller:
             refuse_lost_labels(name, settings)
         _, arguments = self._function.arguments(bound, settings.mask)
         labels = checked_labels(
             self._labels(deepcopy(arguments.real)) if callable(self._labels) else self._labels or {}
         )
+        labels |= caller
         run = RunInfo("", "", settings.journals.agent, labels={**settings.labels, **labels})
         business = key_of(key, name, deepcopy(arguments.real), run)
         identity = [run.agent, run.labels, self.entry, business, arguments.describe()["given"]]
@@ -151,14 +165,14 @@ class _Call:
         if iscoroutine(result):
             result.close()
             raise NotStarted(f"{self._function.name} returned a coroutine; put guard directly above its async def")
-        return result
+        return self._function.checked(result)
 
     async def arun(self, level: int = 0) -> Any:
         if level < len(self._guards):
             return await self._guarded(level).ainvoke(
                 partial(self.arun, level + 1), self._function.describe, self._function.restore
             )
-        return await self._start()
+        return self._function.checked(await self._start())
 
     def _guarded(self, level: int) -> FunctionCall:
         return FunctionCall(
