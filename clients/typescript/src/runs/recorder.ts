@@ -32,7 +32,9 @@ import {
   EntryFunction,
   type EntryOptions,
 } from "./declared/entry-function.js";
-import { type FunctionGuard, GuardedFunction } from "./declared/guarded-function.js";
+import { type FunctionGuard, GuardedFunction, type PendingGuard } from "./declared/guarded-function.js";
+import type { McpContext } from "./declared/mcp-context.js";
+import { type McpGuard, type McpNotice, McpTool } from "./declared/mcp-tool.js";
 import { type DanglingCall, danglingCalls } from "./events/dangling.js";
 import { readersOf, type Source, sourcesOf } from "./events/sources.js";
 import { type Guard, GuardError } from "./guards/guard.js";
@@ -100,6 +102,11 @@ export class Recorder {
     return this.settings.hasGuards;
   }
 
+  /** Guards a function whose pause outside a run becomes a short wait, and then a text for the model. */
+  guard<Arguments extends object, Rest extends unknown[], Result>(
+    options: PendingGuard<Arguments>,
+    run: (args: Arguments, ...rest: Rest) => Result,
+  ): (args: Arguments, ...rest: Rest) => Promise<Awaited<Result> | string>;
   /**
    * Returns a function that passes the guard on every call: from a framework, from an entry function or from ordinary code.
    *
@@ -107,6 +114,10 @@ export class Recorder {
    * repeated call returns the stored result as JSON. A call that may not run rejects with `CallRefused`, and one that must
    * wait with `RunPaused` or the framework's interrupt. The claim lasts until `run` settles.
    */
+  guard<Arguments extends object, Rest extends unknown[], Result>(
+    options: FunctionGuard<Arguments>,
+    run: (args: Arguments, ...rest: Rest) => Result,
+  ): (args: Arguments, ...rest: Rest) => Promise<Awaited<Result>>;
   guard<Arguments extends object, Rest extends unknown[], Result>(
     options: FunctionGuard<Arguments>,
     run: (args: Arguments, ...rest: Rest) => Result,
@@ -120,6 +131,24 @@ export class Recorder {
       return guarded.call(this, args, rest) as Promise<Awaited<Result>>;
     }
     return Object.defineProperty(call, "name", { value: guarded.name });
+  }
+
+  /**
+   * Returns a guarded callback for `registerTool` of the official MCP SDK. Create it once, outside the server's factory.
+   *
+   * The caller becomes the label `user`, and scopes the key. A pause or a refusal becomes an error result, and a canceled
+   * request does not cancel the tool. A call that `serve` executes has no context.
+   */
+  mcpGuard<Arguments extends object, Result, Context extends McpContext = McpContext>(
+    options: McpGuard<Arguments>,
+    run: (args: Arguments, context?: Context) => Result,
+  ): (args: Arguments, context: Context) => Promise<Awaited<Result> | McpNotice> {
+    const tool = new McpTool(this.settings, options as McpGuard<unknown>, run as () => unknown);
+    if (options.executeApproved) {
+      this.declare(tool.guarded.entry, run, (served) => tool.guarded.resume(served));
+    }
+    this.settings.hasGuards = true;
+    return (args, context) => tool.call(args, context) as Promise<Awaited<Result> | McpNotice>;
   }
 
   /**

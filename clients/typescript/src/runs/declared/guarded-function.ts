@@ -20,6 +20,7 @@ import { APPROVAL_TTL_MS, KEEP_MS } from "../guards/effect.js";
 import { CallRefused, checkGuard, type Guard, GuardError, NotStarted, RunPaused } from "../guards/guard.js";
 import { keyOf, oncePerRun } from "../guards/keys.js";
 import { checkFunction, type Resumed } from "./entry-function.js";
+import { Pending, type PendingOptions } from "./pending.js";
 
 type Labels = Readonly<Record<string, string>>;
 type Target = (args: never, ...rest: never[]) => unknown;
@@ -44,25 +45,36 @@ export interface FunctionGuard<Arguments> extends Guard<Arguments> {
   readonly executeApproved?: boolean | undefined;
 }
 
+/** The guard of a function that a model calls through a framework without a binding. */
+export interface PendingGuard<Arguments> extends FunctionGuard<Arguments>, PendingOptions {
+  /** Makes a paused call outside a run return a text for the model instead of rejecting. */
+  readonly pending: "result";
+}
+
 /** Carries out the calls of one function. */
 export class GuardedFunction {
   readonly name: string;
   /** The entry point of its calls outside runs. A worker executes only those whose caller allowed it. */
   readonly entry: string;
   readonly guard: Guard;
+  private readonly pending: Pending | undefined;
 
   constructor(
     readonly settings: Settings,
-    private readonly options: FunctionGuard<unknown>,
+    private readonly options: FunctionGuard<unknown> & Partial<PendingGuard<unknown>>,
     private readonly target: Target,
   ) {
-    const { name = target?.name, labels = {}, executeApproved, ...guard } = options;
+    const { name = target?.name, labels = {}, executeApproved, pending, waitMs, dashboard, ...guard } = options;
     checkFunction(name, target, "give the function a name, or set the option name");
     checkGuard(name, guard);
     checkLabels(typeof labels === "function" ? {} : labels);
     if (guard.key === undefined) {
       throw new GuardError(`the guard for ${name} has no key; it must be a function of the arguments, or oncePerRun`);
     }
+    if (pending !== undefined && pending !== "result") {
+      throw new GuardError(`pending in the guard for ${name} is '${pending}'; it must be 'result' or undefined`);
+    }
+    this.pending = pending && new Pending(settings.journals.calls, { waitMs, dashboard }, executeApproved);
     [this.name, this.guard, this.entry] = [name, guard, `${executeApproved ? "execute" : "call"}:${name}`];
     offerReconcile(this);
   }
@@ -70,6 +82,13 @@ export class GuardedFunction {
   async call(receiver: unknown, args: unknown, rest: readonly unknown[]): Promise<unknown> {
     const call = { receiver, args, rest, json: this.checked(args, rest) };
     const session = ambientSession(this.settings) ?? (isRerun() ? RERUN_ID_PREFIX : undefined);
+    const { pending } = this;
+    if (pending && session === undefined) {
+      return pending.call(
+        () => this.callAlone(call),
+        (pause) => pending.text(pause),
+      );
+    }
     try {
       return await (session === undefined ? this.callAlone(call) : this.invoke(session, call));
     } catch (error) {
@@ -80,6 +99,11 @@ export class GuardedFunction {
       }
       throw error;
     }
+  }
+
+  /** Makes a call in a run of its own. The labels in `caller` override the guard's. */
+  callAs(caller: Labels, args: unknown, rest: readonly unknown[]): Promise<unknown> {
+    return outsideRuns(() => this.callAlone({ args, rest, json: this.checked(args, rest) }, caller));
   }
 
   /** Executes a call that nobody has repeated. */
@@ -137,7 +161,7 @@ export class GuardedFunction {
     return outcome instanceof Reused ? outcome.result.content : outcome.output;
   }
 
-  private async callAlone(call: Call): Promise<unknown> {
+  private async callAlone(call: Call, caller: Labels = {}): Promise<unknown> {
     const { args, json } = call;
     const { settings, name, entry, guard } = this;
     if (guard.key === oncePerRun) {
@@ -147,8 +171,9 @@ export class GuardedFunction {
     }
     refuseStray(name, undefined, performance.now());
     const { labels: given = {}, executeApproved } = this.options;
-    const labels = typeof given === "function" ? given(json) : given;
-    checkLabels(labels);
+    const own = typeof given === "function" ? given(json) : given;
+    checkLabels(own);
+    const labels = { ...own, ...caller };
     const run: RunInfo = new Run(settings, "", { runId: "", labels, isResuming: false }).ownership.info;
     const key = keyOf(guard, name, json, run) ?? "";
     // Equal calls get the same session, in every client.
