@@ -23,6 +23,7 @@ TESTING = Path("integrations/testing")
 SOAK = Path("cluster-tests/soak")
 BANK = Path("cluster-tests/bank")
 DESK = Path("examples/support-desk")
+MCP_PAYMENTS = "examples/mcp-payments"
 SHARDS = Path("cluster-tests/shards")
 SCRIPTS = ["scripts/set-version", "compatibility/record", "packaging", str(SOAK), str(SHARDS)]
 BROWSER_SCRIPTS = "cluster-tests/src/test/python"
@@ -132,7 +133,7 @@ class Checks:
     def scripts(self) -> None:
         """Checks the Python programs outside the packages, and that all packages have the same version."""
         config = ("--quiet", f"--config={CLIENT}/pyproject.toml")
-        programs = (*SCRIPTS, str(BANK), BROWSER_SCRIPTS, "cluster-tests/real-model")
+        programs = (*SCRIPTS, str(BANK), BROWSER_SCRIPTS, MCP_PAYMENTS, "cluster-tests/real-model")
         self.run("format of the scripts", "ruff", "format", "--check", *config, *programs)
         self.run("lint of the scripts", "ruff", "check", *config, *programs)
         # python_adapters.py imports every framework, and only Python 3.12 has them all. hatchling is not installed.
