@@ -1,7 +1,7 @@
 /**
  * Records, guards, explains and reruns agents. Not for browsers.
  *
- * Applications use it through a binding: `statehouse-ai-sdk`, `statehouse-openai-agents` or
+ * Applications use `Recorder` with a provider's SDK, or a binding: `statehouse-ai-sdk`, `statehouse-openai-agents` or
  * `langgraph-checkpoint-statehouse/middleware`.
  */
 
@@ -98,3 +98,4 @@ export type { Action, Difference, RerunReport, RerunResult, RerunStatus, Transcr
 export type { RerunInput } from "./runs/reruns/rerun.js";
 export type { ServeOptions } from "./runs/serving/serve.js";
 export type { EntryPoint, Served } from "./runs/serving/served-attempt.js";
+export { isSdkClient, type SdkClient, type WrapOptions } from "./runs/wrapped/client.js";

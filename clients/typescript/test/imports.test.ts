@@ -14,7 +14,7 @@ const LAYERS = [
   {
     home: CLIENT,
     base: "src/runs",
-    layers: [["common"], ["events"], ["costs", "guards"], ["core"], ["declared", "serving", "reruns"]],
+    layers: [["common"], ["events"], ["costs", "guards"], ["core"], ["declared", "wrapped", "serving", "reruns"]],
   },
   { home: LANGGRAPH, base: "src", layers: [["common"], ["saver", "store"], ["runs"]] },
 ];

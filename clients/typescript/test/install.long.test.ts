@@ -5,6 +5,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { address } from "./common.js";
+import { PACKAGE } from "./nodes.js";
 import { PRINTED, Shipped } from "./shipped.js";
 
 /** Commands that run a file, such as `bun` or `deno run --allow-all`, separated by commas. */
@@ -38,6 +39,23 @@ const db = new Statehouse({ addresses, fetch: failing });
 console.log(await db.put("ada", "plan", 1, { signal: stop.signal }).catch((error) => error.name));
 `;
 
+/** Wraps the CommonJS builds of both SDKs with the package's own, and prints the recorded cost. */
+const WRAPPING = `
+const { Statehouse } = require("./node_modules/statehouse-client/dist/cjs/index.js");
+const { Recorder } = require("./node_modules/statehouse-client/dist/cjs/runs.js");
+const sdk = require("node:module").createRequire(${JSON.stringify(join(PACKAGE, "package.json"))});
+
+const db = new Statehouse({ addresses: process.argv[2] });
+const house = new Recorder(db, "a", { price: () => 1 });
+const options = { apiKey: "none", fetch: async () => Response.json({ output: [], content: [], usage: { input_tokens: 1 } }) };
+const [openai, anthropic] = [sdk("openai").OpenAI, sdk("@anthropic-ai/sdk").Anthropic].map((Sdk) => house.wrap(new Sdk(options)));
+const ask = house.entry("ask", async () => {
+  await openai.responses.create({ model: "m", input: "Hi" });
+  await anthropic.messages.create({ model: "m", max_tokens: 1, messages: [] });
+});
+ask.withOptions({ sessionId: "s" })().then(async () => console.log(Number((await db.sessions.state("s")).costUsd)));
+`;
+
 test("the examples of the README run, and a write that a dying node has read is in doubt", async () => {
   const shipped = Shipped.at(await address());
   writeFileSync(join(shipped.folder, "dying.js"), DYING);
@@ -51,6 +69,8 @@ test("the examples of the README run, and a write that a dying node has read is 
 
   const required = "require('statehouse-client').newId() && require('statehouse-client/engine').StateEngineClient.name";
   assert.equal(shipped.run(process.execPath, "--input-type=commonjs", "-p", required), "StateEngineClient\n");
+  writeFileSync(join(shipped.folder, "wrapping.cjs"), WRAPPING);
+  assert.equal(shipped.run(process.execPath, "wrapping.cjs", await address()), "2\n");
 
   // A program that requires the package, and a library of its that imports it, know each other's errors.
   const both = "import('statehouse-client').then((it) => console.log(it.Refused === require('statehouse-client').Refused))";

@@ -19,11 +19,14 @@ import {
   type Declaration,
   GuardError,
   isRerun,
+  isSdkClient,
   Recorder,
   type RunOptions,
   type RunScope,
+  type SdkClient,
   type ServeAllOptions,
   type ServeOptions,
+  type WrapOptions,
 } from "statehouse-client/runs";
 import { AttachedAgent } from "./attached.js";
 import { type ChatOptions, ChatSource } from "./chat.js";
@@ -61,13 +64,22 @@ export class StatehouseRecorder extends Recorder {
   /** The application's own agent behind each attached one. */
   readonly #originals = new WeakMap<object, object>();
 
+  /** Returns a recorded copy of an OpenAI or Anthropic client, like `Recorder.wrap`. */
+  override wrap<Client extends SdkClient>(client: Client, options?: WrapOptions): Client;
   /**
    * Returns the model and tools of one conversation, wrapped so that they are recorded and guarded. Each SDK call
    * that uses them is one run.
    *
    * Throws `GuardError` if a guard cannot apply.
    */
-  wrap<Tools extends ToolSet = Record<never, never>>(parts: AgentParts<Tools>): WrappedAgent<Tools> {
+  override wrap<Tools extends ToolSet = Record<never, never>>(parts: AgentParts<Tools>): WrappedAgent<Tools>;
+  override wrap<Tools extends ToolSet>(
+    parts: AgentParts<Tools> | SdkClient,
+    options?: WrapOptions,
+  ): WrappedAgent<Tools> | SdkClient {
+    if (isSdkClient(parts)) {
+      return super.wrap(parts, options);
+    }
     const { decisions: _decisions, ...wrapped } = this.#wrap(parts);
     return wrapped;
   }

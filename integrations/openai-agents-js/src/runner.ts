@@ -24,6 +24,7 @@ import {
   GuardError,
   isInsideRun,
   isRerun,
+  isSdkClient,
   Recorder,
   type RecorderOptions,
   type RunOptions,
@@ -31,9 +32,11 @@ import {
   RunScope,
   RunStopped,
   resuming,
+  type SdkClient,
   type ServeAllOptions,
   type Served,
   type ServeOptions,
+  type WrapOptions,
 } from "statehouse-client/runs";
 import { type ActiveRun, activeRun, enclosingSession, innermost } from "./active.js";
 import { type AnyAgent, Copies, checkSetup, guardUnrecordedAgents, isWrapped, originalOf, startingAgents } from "./agents.js";
@@ -195,9 +198,12 @@ export class StatehouseRunner extends Recorder {
     return this.serveWith(this.#resumer(agent), options ?? {}, entries);
   }
 
+  /** Returns a recorded copy of an OpenAI or Anthropic client, like `Recorder.wrap`. */
+  override wrap<Client extends SdkClient>(client: Client, options?: WrapOptions): Client;
   /** Returns the recorded copy of an agent. Use it for a subagent: `runner.wrap(agent).asTool(...)`. */
-  wrap<TAgent extends AnyAgent>(agent: TAgent): TAgent {
-    return new Copies(this).wrap(agent) as TAgent;
+  override wrap<TAgent extends AnyAgent>(agent: TAgent): TAgent;
+  override wrap(target: AnyAgent | SdkClient, options?: WrapOptions): AnyAgent | SdkClient {
+    return isSdkClient(target) ? super.wrap(target, options) : new Copies(this).wrap(target);
   }
 
   protected override async aroundEntry(task: () => unknown): Promise<unknown> {

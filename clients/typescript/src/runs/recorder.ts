@@ -6,7 +6,7 @@ import type { Json } from "../json.js";
 import { namedSession, observeReads } from "./common/context.js";
 import { maskMessages } from "./common/masker.js";
 import type { Message, ModelRequest } from "./common/messages.js";
-import { type Hold, holdOf, type RunInfo, type RunStatus, type RunStopped, runInfo } from "./common/run-info.js";
+import { checkLabels, type Hold, holdOf, type RunInfo, type RunStatus, type RunStopped, runInfo } from "./common/run-info.js";
 import { currentRerun } from "./core/active-rerun.js";
 import { AsideCall, asideCall } from "./core/aside-call.js";
 import { confirmation } from "./core/confirmation.js";
@@ -19,8 +19,7 @@ import type { RunInput } from "./core/ownership.js";
 import { isInputMasked, type Progress, progressOf } from "./core/progress.js";
 import { type RecorderOptions, settingsOf } from "./core/recorder-options.js";
 import { recorderCreated } from "./core/rerun-hooks.js";
-import { Run } from "./core/run.js";
-import { isResuming, type RunScope, servedIn } from "./core/scope.js";
+import { asideRun, type RunScope } from "./core/scope.js";
 import { isSameStore, type Settings } from "./core/settings.js";
 import { ToolCall } from "./core/tool-call.js";
 import type { ToolRequest } from "./core/tool-request.js";
@@ -41,6 +40,7 @@ import { type Guard, GuardError } from "./guards/guard.js";
 import { Registry } from "./serving/registry.js";
 import { type ServeOptions, serve } from "./serving/serve.js";
 import type { EntryPoint, Resume } from "./serving/served-attempt.js";
+import { type SdkClient, type WrapOptions, wrapClient } from "./wrapped/client.js";
 
 const POLL_MS = 1000;
 
@@ -169,6 +169,17 @@ export class Recorder {
     const declared = Object.assign(withOptions({}), { withOptions });
     this.declare<{ args?: Arguments }, unknown>(name, declared, (served) => entry.resume(served));
     return declared;
+  }
+
+  /**
+   * Returns a copy of an OpenAI or Anthropic client whose model calls are recorded and charged. The original is unchanged.
+   *
+   * A call is a step of the enclosing run, or else a run of its own. A request that cannot be charged, such as one for
+   * embeddings or a batch, rejects with `GuardError`.
+   */
+  wrap<Client extends SdkClient>(client: Client, { labels = {} }: WrapOptions = {}): Client {
+    checkLabels(labels);
+    return wrapClient(this.settings, client, labels);
   }
 
   /** Resumes the runs of all entry points that the process has declared in the namespace, and resolves after its shutdown. */
@@ -348,10 +359,7 @@ export class Recorder {
   /** For bindings: starts a call outside the main loop of an invocation, whose run may not have begun yet. */
   asideCall(scope: RunScope, sessionId: string, request: ModelRequest): AsideCall {
     const { settings } = this;
-    const { labels, runId } = scope.options;
-    const known = scope.runs().find((run) => run.sessionId === sessionId) ?? servedIn(settings, sessionId);
-    const run =
-      known ?? new Run(settings, sessionId, isResuming() ? { labels, runId, isResuming: true } : { labels, isResuming: false });
+    const run = scope.runs().find((one) => one.sessionId === sessionId) ?? asideRun(settings, sessionId, scope.options);
     return asideCall(() => request) ?? new AsideCall(settings, run, request);
   }
 

@@ -1,7 +1,17 @@
 /** Ends a model call when its run is stopped. */
 
+import { AsyncLocalStorage } from "node:async_hooks";
 import { onAbort, unlessAborted } from "../../aborts.js";
+import { enclosingTools } from "./frames.js";
 import type { Enclosing, Halt } from "./halt.js";
+
+/** Set in a model's own code. */
+const calling = new AsyncLocalStorage<ModelAbort>();
+
+/** Returns whether the calling code carries out a model call that is already being recorded. */
+export function isInsideModelCall(): boolean {
+  return calling.getStore()?.isCurrent === true;
+}
 
 /** For bindings: applies a stop to one model call. A call inside a guarded tool finishes, like that tool. */
 export class ModelAbort {
@@ -9,6 +19,7 @@ export class ModelAbort {
   isSent = false;
   private readonly stop: AbortSignal | undefined;
   private readonly subscriptions: (() => void)[] = [];
+  private isClosed = false;
 
   /** @internal */
   constructor(
@@ -21,6 +32,11 @@ export class ModelAbort {
   /** `RunStopped`, once the call has been aborted. */
   get error(): Error | undefined {
     return this.stop?.reason;
+  }
+
+  /** @internal Whether the call is in flight, and the calling code is not a tool that its stream has started. */
+  get isCurrent(): boolean {
+    return !this.isClosed && enclosingTools().every((tool) => this.enclosing.includes(tool));
   }
 
   /** Returns the signal to pass to the provider in place of the caller's. */
@@ -40,7 +56,7 @@ export class ModelAbort {
   async race<T>(task: () => PromiseLike<T> | T): Promise<T> {
     this.stop?.throwIfAborted();
     this.isSent = true;
-    return unlessAborted(this.stop, Promise.resolve(task()), () => undefined);
+    return unlessAborted(this.stop, Promise.resolve(calling.run(this, task)), () => undefined);
   }
 
   /** Throws the error of a call that has been recorded as failed. A stop first waits for the parallel tool calls. */
@@ -50,6 +66,7 @@ export class ModelAbort {
 
   /** @internal Detaches the signals of a call that has ended. */
   close(): void {
+    this.isClosed = true;
     for (const unsubscribe of this.subscriptions.splice(0)) {
       unsubscribe();
     }

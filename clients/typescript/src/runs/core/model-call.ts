@@ -18,6 +18,8 @@ const REFUSALS_MAX = 3;
 
 /** A model call of an agent's main loop. */
 export class ModelCall extends ModelStep {
+  /** Whether the response to the same messages under another setup, or that of an overtaken worker, may be returned. */
+  protected readonly takesSubstitutes: boolean = true;
   private replaces: string[] = [];
   private leave: (() => void) | undefined;
 
@@ -88,7 +90,9 @@ export class ModelCall extends ModelStep {
       await owner.open(journal, { input: this.request, asked, isRequired });
       owner.pauses.onRequest(this.lane);
       try {
-        return await journal.locked(async () => owner.path.match(journal.log, asked) ?? this.recordRequest(reads));
+        return await journal.locked(
+          async () => owner.path.match(journal.log, asked, this.takesSubstitutes) ?? this.recordRequest(reads),
+        );
       } catch (error) {
         const reason = error instanceof Refused && refusals < REFUSALS_MAX ? error.details.reason : undefined;
         if (reason === "run_exists") {
@@ -126,6 +130,8 @@ export class ModelCall extends ModelStep {
   private async recordResponse(reply: ModelReply): Promise<{ response: RunEvent; isOwn: boolean }> {
     const { journal } = this;
     const { attempt } = this.owner.ownership.info;
+    // A plain program's parallel calls share a track, and one of them may have reused its response since this request.
+    this.replaces = this.replaces.filter((key) => this.takesSubstitutes || !this.owner.path.isReplayed(key));
     const write = await this.response(reply, {
       replaces: this.replaces.length > 0 ? this.replaces : undefined,
       ...(attempt > 1 && { attempt, horizon: this.owner.path.horizon }),
@@ -139,7 +145,8 @@ export class ModelCall extends ModelStep {
         return { response: event, isOwn: true };
       }
       // A worker that has lost the run answered first. Both count toward the cost, but only one plan may be carried out.
-      const isOwn = stored.payload.masked || callDigests(stored).length === 0 || journal.log.late.has(key);
+      const isOwn =
+        !this.takesSubstitutes || stored.payload.masked || callDigests(stored).length === 0 || journal.log.late.has(key);
       const relation = isOwn ? { replaces: [...this.replaces, key] } : { duplicate: true };
       const second = { ...event, sequence: undefined, payload: { ...event.payload, ...relation, key: `${key}/${newId()}` } };
       await journal.append({ events: [second] });

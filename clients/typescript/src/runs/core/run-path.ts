@@ -62,7 +62,7 @@ export class RunPath {
   }
 
   /** Returns the first unused response to a request, or the plan of a turn that a retry loop begins again. */
-  match(log: Log, asked: Asked): RunEvent | undefined {
+  match(log: Log, asked: Asked, mayBeLoose: boolean): RunEvent | undefined {
     const unused = this.eventsOf(log, this.available).filter(({ payload }) => {
       return !payload.masked && !this.reached.has(payload.key);
     });
@@ -71,7 +71,7 @@ export class RunPath {
     return (
       identical.find(isHere) ??
       identical[0] ??
-      (this.isLoose ? unused.find((one) => isHere(one) && log.answers(one, asked.names)) : undefined) ??
+      (this.isLoose && mayBeLoose ? unused.find((one) => isHere(one) && log.answers(one, asked.names)) : undefined) ??
       this.retried(log, asked)
     );
   }

@@ -60,8 +60,10 @@ export class Run {
   hasAnswered = false;
   /** Whether this invocation has begun a model call or a tool call. */
   hasStepped = false;
-  /** Whether an entry function has opened the run. */
+  /** Whether an entry function owns the run. */
   isFunction = false;
+  /** Whether the latest tool calls that the entry function got from a wrapped client ended at the token limit. */
+  isPlanTruncated = false;
   readonly began = performance.now();
   /** The recorders whose guards apply to all of the run's tool calls. */
   readonly members = new Set<Settings>();

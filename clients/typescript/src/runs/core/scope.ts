@@ -64,6 +64,8 @@ export class RunScope {
   private hasEnded = false;
   /** @internal The recorders whose guards apply, although they may have made no step. */
   readonly guardians = new Set<Settings>();
+  /** @internal Whether the invocation is the call of an entry function. */
+  isFunction = false;
 
   constructor(readonly options: ScopeOptions = {}) {
     refuseOutsideRerun(options.session ?? "");
@@ -197,6 +199,17 @@ export function isResuming(): boolean {
 export function servedIn(settings: Settings, session: string): Run | undefined {
   const run = servedRun.getStore();
   return run?.sessionId === session && run.ended !== "completed" && isSameStore(run.settings, settings) ? run : undefined;
+}
+
+/** Returns the run for a call outside the main loop of an invocation that has made no step yet. */
+export function asideRun(settings: Settings, session: string, { labels, runId }: ScopeOptions = {}): Run {
+  const invocation = isResuming() ? { labels, runId, isResuming: true } : { labels, isResuming: false };
+  return servedIn(settings, session) ?? new Run(settings, session, invocation);
+}
+
+/** Returns the invocation from which the calling code was started, even if it has ended. */
+export function startingScope(): RunScope | undefined {
+  return scopes.getStore();
 }
 
 function activeScope(): RunScope | undefined {

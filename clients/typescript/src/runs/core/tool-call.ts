@@ -103,6 +103,12 @@ export class ToolCall {
    */
   async invoke<T>(execute: Execution<T>["execute"], convert: Execution<T>["describe"]): Promise<{ output: T } | Reused> {
     const [outer] = this.enclosing;
+    const { run, lane } = this.events;
+    if (outer === undefined && run.isPlanTruncated) {
+      throw new CallRefused(
+        `Not executed: the response ended at the token limit, so the call of ${this.request.name} may be cut off.`,
+      );
+    }
     const running = this.run(execute, convert);
     for (const tool of this.enclosing) {
       tool.functions.add(running);
@@ -110,6 +116,10 @@ export class ToolCall {
     try {
       const outcome = await running;
       if ("pause" in outcome) {
+        // As in the recorded run, an entry function that catches the pause cannot continue past it.
+        if (this.rerun && run.isFunction && outer === undefined) {
+          run.pauses.add(this.events.key, lane, [], outcome.pause);
+        }
         throw new RunPaused(outcome.pause);
       }
       if ("substitute" in outcome && isError(outcome.substitute)) {

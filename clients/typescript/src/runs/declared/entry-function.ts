@@ -93,11 +93,12 @@ export class EntryFunction<Arguments extends unknown[]> {
         throw stop ?? (pause && new RunPaused(pause));
       }
     };
+    scope.isFunction = true;
     return scope.run(async () => {
       const run = scope.runOf(settings, session);
-      if (run !== undefined && scope.owns(run) && !isRerun()) {
+      if (run !== undefined && scope.owns(run)) {
         run.isFunction = true;
-        await run.exclusively(() => run.open(settings.journals.get(session), { isRequired: true }));
+        await (isRerun() || run.exclusively(() => run.open(settings.journals.get(session), { isRequired: true })));
       }
       try {
         const result = await namedSession.run(session, () => this.around(() => this.target(...args)));

@@ -3,7 +3,7 @@
 import type { Json } from "../../json.js";
 import type { Options } from "../../options.js";
 import { runningTool } from "../common/context.js";
-import { digest } from "../common/digest.js";
+import { digest, isSame } from "../common/digest.js";
 import type { Message, ModelRequest, Part } from "../common/messages.js";
 import type { PlannedCall, RecordedOutcome } from "../core/active-rerun.js";
 import type { Settings } from "../core/settings.js";
@@ -144,7 +144,10 @@ export class LiveRerun extends Rerun implements LiveCallOwner {
     if (isGuarded) {
       this.guarded.add(call.name);
     }
-    this.planned.delete(name);
+    // A plain loop's guarded function does not know the id of the planned call.
+    const [equal = name] =
+      [...this.planned].find(([, one]) => one.name === call.name && isSame(one.arguments, call.arguments)) ?? [];
+    this.planned.delete(this.planned.has(name) || this.open.has(name) ? name : equal);
     const outcome = this.open.get(name) ?? this.resolve(call);
     this.open.delete(name);
     if (isCheck || (outcome.recorded && !("substitute" in outcome.recorded))) {
