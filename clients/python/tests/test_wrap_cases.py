@@ -1,0 +1,52 @@
+"""The wire formats of wrapped clients, with the cases that the clients share."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from statehouse.runs import GuardError
+from statehouse.runs._wrapped.endpoints import api_of
+from statehouse.runs._wrapped.sse import encode
+from statehouse.runs._wrapped.stream import Reading
+
+CASES = json.loads((Path(__file__).parents[2] / "wrap-cases.json").read_text(encoding="utf-8"))
+
+
+def treatment(request):
+    try:
+        return "recorded" if api_of(*request.split()) else "passed"
+    except GuardError:
+        return "refused"
+
+
+def recorded(case):
+    request = api_of("POST", case["path"]).request(case["body"])
+    return {name: getattr(request, name) for name in ("model", "instructions", "messages", "tools", "settings")}
+
+
+def folded(api, events):
+    reading = Reading(api.fold())
+    live = reading.feed(encode(events)).count(b"\n\n")
+    body, error = reading.outcome()
+    if error:
+        return {"live": live, "failed": True}
+    return {"live": live, "body": body, "parts": api.parts(body), "truncated": api.is_truncated(body)}
+
+
+@pytest.mark.parametrize("line", CASES["endpoints"])
+def test_endpoint(line):
+    assert treatment(line) == CASES["endpoints"][line]
+
+
+@pytest.mark.parametrize("case", CASES["requests"], ids=lambda one: one["name"])
+def test_request(case):
+    assert recorded(case) == case["recorded"]
+
+
+@pytest.mark.parametrize("case", CASES["streams"], ids=lambda one: one["name"])
+def test_stream(case):
+    api = api_of("POST", case["path"])
+    assert folded(api, case["events"]) == case["folded"]
+    if body := case["folded"].get("body"):
+        assert folded(api, api.unfold(body, {}))["body"] == case.get("replayed", body)
