@@ -80,8 +80,10 @@ export async function recordNested(id: string, event: ModelEvent, execute: () =>
  * that has been replaced since is extended again. Throws `GuardError` if that fails and a budget depends on it.
  */
 export function followClassOf(model: Pick<Model, "specificationVersion" | "modelId">, hasBudget: boolean): void {
+  // The SDK's proxy for an older model creates its methods on each access. Assigning one would make it call itself.
+  const isAdapter = !Object.is(Reflect.get(model, "doGenerate"), Reflect.get(model, "doGenerate"));
   // The methods of a model without a class may be a test's spies, so only a budget justifies replacing them.
-  const owners: (Partial<Model> | null)[] = [Object.getPrototypeOf(model), hasBudget ? model : null];
+  const owners: (Partial<Model> | null)[] = [Object.getPrototypeOf(model), hasBudget && !isAdapter ? model : null];
   for (const owner of model.specificationVersion === "v4" ? owners : []) {
     if (owner && !(extend(owner, "doGenerate", generating) && extend(owner, "doStream", streaming))) {
       reportFailedPatch(
