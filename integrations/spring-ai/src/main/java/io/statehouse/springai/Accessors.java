@@ -1,6 +1,7 @@
 package io.statehouse.springai;
 
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,25 @@ final class Accessors {
             }
         }
         return 0;
+    }
+
+    /** Returns a member of a response. The SDKs of OpenAI and Anthropic keep those that they do not declare as JSON. */
+    static @Nullable Object field(Object owner, String name) {
+        Object declared = read(owner, name);
+        Object value = declared == null ? read(owner, "_additionalProperties." + name) : declared;
+        if (value == null || !value.getClass().getSimpleName().startsWith("Json")) {
+            return value;
+        }
+        if (read(value, "asArray") instanceof List<?> items) {
+            return items.stream().map(item -> read(item, "asObject")).toList();
+        }
+        for (String form : List.of("asNumber", "asBoolean", "asString", "asObject")) {
+            Object plain = read(value, form);
+            if (plain != null) {
+                return plain;
+            }
+        }
+        return null;
     }
 
     private static @Nullable Object member(Object owner, String name) {

@@ -35,7 +35,7 @@ final class ModelStep {
         turn.answer.setLength(0);
         ChatClientRequest repaired = Histories.repaired(given, turn.run);
         this.request = turn.restored == null ? repaired : turn.restored.complete(repaired);
-        this.meter = new UsageMeter(request.prompt().getOptions());
+        this.meter = new UsageMeter(request.prompt());
         this.call = turn.run.modelCall(RunMessages.request(request));
         this.recorded = call.begin();
     }
@@ -119,7 +119,7 @@ final class ModelStep {
     }
 
     private @Nullable Json finish(@Nullable ChatResponse response) {
-        Json concurrent = call.finish(RunMessages.reply(response, meter.usage()));
+        Json concurrent = call.finish(RunMessages.reply(response, meter.usage()), meter.accuracy());
         if (concurrent == null) {
             turn.plan(request, response);
         }

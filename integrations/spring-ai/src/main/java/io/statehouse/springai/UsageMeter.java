@@ -3,6 +3,8 @@ package io.statehouse.springai;
 import static io.statehouse.springai.Accessors.count;
 import static io.statehouse.springai.Accessors.read;
 
+import io.statehouse.client.runs.Bill;
+import io.statehouse.client.runs.Bill.Accuracy;
 import io.statehouse.client.runs.Usage;
 import java.math.BigDecimal;
 import java.util.HashMap;
@@ -11,8 +13,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.springframework.ai.chat.metadata.ChatGenerationMetadata;
 import org.springframework.ai.chat.model.ChatResponse;
 import org.springframework.ai.chat.prompt.ChatOptions;
+import org.springframework.ai.chat.prompt.Prompt;
 
 /**
  * Collects the usage of one model call from its response or its chunks. Spring AI's own counts mean different things for
@@ -39,18 +43,9 @@ final class UsageMeter {
             ".googleapis.com",
             "google");
 
-    /** The units by their paths in a native usage. */
-    private static final Map<String, String> UNITS = Map.of(
-            "completionTokensDetails.reasoningTokens", "reasoning",
-            "outputTokensDetails.reasoningTokens", "reasoning",
-            "outputTokensDetails.thinkingTokens", "reasoning",
-            "thoughtsTokenCount", "reasoning",
-            "promptTokensDetails.audioTokens", "input_audio_tokens",
-            "promptTokensDetails.imageTokens", "input_image_tokens",
-            "completionTokensDetails.audioTokens", "output_audio_tokens",
-            "cacheCreation.ephemeral1hInputTokens", "cache_write_1h_tokens",
-            "serverToolUse.webSearchRequests", "web_searches");
+    private static final String HOSTED_CALLS = "openai.responses.hosted_tool_calls";
 
+    private final Prompt prompt;
     private final @Nullable ChatOptions options;
 
     /** Holds the largest count of each kind, because those of a stream are cumulative. */
@@ -58,27 +53,39 @@ final class UsageMeter {
 
     private @Nullable Object tier;
     private @Nullable BigDecimal cost;
+    private @Nullable Object nativeUsage;
+    private Accuracy accuracy = Accuracy.EXACT;
     private boolean hasResponse;
 
-    UsageMeter(@Nullable ChatOptions options) {
-        this.options = options;
+    UsageMeter(Prompt prompt) {
+        this.prompt = prompt;
+        this.options = prompt.getOptions();
     }
 
     synchronized void add(@Nullable ChatResponse response) {
         hasResponse = true;
+        if (read(response, "getResult.getMetadata") instanceof ChatGenerationMetadata about
+                && about.get(HOSTED_CALLS) instanceof List<?> calls) {
+            Usage searches = Bill.of(Map.of("output", calls), Accessors::field).usage();
+            // Spring AI drops the action that tells a search from the opening of a page, which is free.
+            include(new Bill(searches, searches.unit("web_searches") > 0 ? Accuracy.APPROXIMATE : Accuracy.EXACT));
+        }
         Object usage = read(response, "getMetadata.getUsage");
         Object details = read(usage, "getNativeUsage");
         if (details == null && count(usage, "getTotalTokens", "getPromptTokens", "getCompletionTokens") == 0) {
             return;
         }
-        addTokens(usage, details);
-        UNITS.forEach((path, unit) -> note(unit, count(details, path)));
-        addModalities(read(details, "promptTokensDetails"), "input_", "_tokens");
-        addModalities(read(details, "candidatesTokensDetails"), "output_", "_tokens");
-        addModalities(read(details, "cacheTokensDetails"), "cache_", "_read_tokens");
-        Object reportedTier = read(details, "serviceTier");
-        tier = reportedTier == null ? tier : reportedTier;
-        addCost(read(details, "_additionalProperties"));
+        nativeUsage = details;
+        Bill bill = Bill.of(details == null ? Map.of() : Map.of("usage", details), Accessors::field);
+        include(bill);
+        addTokens(usage, bill.usage());
+    }
+
+    synchronized Accuracy accuracy() {
+        if (accuracy == Accuracy.LOWER_BOUND || DroppedUsage.mayLackSearches(prompt)) {
+            return Accuracy.LOWER_BOUND;
+        }
+        return DroppedUsage.assumed(prompt, counts, nativeUsage).isEmpty() ? accuracy : Accuracy.APPROXIMATE;
     }
 
     synchronized boolean hasResponse() {
@@ -88,6 +95,7 @@ final class UsageMeter {
     synchronized Usage usage() {
         Map<String, Long> units = new HashMap<>(counts);
         units.keySet().removeAll(Set.of("input", "output", "cache_read", "cache_write"));
+        units.putAll(DroppedUsage.assumed(prompt, counts, nativeUsage));
         Object used = tier == null ? read(options, "getServiceTier") : tier;
         return new Usage(
                 count(counts, "input"),
@@ -100,57 +108,36 @@ final class UsageMeter {
                 cost);
     }
 
-    private void addTokens(@Nullable Object usage, @Nullable Object details) {
-        long cacheRead = Math.max(
-                count(usage, "getCacheReadInputTokens"),
-                count(details, "cacheReadInputTokens", "cachedContentTokenCount", "promptTokensDetails.cachedTokens"));
-        long cacheWrite = Math.max(
-                count(usage, "getCacheWriteInputTokens"),
-                count(
-                        details,
-                        "cacheCreationInputTokens",
-                        "cacheWriteInputTokens",
-                        "promptTokensDetails.cacheWriteTokens"));
+    private void include(Bill bill) {
+        Usage usage = bill.usage();
+        note("input", usage.input());
+        note("output", usage.output());
+        note("cache_read", usage.cacheRead());
+        note("cache_write", usage.cacheWrite());
+        usage.units().forEach(this::note);
+        tier = usage.serviceTier() == null ? tier : usage.serviceTier();
+        cost = usage.reportedCost() == null ? cost : usage.reportedCost();
+        accuracy = bill.accuracy().compareTo(accuracy) > 0 ? bill.accuracy() : accuracy;
+    }
+
+    /** Adds Spring AI's own counts, since a native usage may be absent or have only the output. */
+    private void addTokens(@Nullable Object usage, Usage known) {
+        long cacheRead = count(usage, "getCacheReadInputTokens");
+        long cacheWrite = count(usage, "getCacheWriteInputTokens");
         long cached = cacheRead + cacheWrite;
-        long input = count(usage, "getPromptTokens") + count(details, "toolUsePromptTokenCount");
-        long output = count(usage, "getCompletionTokens") + count(details, "thoughtsTokenCount");
+        long input = count(usage, "getPromptTokens");
+        long output = Math.max(count(usage, "getCompletionTokens"), known.output());
         long total = count(usage, "getTotalTokens");
         // Anthropic and Bedrock leave cached tokens out of the input, and only some versions of Spring AI add them.
-        boolean isNativeCount =
-                count(details, "cacheReadInputTokens", "cacheCreationInputTokens", "cacheWriteInputTokens") > 0
-                        && input == count(details, "inputTokens");
-        if (isNativeCount || input < cached || total == input + cached + output) {
+        if (input < cached || total == input + cached + output) {
             input += cached;
         }
+        input = Math.max(input, known.input());
         note("input", input);
         // Without Gemini's extended usage, only the total includes the thinking tokens.
         note("output", input > 0 ? Math.max(output, total - input) : output);
         note("cache_read", cacheRead);
         note("cache_write", cacheWrite);
-    }
-
-    private void addModalities(@Nullable Object details, String prefix, String suffix) {
-        if (details instanceof List<?> modalities) {
-            for (Object one : modalities) {
-                String modality = String.valueOf(read(one, "modality")).toLowerCase(Locale.ROOT);
-                if (Set.of("audio", "image", "video").contains(modality)) {
-                    note(prefix + modality + suffix, count(one, "tokenCount"));
-                }
-            }
-        }
-    }
-
-    /** With the customer's own provider key, OpenRouter's cost is only its fee. */
-    private void addCost(@Nullable Object extra) {
-        if (read(extra, "cost.asNumber") instanceof Number reported && Double.isFinite(reported.doubleValue())) {
-            cost = BigDecimal.valueOf(reported.doubleValue());
-            if (Boolean.TRUE.equals(read(extra, "is_byok.asBoolean"))) {
-                cost = read(extra, "cost_details.asObject.upstream_inference_cost.asNumber") instanceof Number upstream
-                                && Double.isFinite(upstream.doubleValue())
-                        ? cost.add(BigDecimal.valueOf(upstream.doubleValue()))
-                        : null;
-            }
-        }
     }
 
     private void note(String name, long count) {

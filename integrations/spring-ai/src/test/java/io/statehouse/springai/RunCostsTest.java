@@ -39,6 +39,7 @@ import org.springframework.ai.chat.metadata.ChatResponseMetadata;
 import org.springframework.ai.chat.metadata.DefaultUsage;
 import org.springframework.ai.chat.model.ChatModel;
 import org.springframework.ai.chat.model.ChatResponse;
+import org.springframework.ai.chat.prompt.Prompt;
 import org.springframework.ai.google.genai.GoogleGenAiChatModel;
 import org.springframework.ai.google.genai.GoogleGenAiChatOptions;
 
@@ -150,7 +151,7 @@ class RunCostsTest {
     @ParameterizedTest
     @CsvSource({"500,705", "500,505", "700,705"})
     void cachedInputCountsOnce(int prompt, int total) {
-        var meter = new UsageMeter(null);
+        var meter = new UsageMeter(new Prompt("hi"));
         var usage =
                 new DefaultUsage(prompt, 5, total, Map.of("inputTokens", 500, "cacheReadInputTokens", 200), 200L, null);
 

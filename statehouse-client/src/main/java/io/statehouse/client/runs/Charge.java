@@ -1,6 +1,7 @@
 package io.statehouse.client.runs;
 
 import com.google.gson.JsonObject;
+import io.statehouse.client.runs.Bill.Accuracy;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.TreeMap;
@@ -28,13 +29,17 @@ record Charge(
 
     /** @param isFinal false if the call broke off, so that its usage is only a lower bound */
     static Charge of(Settings settings, String model, Usage usage, boolean isFinal) {
-        JsonObject counts = Trees.object("input", usage.input(), "output", usage.output());
-        Trees.with(counts, "cache_read", usage.cacheRead(), "cache_write", usage.cacheWrite());
-        new TreeMap<>(usage.units()).forEach(counts::addProperty);
-        counts.entrySet().removeIf(count -> count.getValue().getAsLong() <= 0);
+        return of(settings, model, new Bill(usage, Accuracy.EXACT), isFinal);
+    }
+
+    static Charge of(Settings settings, String model, Bill bill, boolean isFinal) {
+        Usage usage = bill.usage();
+        JsonObject counts = counts(usage);
         JsonObject metadata = Trees.object("model", model);
         JsonObject settlement = Trees.object("model", model.isEmpty() ? null : model);
         BigDecimal cost = valid(usage.reportedCost());
+        // A reported cost is exact even if a unit is unknown.
+        Accuracy accuracy = Accuracy.EXACT;
         // A call without usage was not free, which a price function would conclude.
         if (!counts.isEmpty()) {
             long input = Trees.number(counts, "input");
@@ -43,10 +48,18 @@ record Charge(
             settlement.addProperty("tokens", input + output);
             BigDecimal own = price(settings, model, usage);
             cost = own == null ? cost : own;
+            accuracy = own == null ? accuracy : bill.accuracy();
         }
-        if (cost == null || !isFinal) {
+        boolean isLowerBound = cost == null || !isFinal || accuracy == Accuracy.LOWER_BOUND;
+        if (isLowerBound) {
             BigDecimal reserved = settings.reserve();
-            cost = reserved == null || cost == null ? reserved : reserved.max(cost);
+            if (reserved != null) {
+                cost = cost == null ? reserved : reserved.max(cost);
+            } else if (!isFinal) {
+                cost = null;
+            }
+        }
+        if (isLowerBound || accuracy != Accuracy.EXACT) {
             metadata.addProperty("cost_basis", cost == null ? "unknown" : "estimated");
             settlement.addProperty("estimated", true);
         }
@@ -55,6 +68,15 @@ record Charge(
             settlement.addProperty("money", cost);
         }
         return new Charge(counts, metadata, settlement);
+    }
+
+    /** Returns the units that are not zero, as they are recorded. */
+    static JsonObject counts(Usage usage) {
+        JsonObject counts = Trees.object("input", usage.input(), "output", usage.output());
+        Trees.with(counts, "cache_read", usage.cacheRead(), "cache_write", usage.cacheWrite());
+        new TreeMap<>(usage.units()).forEach(counts::addProperty);
+        counts.entrySet().removeIf(count -> count.getValue().getAsLong() <= 0);
+        return counts;
     }
 
     /** Makes a write also settle or release the reservation, if there is one. */

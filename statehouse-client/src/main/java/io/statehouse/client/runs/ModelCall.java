@@ -116,7 +116,18 @@ public final class ModelCall {
      * @return null, or the native form of a concurrent call's response, which must be used instead
      */
     public @Nullable Json finish(ModelReply reply) {
-        return respond(reply, Charge.of(settings, model(reply), reply.usage(), true));
+        return finish(reply, Bill.Accuracy.EXACT);
+    }
+
+    /**
+     * Like {@link #finish(ModelReply)}, for a response whose usage may lack a billed unit.
+     *
+     * @param reply the model's response
+     * @param accuracy the accuracy of its usage
+     * @return null, or the native form of a concurrent call's response, which must be used instead
+     */
+    public @Nullable Json finish(ModelReply reply, Bill.Accuracy accuracy) {
+        return respond(reply, Charge.of(settings, model(reply), new Bill(reply.usage(), accuracy), true));
     }
 
     /**
