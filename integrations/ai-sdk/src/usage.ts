@@ -16,8 +16,16 @@ export function originOf(model: { readonly provider: string }, options?: CallOpt
 export function usageOf({ usage, content, providerMetadata, response }: Generated, origin: Origin): Usage {
   const { inputTokens, outputTokens, raw } = usage;
   const about = Object.assign({}, ...Object.values(providerMetadata ?? {}));
-  const hosted = content.flatMap((part) => (part.type === "tool-call" && part.providerExecuted ? part.toolName : []));
+  // Opening a page is free.
+  const free = content.flatMap((part) =>
+    part.type === "tool-result" && (Object(part.result).action?.type ?? "search") !== "search" ? part.toolCallId : [],
+  );
+  const hosted = content.flatMap((part) =>
+    part.type === "tool-call" && part.providerExecuted && !free.includes(part.toolCallId) ? part.toolName : [],
+  );
   const count = (name: RegExp): number => hosted.filter((one) => name.test(one)).length;
+  // Providers drop the members that their schemas lack from `raw`.
+  const own = { ...about.usage, ...raw, ...Object(response?.body).usage };
   const counts = {
     ...origin,
     input: inputTokens?.total ?? 0,
@@ -26,14 +34,15 @@ export function usageOf({ usage, content, providerMetadata, response }: Generate
     cacheWrite: inputTokens?.cacheWrite,
     reasoning: outputTokens?.reasoning,
     units: {
-      web_searches: count(/web_?search/i) || about.groundingMetadata?.webSearchQueries?.length,
+      web_searches:
+        own.server_tool_use?.web_search_requests ??
+        (count(/web_?search/i) || about.groundingMetadata?.webSearchQueries?.length),
       storage_searches: count(/file_?search/i),
     },
     serviceTier: about.serviceTier ?? Object(response?.body).service_tier ?? origin.serviceTier,
     reportedCost: Object(providerMetadata?.gateway).cost,
   };
-  // Providers drop the members that their schemas lack from `raw`.
-  return withProviderUsage(counts, { ...about.usage, ...raw, ...Object(response?.body).usage });
+  return withProviderUsage(counts, own);
 }
 
 /** The SDK's providers keep their base URL in a private configuration. */

@@ -2,7 +2,7 @@
 
 import type { Model, ModelRequest, StreamEvent, Usage } from "@openai/agents";
 import * as internal from "@openai/agents-core/utils/internal";
-import { type Bill, type ModelReply, requirePrivateNames, withProviderUsage } from "statehouse-client/runs";
+import { type Bill, type ModelReply, providerUsage, requirePrivateNames } from "statehouse-client/runs";
 import { TESTED } from "./framework.js";
 import { loadTracking } from "./tracking.js";
 
@@ -61,13 +61,16 @@ export class Meter {
   /** Returns the bill of a response. */
   bill(response: {
     usage: Tokens;
+    rawUsage?: unknown;
     providerData?: unknown;
     output?: readonly object[];
   }): Pick<ModelReply, "model" | "usage" | "isTruncated"> {
-    const { usage, providerData, output = [] } = response;
-    const data = { ...this.data, ...Object(providerData) };
-    const hosted = (name: string): number =>
-      output.filter((item) => Object(item).type === "hosted_tool_call" && Object(item).name === name).length;
+    const { usage, rawUsage, providerData, output = [] } = response;
+    const data = { usage: rawUsage, ...this.data, ...Object(providerData) };
+    const hosted = output
+      .map(Object)
+      .filter(({ type }) => type === "hosted_tool_call")
+      .map((item) => ({ ...item.providerData, type: item.name }));
     // The adapter for the AI SDK names its model as in `anthropic.messages:claude-sonnet-4-5`.
     const [, provider, model = data.model] =
       /^([a-z-]+(?=\.[a-z.-]+:)|amazon-bedrock|gateway|openrouter)[a-z.-]*:(.{3,})$/.exec(data.model) ?? [];
@@ -80,16 +83,17 @@ export class Meter {
       units: {
         input_audio_tokens: count(usage.inputTokensDetails, "audio_tokens"),
         output_audio_tokens: count(usage.outputTokensDetails, "audio_tokens"),
-        web_searches: hosted("web_search_call"),
-        storage_searches: hosted("file_search_call"),
       },
       // The Chat Completions model keeps its client private.
       provider: data.x_groq ? "groq" : provider,
       providerUrl: Object(this.model)._client?.baseURL,
-      serviceTier: data.service_tier,
     };
     const isTruncated = this.isTruncated || isAtTokenLimit(data);
-    return { isTruncated, model: typeof model === "string" ? model : undefined, usage: withProviderUsage(counts, data.usage) };
+    return {
+      isTruncated,
+      model: typeof model === "string" ? model : undefined,
+      usage: providerUsage({ ...data, output: hosted }, counts),
+    };
   }
 
   /** Returns the bill of a failed call, and passes the reported usage on to the SDK. */

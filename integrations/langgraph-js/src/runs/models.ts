@@ -28,6 +28,7 @@ import { billOf } from "./usage.js";
 
 type Chunks = AsyncGenerator<AIMessageChunk>;
 type Stream = BaseChatModel["_streamIterator"];
+type Sent = { readonly options: object | undefined; readonly messages: readonly BaseMessage[] };
 
 /** Set below the middleware, during a call of the main loop. */
 const mainCall = sharedState("langgraph/mainCall", () => new AsyncLocalStorage<Attempts>());
@@ -65,9 +66,10 @@ function generating(generate: BaseChatModel["generate"]): BaseChatModel["generat
     const prompts = complete ? await Promise.all(given.map((one) => complete(one.map(coerceMessageLikeToMessage)))) : given;
     const invoke = (step: ModelStep, some = prompts): Promise<LLMResult> =>
       generate.call(this, some, stoppable(step, Array.isArray(options) ? { stop: options } : options), callbacks);
+    const sent = (at: number): Sent => ({ options, messages: (prompts[at] ?? []).map(coerceMessageLikeToMessage) });
     const main = prompts.length === 1 ? idleMainCall() : undefined;
     if (main !== undefined) {
-      return attempt(main, this, options, () => invoke(main.step));
+      return attempt(main, this, sent(0), () => invoke(main.step));
     }
     await beginRun();
     const calls = prompts.flatMap((prompt) => aside(this, () => prompt.map(coerceMessageLikeToMessage), options) ?? []);
@@ -75,7 +77,7 @@ function generating(generate: BaseChatModel["generate"]): BaseChatModel["generat
       return generate.call(this, prompts, options, callbacks);
     }
     const results = await Promise.all(
-      calls.map((call, at) => generateAside(call, this, options, () => invoke(call, prompts.slice(at, at + 1)))),
+      calls.map((call, at) => generateAside(call, this, sent(at), () => invoke(call, prompts.slice(at, at + 1)))),
     );
     return results.length === 1 ? (results[0] as LLMResult) : combined(this, results);
   };
@@ -84,15 +86,16 @@ function generating(generate: BaseChatModel["generate"]): BaseChatModel["generat
 function streaming(base: BaseChatModel, stream: Stream): Stream {
   const followed: Stream = function (this: BaseChatModel, input, options) {
     const open = (step: ModelStep): Chunks => stream.call(this, input, stoppable(step, options));
+    const sent = (): Sent => ({ options, messages: messagesOf(input) });
     // A model that cannot stream calls `generate`.
     const canStream = this._streamResponseChunks !== base._streamResponseChunks && !this.disableStreaming;
     const main = canStream ? idleMainCall() : undefined;
     if (main !== undefined) {
-      return streamAttempt(main, this, options, open(main.step));
+      return streamAttempt(main, this, sent(), open(main.step));
     }
     const follow = (): Chunks => {
       const call = canStream ? aside(this, () => messagesOf(input), options) : undefined;
-      return call ? streamAside(call, this, options, () => open(call)) : stream.call(this, input, options);
+      return call ? streamAside(call, this, sent(), () => open(call)) : stream.call(this, input, options);
     };
     const beginning = beginRun();
     return beginning ? after(beginning, follow) : follow();
@@ -171,7 +174,7 @@ function aside(model: BaseChatModel, messages: () => BaseMessage[], options: obj
 async function attempt(
   attempts: Attempts,
   model: BaseChatModel,
-  options: object | undefined,
+  sent: Sent,
   invoke: () => Promise<LLMResult>,
 ): Promise<LLMResult> {
   try {
@@ -182,7 +185,7 @@ async function attempt(
     const isCached = model.cache !== undefined && JSON.stringify(first?.generationInfo?.tokenUsage) === "{}";
     // After a stream, only the generation names the responding model and the service tier.
     const message = { ...first?.message, response_metadata: { ...first?.generationInfo, ...first?.message.response_metadata } };
-    attempts.succeed({ ...billOf(message, model, options), state: isCached ? "cached" : undefined });
+    attempts.succeed({ ...billOf(message, model, sent.options, sent.messages), state: isCached ? "cached" : undefined });
     return result;
   } catch (error) {
     attempts.fail(error);
@@ -191,7 +194,7 @@ async function attempt(
 }
 
 /** Returns the whole message. */
-async function* streamAttempt(attempts: Attempts, model: BaseChatModel, options: object | undefined, chunks: Chunks): Chunks {
+async function* streamAttempt(attempts: Attempts, model: BaseChatModel, sent: Sent, chunks: Chunks): Chunks {
   const read = () => providerCall.run({ model, attempts }, () => attempts.step.abort.race(() => chunks.next()));
   let whole: AIMessageChunk | undefined;
   let failure: unknown = new Error("the stream was closed before the response was complete");
@@ -201,14 +204,14 @@ async function* streamAttempt(attempts: Attempts, model: BaseChatModel, options:
       whole = whole?.concat(next.value) ?? next.value;
       yield next.value;
     }
-    attempts.succeed(billOf(whole, model, options));
+    attempts.succeed(billOf(whole, model, sent.options, sent.messages));
     return whole;
   } catch (error) {
     failure = error;
     throw error;
   } finally {
     if (attempts.isBusy) {
-      attempts.fail(failure, whole && billOf(whole, model, options));
+      attempts.fail(failure, whole && billOf(whole, model, sent.options, sent.messages));
       const closed = chunks.return(undefined);
       // After a stop, a model that ignores its signal still has a read pending, behind which `return` waits.
       closed.catch(() => undefined);
@@ -220,27 +223,27 @@ async function* streamAttempt(attempts: Attempts, model: BaseChatModel, options:
 async function generateAside(
   call: ModelStep,
   model: BaseChatModel,
-  options: object | undefined,
+  sent: Sent,
   invoke: () => Promise<LLMResult>,
 ): Promise<LLMResult> {
   const attempts = new Attempts(call);
   try {
     return await call.run(
-      () => attempt(attempts, model, options, invoke),
+      () => attempt(attempts, model, sent, invoke),
       (result) => ({ ...replyOf(choicesOf(result).map(({ message }) => message)), ...(attempts.last?.bill as object) }),
       (native) => ({ generations: [(decode(native) as AIMessage[]).map((message) => ({ text: message.text, message }))] }),
       () => attempts.last?.bill,
     );
   } catch (error) {
     // The summarizer would replace the conversation with the text of a budget's refusal.
-    if (Object(options).metadata?.lc_source === "summarization") {
+    if (Object(sent.options).metadata?.lc_source === "summarization") {
       currentInvocation.getStore()?.stopIfRefused(error);
     }
     throw error;
   }
 }
 
-async function* streamAside(call: ModelStep, model: BaseChatModel, options: object | undefined, open: () => Chunks): Chunks {
+async function* streamAside(call: ModelStep, model: BaseChatModel, sent: Sent, open: () => Chunks): Chunks {
   const native = await call.begin();
   if (native !== undefined) {
     const [message] = decode(native) as [AIMessage];
@@ -249,7 +252,7 @@ async function* streamAside(call: ModelStep, model: BaseChatModel, options: obje
   }
   const attempts = new Attempts(call);
   try {
-    const whole: unknown = yield* streamAttempt(attempts, model, options, open());
+    const whole: unknown = yield* streamAttempt(attempts, model, sent, open());
     await call.finish({ ...replyOrPlaceholder(() => replyOf([whole])), ...(attempts.last?.bill as object) });
   } catch (error) {
     await call.fail(error, attempts.last?.bill);

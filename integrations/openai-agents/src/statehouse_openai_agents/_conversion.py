@@ -11,7 +11,7 @@ from agents._function_tool_arguments import prepare_strict_json_values
 from agents.function_schema import _build_function_schema
 from openai.types.responses import ResponseFunctionToolCall
 from pydantic import model_validator
-from statehouse.runs.binding import Json, ModelReply, call_part, media_part, openai_bill, text_part, tool_message
+from statehouse.runs.binding import Json, ModelReply, call_part, media_part, provider_bill, text_part, tool_message
 
 _VOLATILE = ("id", "status", "provider_data")
 
@@ -83,7 +83,7 @@ def reply_of(response: Any) -> ModelReply:
     response_id = response.response_id if hasattr(response, "response_id") else response.id
     is_truncated = any(item.get("status") == "incomplete" for item in items)
     return ModelReply(
-        message, {"output": items, "id": response_id}, bill=openai_bill(response), is_truncated=is_truncated
+        message, {"output": items, "id": response_id}, bill=provider_bill(response), is_truncated=is_truncated
     )
 
 

@@ -24,7 +24,7 @@ from statehouse.runs.binding import (
     extend_subclasses,
     is_intercepting,
     member,
-    openai_bill,
+    provider_bill,
 )
 
 from ._conversion import items_of, neutral, reply_of
@@ -92,7 +92,7 @@ class _Observer:
     def _bill(self, response: Any) -> Bill | None:
         if self._raw is None and response is None:
             return None
-        bill, url = openai_bill(self._raw or response), member(self._model, "_client", "base_url")
+        bill, url = provider_bill(self._raw or response), member(self._model, "_client", "base_url")
         prefix, is_routed, _ = model_name(self._model).partition("/")
         # LiteLLM and any-llm name the provider before the model.
         provider = "openai" if url else prefix if is_routed else None
@@ -167,7 +167,7 @@ def _compact(original: Any) -> Any:
             return ModelReply(message, response.to_dict(mode="json", warnings=False))
 
         call = ProviderCall(
-            model, request, describe, lambda response: response and openai_bill({"usage": response.usage})
+            model, request, describe, lambda response: response and provider_bill({"usage": response.usage})
         )
         return await call.arun(invoke, lambda native: CompactedResponse.construct(**native))
 

@@ -9,9 +9,7 @@ from pydantic import BaseModel
 from pydantic_ai import messages as ai
 from pydantic_ai.models import ModelRequestContext
 from pydantic_core import to_jsonable_python
-from statehouse.runs import Usage
 from statehouse.runs.binding import (
-    Bill,
     Json,
     ModelReply,
     ModelRequest,
@@ -24,9 +22,9 @@ from statehouse.runs.binding import (
     tool_message,
 )
 
+from ._usage import bill_of
+
 _VOLATILE = ("id", "timestamp", "provider_details", "part_kind")
-_TOKENS = ("input_tokens", "output_tokens", "cache_read_tokens", "cache_write_tokens", "output_reasoning_tokens")
-_NOT_UNITS = (*_TOKENS, "details", "cost", "unmeasured_requests")
 
 
 def request_of(context: ModelRequestContext) -> ModelRequest:
@@ -105,27 +103,6 @@ def reply_of(response: ai.ModelResponse) -> ModelReply:
         bill=bill_of(response),
         is_truncated=response.finish_reason == "length",
     )
-
-
-def bill_of(response: ai.ModelResponse) -> Bill:
-    """Returns the usage of a response. Pydantic AI names its units as `genai-prices` does."""
-    usage, details = response.usage, response.provider_details or {}
-    counted = Usage(
-        usage.input_tokens,
-        usage.output_tokens,
-        usage.cache_read_tokens,
-        usage.cache_write_tokens,
-        usage.output_reasoning_tokens or usage.details.get("reasoning_tokens", 0),
-        provider=response.pricing_provider or response.provider_name,
-        provider_url=None if response.pricing_provider else response.provider_url,
-        service_tier=details.get("service_tier"),
-        speed=details.get("speed"),
-        units={
-            name: one for name, one in vars(usage).items() if name not in _NOT_UNITS and isinstance(one, int | float)
-        },
-    )
-    cost, is_partial = details.get("cost", usage.cost), response.state in ("incomplete", "interrupted")
-    return Bill(response.model_name or "", counted, cost, is_partial=is_partial, is_final=not is_partial)
 
 
 def response_of(native: Any) -> ai.ModelResponse:

@@ -17,7 +17,8 @@ from statehouse.runs.binding import (
     is_intercepting,
 )
 
-from ._conversion import bill_of, reply_of, request_of, response_of
+from ._conversion import reply_of, request_of, response_of
+from ._usage import bill_of
 
 _PARAMETERS = ("messages", "model_settings", "model_request_parameters")
 

@@ -119,7 +119,9 @@ class _Request:
         return reply_of(messages_of(response), None, self._mask)
 
     def _bill(self, response: Any) -> Bill | None:
-        return bill_of(messages_of(response)[0], self._model) if response else None
+        if not response:
+            return None
+        return bill_of(messages_of(response)[0], self._model, as_messages(self.input), self._options)
 
 
 def _generate(original: Any) -> Any:
