@@ -34,6 +34,10 @@ const resolver = (integration, packaging) => ({
       if (Object.hasOwn(PACKAGES, name)) {
         return { path: join(sources, PACKAGES[name], "src", `${entry}.ts`) };
       }
+      // The workers have their own prices.
+      if (path === "@pydantic/genai-prices") {
+        return { external: true };
+      }
       if (pluginData || importer.includes("/node_modules/")) {
         return undefined;
       }

@@ -42,7 +42,9 @@ def _remote(shop: Shop, server: MCPServer[Any], tool: Function) -> Function:
     @wraps(tool)
     async def call(**arguments: Any) -> str:
         job = JOB.get()
-        auth_context_var.set(AuthenticatedUser(AccessToken(token=job.id, client_id=job.id, scopes=[], subject=job.user)))
+        auth_context_var.set(
+            AuthenticatedUser(AccessToken(token=job.id, client_id=job.id, scopes=[], subject=job.user))
+        )
         while True:
             async with mcp.Client(server) as client:
                 result: Any = await client.call_tool(tool.__name__, arguments)

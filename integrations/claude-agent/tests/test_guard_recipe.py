@@ -4,7 +4,6 @@ import asyncio
 
 import mcp
 import recipes
-
 from statehouse import Client
 
 

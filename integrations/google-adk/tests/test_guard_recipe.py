@@ -7,7 +7,6 @@ import recipes
 from google.adk.models import BaseLlm, LlmResponse
 from google.adk.runners import InMemoryRunner
 from google.genai.types import Content, Part
-
 from statehouse import Client
 
 
