@@ -6,8 +6,10 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from datetime import date
+from uuid import UUID, uuid4
 
 import pytest
+from pydantic import BaseModel, Field
 from test_readme import EXAMPLE, PACKAGE
 
 from statehouse.runs import Recorder, RunConflict, RunHandedBack, RunNotRestorable, RunPaused, current_run, once_per_run
@@ -80,6 +82,37 @@ def test_serve_continues_each_run_at_its_entry_point_with_its_arguments(db):
     assert [(run.entry, run.status) for run in south.runs("t")] == [("settle", "completed")]
     with pytest.raises(ValueError, match="already has an entry point named 'settle'"):
         north.entry(name="settle")(lambda: None)
+
+
+class Line(BaseModel):
+    currency: str = "EUR"
+    reference: UUID = Field(default_factory=uuid4)
+
+
+class Invoice(BaseModel):
+    lines: list[Line]
+    payee_id: str = Field("desk", alias="payeeId")
+
+
+@pytest.mark.parametrize("is_entry", [False, True])
+@pytest.mark.parametrize("payee", [{}, {"payeeId": "ada"}])
+def test_a_served_model_keeps_its_aliases_and_unset_fields_and_so_its_approval(db, is_entry, payee):
+    house = Recorder(db, "payables")
+
+    @house.guard(key=lambda a: "A", approval=True, execute_approved=True)
+    def pay(invoice: Invoice) -> Invoice:
+        return invoice
+
+    @house.entry
+    def settle(invoice: Invoice):
+        return pay(invoice)
+
+    invoice = Invoice(lines=[Line(), Line(currency="USD")], **payee)
+    with pytest.raises(RunPaused):
+        (settle if is_entry else pay)(invoice)
+    approve_all(db)
+
+    assert [*serve(house, 1), pay(invoice)] == [invoice] * 2
 
 
 def test_the_example_of_the_guide_pays_after_its_approval(db):

@@ -3,12 +3,12 @@
 import base64
 import dataclasses
 import types
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from datetime import date, time
 from decimal import Decimal
 from enum import Enum
-from inspect import Parameter, isclass
+from inspect import Parameter, isclass, signature
 from pathlib import PurePath
 from typing import Annotated, Any, Literal, Union, get_args, get_origin, get_type_hints, is_typeddict
 from uuid import UUID
@@ -38,7 +38,9 @@ def rebuilt(annotation: Any, stored: Any) -> Any:
     if origin is Literal or annotation in (Any, Parameter.empty, object) or not isclass(kind):
         return stored
     if hasattr(kind, "model_validate"):
-        return kind.model_validate(stored)
+        # A model is stored by its fields' names, not their aliases. Pydantic has had this option since 2.11.
+        options = {"by_name": True} if "by_name" in signature(kind.model_validate).parameters else {}
+        return kind.model_validate(stored, **options)
     if dataclasses.is_dataclass(kind) or is_typeddict(kind):
         hints = get_type_hints(kind)
         return kind(**{name: rebuilt(hints.get(name, Any), one) for name, one in _checked(stored, dict).items()})
@@ -64,6 +66,29 @@ def rebuilt(annotation: Any, stored: Any) -> Any:
 def stored_form(annotation: Any, value: Any) -> Any:
     """Returns the JSON from which a value can be rebuilt, or else an object that is not JSON."""
     return to_json(value) if can_rebuild(annotation, value) else object() if is_json(value) else value
+
+
+def unset_fields(value: Any) -> list[list[str]]:
+    """Returns, for each Pydantic model in a value, the fields that its caller left at their defaults."""
+    return [sorted(dict(model).keys() - model.model_fields_set) for model in _models(value)]
+
+
+def mark_unset(value: Any, fields: list[list[str]]) -> None:
+    """Applies the result of `unset_fields` to a rebuilt value, in which every field counts as set."""
+    for model, names in zip(_models(value), fields, strict=False):
+        model.model_fields_set.difference_update(names)
+
+
+def _models(value: Any) -> Iterator[Any]:
+    if hasattr(type(value), "model_fields_set"):
+        yield value
+        value = dict(value)
+    elif dataclasses.is_dataclass(type(value)):
+        value = [getattr(value, one.name) for one in dataclasses.fields(value)]
+    if isinstance(value, Mapping):
+        value = [value[name] for name in sorted(value, key=str)]
+    for part in value if isinstance(value, list | tuple) else ():
+        yield from _models(part)
 
 
 def _first_fit(members: Sequence[Any], stored: Any) -> Any:

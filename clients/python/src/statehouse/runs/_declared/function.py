@@ -20,13 +20,17 @@ from typing import Any, get_type_hints
 from .._common.digest import to_json
 from .._common.masker import Masker
 from .._common.messages import Json, ToolResult
+from .._core.declaration import is_json
 from .._core.function_call import LOST
 from .._core.served import ServedRun
 from .._core.steps import NotStarted
 from .._guards.arguments import Arguments, Place
 from .._guards.guard import GuardError, ResultUnavailable
 from .._guards.ledger import UNAVAILABLE
-from .forms import can_rebuild, rebuilt, stored_form
+from .forms import can_rebuild, mark_unset, rebuilt, stored_form, unset_fields
+
+_UNSET = "unset fields"
+"""Names a setting, and no parameter. A call that sets a field is another call than one that omits it."""
 
 _INJECTED_CLASSES = {
     ("agents", "RunContextWrapper"),
@@ -104,11 +108,16 @@ class Function:
     def settings(self, bound: BoundArguments) -> Json:
         """Returns the arguments in the form from which `restored` rebuilds them."""
         names = (name for name in bound.arguments if name not in self.optional)
-        return {name: stored_form(self._annotation(name), bound.arguments[name]) for name in names}
+        stored = {name: stored_form(self._annotation(name), bound.arguments[name]) for name in names}
+        fields = {name: unset_fields(bound.arguments[name]) for name in stored if is_json(stored[name])}
+        unset = [[name, found] for name, found in fields.items() if any(found)]
+        return stored | ({_UNSET: unset} if unset else {})
 
     def restored(self, served: ServedRun) -> BoundArguments:
         """Returns the arguments with which a run began, and those that `prepare` has supplied."""
         stored = {name: rebuilt(self._annotation(name), one) for name, one in served.settings(served.options).items()}
+        for name, fields in stored.pop(_UNSET, ()):
+            mark_unset(stored.get(name), fields)
         values = stored | served.options
         if gone := sorted(values.keys() - self.signature.parameters.keys()):
             raise TypeError(f"run {served.info.id} has the argument {gone[0]}, which {self.name} does not take")
