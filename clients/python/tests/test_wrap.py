@@ -201,6 +201,20 @@ def test_serve_finishes_the_run_of_a_killed_worker(db, address, namespace, house
     assert Decimal(db.budgets.get("agent:shop")[0]["reserved"]["money"]) == RESERVE
 
 
+def test_run_that_has_swallowed_its_pause_calls_no_model(house, server):
+    client = house.wrap(sdk(server.url, "chat"))
+    pay = house.guard(key=lambda a: "A", approval=True, name="pay")(lambda: None)
+
+    @house.entry
+    async def answer():
+        await asyncio.gather(asyncio.to_thread(pay), return_exceptions=True)
+        return await asyncio.to_thread(ask, client)
+
+    with pytest.raises(RunPaused):
+        asyncio.run(answer())
+    assert server.requests == []
+
+
 def test_resumed_run_does_not_take_the_response_of_another_provider(db, house, server):
     first, fallback = (house.wrap(sdk(server.url, api)) for api in ("chat", "messages"))
     pay = house.guard(key=lambda a: "A", approval=True, name="pay")(lambda: None)

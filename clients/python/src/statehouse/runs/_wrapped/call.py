@@ -125,6 +125,9 @@ class HttpCall(ProviderCall):
         return ModelRequest(self._model, [], request, settings={"digest": digest(self.body)})
 
     def _begin(self) -> Any:
+        # `gather(return_exceptions=True)` turns a pause into a value, which the model would get as a tool's result.
+        if self._entry and (pauses := self._entry.pauses):
+            raise PauseSignal(pauses[0])
         try:
             recorded = super()._begin()
         except BaseException as error:
