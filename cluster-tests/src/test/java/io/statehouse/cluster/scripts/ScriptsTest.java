@@ -3,6 +3,7 @@ package io.statehouse.cluster.scripts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.statehouse.cluster.Ports;
 import io.statehouse.cluster.ProjectRoot;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -324,6 +325,8 @@ class ScriptsTest {
         builder.environment().keySet().removeIf(name -> name.startsWith("LC_") || name.startsWith("LANG"));
         builder.environment().put("STATEHOUSE_DIST", nothingBuilt.toString());
         builder.environment().put("STATEHOUSE_CLUSTER_DIR", nothingBuilt.toString());
+        // Another node on the default port would answer the scripts' readiness checks.
+        builder.environment().put("STATEHOUSE_HTTP_PORT", Integer.toString(Ports.freeRun(3)));
         builder.environment().putAll(variables);
         Process process = builder.start();
         String out = new String(process.getInputStream().readAllBytes(), UTF_8);
