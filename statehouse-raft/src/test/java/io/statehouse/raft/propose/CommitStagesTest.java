@@ -46,12 +46,15 @@ class CommitStagesTest {
         var byStage = events.stream().collect(Collectors.groupingBy(event -> event.getString("stage")));
         assertThat(byStage.keySet()).containsExactlyInAnyOrder("propose", "replicate", "answer", "apply", "flush");
         assertThat(batches(byStage, "propose")).hasSizeGreaterThanOrEqualTo(COMMITS);
-        assertThat(batches(byStage, "replicate")).containsAll(batches(byStage, "answer"));
         assertThat(byStage.get("propose"))
                 .allMatch(event -> event.getInt("bytes") > 0 && event.getInt("commands") > 0)
                 .allMatch(event -> !event.getDuration("queued").isNegative());
         // One that was under way when the recording began has no beginning in it.
         var proposed = batches(byStage, "propose");
+        assertThat(batches(byStage, "answer"))
+                .filteredOn(proposed::contains)
+                .isNotEmpty()
+                .isSubsetOf(batches(byStage, "replicate"));
         assertThat(byStage.get("replicate"))
                 .filteredOn(event -> proposed.contains(event.getLong("batch")))
                 .hasSizeGreaterThanOrEqualTo(COMMITS)
