@@ -36,7 +36,7 @@ def build(shop: Shop) -> Support:
     return looping(shop, house, billing, tools)
 
 
-def _remote(shop: Shop, server: MCPServer[Any], tool: Function) -> Function:
+def _remote(shop: Shop, server: Any, tool: Function) -> Function:
     """Returns a function that repeats a pending call, or pauses its own run if the call needs a person."""
 
     @wraps(tool)

@@ -30,7 +30,7 @@ def looping(shop: Shop, house: Recorder, billing: Recorder | None, tools: list[F
     return EntrySupport(house, shop.program.id, ask)
 
 
-def _asking(client: AsyncOpenAI, instructions: str, tools: list[Function]) -> Function:
+def _asking(client: Any, instructions: str, tools: list[Function]) -> Function:
     by_name, schemas = {tool.__name__: tool for tool in tools}, [_schema(tool) for tool in tools]
 
     async def ask(task: str) -> str:
@@ -45,7 +45,7 @@ def _asking(client: AsyncOpenAI, instructions: str, tools: list[Function]) -> Fu
     return ask
 
 
-async def _complete(client: AsyncOpenAI, request: Record) -> Any:
+async def _complete(client: Any, request: Record) -> Any:
     if not JOB.get().stream:
         return (await client.chat.completions.create(**request)).choices[0].message
     async with client.chat.completions.stream(**request, stream_options={"include_usage": True}) as stream:
