@@ -49,7 +49,8 @@ class GuardRecipeTest {
         }
 
         @Tool("Pays an invoice.")
-        String payInvoice(@P(name = "invoice") String invoice, @P(name = "amount") int amount, @ToolMemoryId String user) {
+        String payInvoice(
+                @P(name = "invoice") String invoice, @P(name = "amount") int amount, @ToolMemoryId String user) {
             try {
                 return pay.apply(new Payment(invoice, amount, user));
             } catch (RunPausedException pause) {
@@ -75,7 +76,8 @@ class GuardRecipeTest {
                     : AiMessage.from(ToolExecutionRequest.builder()
                             .id("call-" + request.messages().size())
                             .name("payInvoice")
-                            .arguments("{\"invoice\":\"%s\",\"amount\":900}".formatted(((UserMessage) last).singleText()))
+                            .arguments(
+                                    "{\"invoice\":\"%s\",\"amount\":900}".formatted(((UserMessage) last).singleText()))
                             .build());
             return ChatResponse.builder().aiMessage(reply).build();
         }
