@@ -87,7 +87,9 @@ class HaltTest {
             cluster.awaitLeader();
             Thread events = eventThread(cluster.log("n1").running().division());
 
-            // Ratis throws an exception there when it is interrupted and still leads.
+            // Ratis throws if the thread is interrupted while it waits for an event.
+            cluster.commit(LogCommands.put("before", "key", "1"));
+            await().atMost(LocalCluster.SOON).until(() -> events.getState() == Thread.State.TIMED_WAITING);
             events.interrupt();
 
             await().atMost(LocalCluster.SOON)
@@ -132,7 +134,8 @@ class HaltTest {
     private static Thread eventThread(RaftServer.Division leader) {
         String name = leader.getMemberId() + "-LeaderStateImpl";
         return Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> thread.getName().equals(name))
+                .filter(thread ->
+                        thread.getName().equals(name) && leader.getThreadGroup().equals(thread.getThreadGroup()))
                 .findFirst()
                 .orElseThrow();
     }
