@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.statehouse.cluster.Distribution;
 import io.statehouse.cluster.Ports;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -119,6 +121,11 @@ class QuickstartCase {
         assertThat(directory.resolve("cluster/client.env"))
                 .as("another node may listen there now")
                 .doesNotExist();
+        int port = Integer.parseInt(place.getOrDefault("STATEHOUSE_API_PORT", ""));
+        try (var other = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            assertThat(run("cluster", "restart", "1").output())
+                    .contains("port " + other.getLocalPort() + " is taken by another program");
+        }
     }
 
     private void belongsToItsOwnerAlone() throws IOException {
