@@ -34,8 +34,7 @@ class DocumentedJavaTest {
     void everyBlockCompiles(@TempDir Path directory) throws IOException {
         List<String> sources = new ArrayList<>();
         try (var pages = Files.list(Path.of("../../docs"))) {
-            for (Path page :
-                    pages.filter(each -> each.toString().endsWith(".md")).toList()) {
+            for (Path page : pages.filter(DocumentedJavaTest::isChecked).toList()) {
                 for (var block : BLOCK.matcher(Files.readString(page)).results().toList()) {
                     Path source = Files.createDirectory(directory.resolve("block" + sources.size()))
                             .resolve("Block.java");
@@ -47,6 +46,11 @@ class DocumentedJavaTest {
 
         assertThat(sources).hasSizeGreaterThan(BLOCKS_MIN);
         assertThat(complaints(directory, sources)).isEmpty();
+    }
+
+    /** The recipes need LangChain4j, whose adapter has {@code GuardRecipeTest} for them. */
+    private static boolean isChecked(Path file) {
+        return file.toString().endsWith(".md") && !file.endsWith("recipes.md");
     }
 
     private static String complete(int number, String code) {
