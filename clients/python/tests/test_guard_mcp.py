@@ -14,7 +14,7 @@ from test_guard_functions import Desk
 from test_readme import EXAMPLE
 
 import statehouse
-from statehouse.runs import ErrorResult, GuardError, Recorder, Recording, RunPaused, current_run, once_per_run
+from statehouse.runs import ErrorResult, Guard, GuardError, Recorder, Recording, RunPaused, current_run, once_per_run
 
 pytestmark = pytest.mark.long
 
@@ -168,6 +168,12 @@ def test_a_call_from_a_run_of_this_process_belongs_to_the_mcp_caller(db, office)
     assert run.labels["user"] == "desk"
     office.house.cancel(run.session_id, run.id)
     assert facts(office.pay()) == {"status": "cancelled"}
+
+
+def test_a_call_from_a_run_of_this_process_does_not_inherit_its_guards(db, office):
+    office.add_pay()
+    Recorder(db, "agent", guards={"pay": Guard(approval=True)}).entry(name="agent")(lambda: office.pay())()
+    assert office.paid == ["desk"]
 
 
 def test_a_rerun_does_not_execute_the_tool(db):

@@ -181,8 +181,8 @@ async def clients_that_leave(office, one, other):
             # The server notices the disconnect before it answers a later request.
             await office.pay("python", one, "A")
         assert (office.bank[-1], office.house.runs()) == (f"{ADA} {invoice}", [])
+        assert {found.status for found in office.db.runs.find()} == {"completed"}
         assert await office.pay("python", other, invoice) == f"{ADA} {invoice}"
-    assert {found.status for found in office.db.runs.find()} == {"completed"}
 
 
 async def late_approval_after_a_crash(office, one, other):
