@@ -1,6 +1,9 @@
 """Guarded calls outside any run, as an operator sees them."""
 
+import threading
+
 import pytest
+from run_conversations import eventually
 
 from statehouse.runs import CallRefused, Recorder, RunPaused
 
@@ -57,3 +60,17 @@ def test_erasing_a_user_removes_their_calls_and_keeps_their_keys_used(db):
     with pytest.raises(CallRefused, match="erased"):
         payments.pay("ada-1", 5, "ada")
     assert payments.paid == ["ada-1", "bob-1"]
+
+
+def test_serve_does_not_log_a_rejection_as_a_failure(db, caplog):
+    house, stop = Recorder(db, "payments"), threading.Event()
+    pay = house.guard(name="pay", key=lambda a: a["invoice"], approval=True, execute_approved=True)(lambda invoice: "")
+    with pytest.raises(RunPaused):
+        pay("A")
+    db.approvals("").refuse(*db.approvals("").pending(), by="eve")
+    worker = threading.Thread(target=house.serve, kwargs={"stop": stop}, daemon=True)
+    worker.start()
+    eventually(lambda: not house.runs())
+    stop.set()
+    worker.join()
+    assert [one.getMessage() for one in caplog.records if one.name == "statehouse.runs"] == []

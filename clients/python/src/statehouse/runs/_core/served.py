@@ -45,7 +45,7 @@ class ServedRun:
         """Returns the settings with which the run began. Raises if one was lost and is not among those `supplied`."""
         stored = self.run.stored_settings
         if missing := sorted(set(stored.lost) - set(supplied)):
-            raise self.lacks(missing[0], f"its {missing[0]} was not stored")
+            raise self.lacks(missing[0], f"its {missing[0]} was not stored, since it is not JSON, too large or masked")
         return dict(to_json(stored.values))
 
     def restore_context(self, name: str) -> None:
