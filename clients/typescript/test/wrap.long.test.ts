@@ -370,6 +370,15 @@ test("wrap: a live rerun lists a new guarded call once", OPTIONS, async () => {
   assert.deepEqual([status, now.calls.length], ["different", 1]);
 });
 
+test("wrap: a live rerun counts a repeated call once, as the recording does", OPTIONS, async () => {
+  const { db, house, entry, create } = await office("chat");
+  const file = house.guard({ name: "file", key: (a) => a.invoice }, (bill: typeof BILL) => bill.invoice);
+  const answer = entry(async () => (await create()) && Promise.all([file(BILL), file(BILL)]));
+  await answer();
+  const { status, now } = await (await Recording.fetch(db, "s")).rerun(() => answer(), { model: "live" });
+  assert.deepEqual([status, now.calls.length], ["same", 1]);
+});
+
 test("wrap: a resumed run keeps the response of a parallel call whose sibling had failed", OPTIONS, async () => {
   const { db, house, provider, entry, create, pay, approve } = await office("responses");
   let isFirst = true;

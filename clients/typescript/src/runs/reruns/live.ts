@@ -30,6 +30,8 @@ export class LiveRerun extends Rerun implements LiveCallOwner {
   private readonly lastResponses = new Map<number, Message>();
   /** The calls that the framework may repeat: after an approval check, a pause or an error. */
   private readonly open = new Map<string, RecordedOutcome>();
+  /** The results of the guarded calls. A recording has no second step for a repetition. */
+  private readonly answered = new Map<string, { readonly turn: number; readonly outcome: RecordedOutcome }>();
   /** The calls that really run, by key. */
   private readonly running = new Map<string, { result?: unknown }>();
   /** The requests without a response; undefined while one is in flight. */
@@ -113,6 +115,7 @@ export class LiveRerun extends Rerun implements LiveCallOwner {
     // Some providers reuse call ids.
     for (const name of calls.keys()) {
       this.open.delete(name);
+      this.answered.delete(name);
     }
     if (isOuter) {
       this.lastResponses.set(this.turn, message);
@@ -148,10 +151,12 @@ export class LiveRerun extends Rerun implements LiveCallOwner {
     const [equal = name] =
       [...this.planned].find(([, one]) => one.name === call.name && isSame(one.arguments, call.arguments)) ?? [];
     this.planned.delete(this.planned.has(name) || this.open.has(name) ? name : equal);
-    const outcome = this.open.get(name) ?? this.resolve(call);
+    const outcome = this.open.get(name) ?? this.repeated(name, call) ?? this.resolve(call);
     this.open.delete(name);
     if (isCheck || (outcome.recorded && !("substitute" in outcome.recorded))) {
       this.open.set(name, outcome);
+    } else if (isGuarded && outcome.recorded) {
+      this.answered.set(name, { turn: this.turn, outcome });
     }
     this.isBetweenTurns = "pause" in (outcome.recorded ?? {});
     return outcome;
@@ -218,6 +223,12 @@ export class LiveRerun extends Rerun implements LiveCallOwner {
       return { error: new Error(`the rerun ended without a model's response; ${remedy}`) };
     }
     return thrown;
+  }
+
+  private repeated(name: string, call: PlannedCall): RecordedOutcome | undefined {
+    const earlier = this.answered.get(name);
+    const action = { tool: call.name, arguments: call.arguments, turn: Math.max(this.turn, 0), isGuarded: true };
+    return earlier?.turn === this.turn && this.matcher.find(action)?.turn !== action.turn ? earlier.outcome : undefined;
   }
 
   private resolve(call: PlannedCall): RecordedOutcome {

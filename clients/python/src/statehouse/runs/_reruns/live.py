@@ -56,6 +56,8 @@ class LiveRerun(Rerun, ActiveLiveRerun):
         """The calls that the model has planned and the framework has not made, by digest."""
         self._open: dict[str, tuple[str, Recorded]] = {}
         """The calls that the framework may repeat: after an approval check, a pause or an error."""
+        self._answered: dict[str, tuple[int, str, ToolResult]] = {}
+        """The turn, key and result of the guarded calls. A recording has no second step for a repetition."""
         self._matches: dict[str, str] = {}
         """The recorded step of each new call id."""
         self._failures: dict[str, BaseException | None] = {}
@@ -188,6 +190,7 @@ class LiveRerun(Rerun, ActiveLiveRerun):
             self._failures.pop(request, None)
             # Some providers reuse call ids.
             self._open = {name: one for name, one in self._open.items() if name not in calls}
+            self._answered = {name: one for name, one in self._answered.items() if name not in calls}
             if is_outer:
                 self._responses[self._turn], self._planned, self._is_between_turns = message, calls, True
 
@@ -216,11 +219,23 @@ class LiveRerun(Rerun, ActiveLiveRerun):
                 self._guarded.add(call["name"])
             if is_check and self._is_asked_about(call):
                 return "", None
+            if self._is_repetition(digest, call):
+                self._is_between_turns = False
+                return self._answered[digest][1:]
             key, outcome = self._open.pop(digest) if digest in self._open else self._resolve(call)
             if is_check or isinstance(outcome, Pause | Exception):
                 self._open[digest] = key, outcome
+            elif is_guarded and outcome:
+                self._answered[digest] = self._turn, key, outcome
             self._is_between_turns = isinstance(outcome, Pause)
             return key, outcome
+
+    def _is_repetition(self, digest: str, call: Json) -> bool:
+        if digest in self._open or digest not in self._answered or self._answered[digest][0] != self._turn:
+            return False
+        turn = max(self._turn, 0)
+        match = self._matcher.find(Action(call["name"], call["arguments"], turn, True))
+        return match is None or self._matcher.recorded[match].turn != turn
 
     def _resolve(self, call: Json) -> tuple[str, Recorded]:
         action, match = self._add(call)
