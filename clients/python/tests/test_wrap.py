@@ -268,6 +268,16 @@ def test_reruns_report_differences_and_charge_nothing(db, house, server, monkeyp
     assert (paid, spent(db)) == (["A"], 2 * PRICE)
 
 
+def test_live_rerun_counts_a_repeated_call_once_as_the_recording_does(db, house, server):
+    client = house.wrap(sdk(server.url, "chat"))
+    lookup = house.guard(name="lookup", key=lambda a: a["order"])(lambda order: order)
+    answer = house.entry(name="answer", session=lambda a: "s")(lambda: ask(client) and lookup("A") + lookup("A"))
+    answer()
+    with Recording.fetch(db, "s").rerun(model="live") as rerun:
+        answer()
+    assert (rerun.result.status, len(rerun.result.now.calls)) == ("same", 1)
+
+
 @both
 @each_api
 def test_budget_refuses_a_retry_with_its_own_error(db, house, server, api, is_async):
@@ -285,6 +295,21 @@ def test_guard_refuses_the_call_of_a_truncated_response(house, server, api, way)
     with pytest.raises(CallRefused, match="token limit"):
         agent(house, sdk(server.url, api), api, way, paid := [])()
     assert paid == []
+
+
+def test_another_conversation_does_not_complete_a_truncated_call(house, server):
+    client, server.steps = house.wrap(sdk(server.url, "chat")), ["truncated"]
+    lookup = house.guard(name="lookup", key=lambda a: a["order"])(lambda order: order)
+
+    @house.entry
+    def answer():
+        ask(client)
+        ask(client, messages=[{"role": "user", "content": "Something else."}])
+        with pytest.raises(CallRefused, match="token limit"):
+            lookup("cut")
+        return lookup("A")
+
+    assert answer() == "A"
 
 
 @pytest.mark.parametrize("api", ["chat", "messages"])

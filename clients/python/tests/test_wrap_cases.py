@@ -6,6 +6,8 @@ from pathlib import Path
 import pytest
 
 from statehouse.runs import GuardError
+from statehouse.runs._common.messages import ModelReply
+from statehouse.runs._core.loop_plans import LoopPlans
 from statehouse.runs._wrapped.endpoints import api_of
 from statehouse.runs._wrapped.sse import encode
 from statehouse.runs._wrapped.stream import Reading
@@ -50,3 +52,15 @@ def test_stream(case):
     assert folded(api, case["events"]) == case["folded"]
     if body := case["folded"].get("body"):
         assert folded(api, api.unfold(body, {}))["body"] == case.get("replayed", body)
+
+
+@pytest.mark.parametrize("case", CASES["plans"], ids=lambda one: one["name"])
+def test_plans(case):
+    plans, in_flight = LoopPlans(), {}
+    for step, request in map(str.split, case["steps"]):
+        if step == "send":
+            in_flight.setdefault(request, []).append(plans.begin([{"role": one, "parts": []} for one in request]))
+        else:
+            parts = [] if step == "text" else [{"type": "tool_call", "name": "pay", "arguments": "planned"}]
+            in_flight[request].pop(0)(ModelReply({"parts": parts}, None, is_truncated=step == "truncated"))
+    assert [one for one in ("planned", "other") if plans.may_be_truncated("pay", one)] == case["refused"]

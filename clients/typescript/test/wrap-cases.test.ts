@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { LoopPlans } from "../src/runs/core/loop-plans.js";
 import type { Api, Wire } from "../src/runs/wrapped/api.js";
 import { apiOf } from "../src/runs/wrapped/endpoints.js";
 import { StreamReading } from "../src/runs/wrapped/reading.js";
@@ -47,5 +48,23 @@ for (const { name, path, events, folded, replayed = folded.body } of CASES.strea
       assert.deepEqual(fold(api, encode(events).replaceAll("\n", lineEnd)), folded);
     }
     assert.deepEqual(folded.body && fold(api, encode(api.unfold(folded.body, {}))).body, replayed);
+  });
+}
+
+for (const { name, steps, refused } of CASES.plans) {
+  test(`wrapped plans: ${name}`, () => {
+    const [plans, inFlight] = [new LoopPlans(), {} as Wire];
+    for (const [step, request] of steps.map((one: string) => one.split(" "))) {
+      if (step === "send") {
+        inFlight[request] = [...(inFlight[request] ?? []), plans.begin([...request].map((role) => ({ role, parts: [] })))];
+      } else {
+        const parts = step === "text" ? [] : [{ type: "tool_call", name: "pay", arguments: "planned" }];
+        inFlight[request].shift()({ message: { parts }, isTruncated: step === "truncated" });
+      }
+    }
+    assert.deepEqual(
+      ["planned", "other"].filter((one) => plans.mayBeTruncated("pay", one)),
+      refused,
+    );
   });
 }

@@ -20,7 +20,7 @@ export function requestOf(model: string, options: CallOptions): ModelRequest {
   const { prompt, tools = [], abortSignal: _signal, headers: _headers, includeRawChunks: _raw, ...settings } = options;
   const first = prompt.findIndex(({ role }) => role !== "system");
   const system = first < 0 ? prompt : prompt.slice(0, first);
-  return {
+  const request: ModelRequest = {
     model,
     instructions: system.length > 0 ? system.map(({ content }) => content).join("\n\n") : undefined,
     messages: prompt.slice(system.length).flatMap(messagesOf),
@@ -28,7 +28,19 @@ export function requestOf(model: string, options: CallOptions): ModelRequest {
       tool.type === "function" ? { name: tool.name, description: tool.description, parameters: tool.inputSchema } : tool,
     ),
     settings,
+    // A model hides its middleware. Only a request with this prompt is taken for the one whose usage it reports.
+    isOwn: (sent) => promptOf(sent) === promptOf(request),
   };
+  return request;
+}
+
+function promptOf({ model, instructions, messages }: ModelRequest): string {
+  const parts = messages.findLast(({ role }) => role === "user")?.parts ?? [];
+  return JSON.stringify([
+    model,
+    instructions ?? "",
+    parts.flatMap((part) => (part.type === "text" ? [part.content] : [])).join(""),
+  ]);
 }
 
 /** Describes a model call from the application's own form of its prompt. */

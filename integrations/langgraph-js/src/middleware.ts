@@ -39,7 +39,7 @@ import {
   resumingWith,
   session,
 } from "./runs/invocations.js";
-import { followModels, runMainCall } from "./runs/models.js";
+import { followModels, mayBeInModel, runMainCall } from "./runs/models.js";
 import { protectTools } from "./runs/nested-tools.js";
 import { nodePath } from "./runs/node-path.js";
 import { checkPatches, patchFramework, requiringCharges } from "./runs/patches.js";
@@ -250,7 +250,8 @@ export class StatehouseMiddleware extends Recorder {
     const asGiven = describe(messages);
     const all = await withResults(this, id, messages, asGiven);
     const tasks = currentInvocation.getStore()?.tasks;
-    const request = { ...(all === messages ? asGiven : describe(all)), branch: currentBranch(), tasks };
+    const isOwn = (): boolean => mayBeInModel(model);
+    const request = { ...(all === messages ? asGiven : describe(all)), branch: currentBranch(), tasks, isOwn };
     return inInvocation(() => runMainCall(this.modelCall(id, request), model, () => invoke(all)));
   }
 

@@ -1,4 +1,4 @@
-// Checks that a client from `house.wrap` is charged once inside a binding: in the agent's model, and in a tool.
+// Checks that a client from `house.wrap` is charged once inside a binding: in the agent's model, in a middleware and in a tool.
 import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 import { test } from "node:test";
@@ -7,8 +7,8 @@ import { ASIDE, MODEL, modelServer, PRICE } from "./model-server.js";
 
 const { OpenAI } = createRequire(new URL("../../../clients/typescript/", import.meta.url))("openai");
 
-/** `run` gets a `house`, its `client`, the tool function `ask` and `isStream`. It runs an agent in the session `s`. */
-export function testWrappedClient(binding, Recorder, run) {
+/** `run` gets a `house`, its `client`, the tool function `ask` and `isStream`. It makes `calls` model calls in the session `s`. */
+export function testWrappedClient(binding, Recorder, run, calls = 3) {
   for (const isStream of [false, true]) {
     test(`${binding} charges a wrapped client once${isStream ? ", streaming" : ""}`, async (t) => {
       const [db, server] = [await testClient(), await modelServer([{ calls: [["ask"]] }])];
@@ -21,8 +21,11 @@ export function testWrappedClient(binding, Recorder, run) {
       await run({ house, client, ask, isStream });
       await house.flush();
       const [[{ spent }], { costUsd }] = [await db.budgets.get("agent:a"), await db.sessions.state("s")];
-      const total = (3 * PRICE).toFixed(3);
-      assert.deepEqual([server.billed(), Number(spent.calls), String(spent.money), String(costUsd)], [3, 3, total, total]);
+      const total = (calls * PRICE).toFixed(3);
+      assert.deepEqual(
+        [server.billed(), Number(spent.calls), String(spent.money), String(costUsd)],
+        [calls, calls, total, total],
+      );
     });
   }
 }

@@ -140,6 +140,13 @@ export function runMainCall(
   );
 }
 
+/** Returns whether the calling code, which is inside a call of this model, may be a model's and not a middleware's. */
+export function mayBeInModel(model: object): boolean {
+  const base = modelBase(model);
+  const isFollowed = base !== undefined && Object(Object(model).bound ?? model).generate === base.generate;
+  return !isFollowed || providerCall.getStore() !== undefined;
+}
+
 export function isMainCall(): boolean {
   return mainCall.getStore() !== undefined;
 }

@@ -25,6 +25,8 @@ export interface ModelRequest {
   /** The `name`, `description` and `parameters` of each tool. */
   readonly tools?: readonly object[] | undefined;
   readonly settings?: Readonly<Record<string, unknown>> | undefined;
+  /** Whether a wrapped client's request during this call is the model's own, as by default, or a middleware's. */
+  readonly isOwn?: ((sent: ModelRequest) => boolean) | undefined;
   /** Tells apart the parallel branches of a graph that share an agent. It is not part of the request's digest. */
   readonly branch?: string | undefined;
   /** The attempt number of each enclosing task that the framework can retry. It is not part of the digest either. */

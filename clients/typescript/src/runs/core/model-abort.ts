@@ -2,15 +2,17 @@
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import { onAbort, unlessAborted } from "../../aborts.js";
+import type { ModelRequest } from "../common/messages.js";
 import { enclosingTools } from "./frames.js";
 import type { Enclosing, Halt } from "./halt.js";
 
 /** Set in a model's own code. */
 const calling = new AsyncLocalStorage<ModelAbort>();
 
-/** Returns whether the calling code carries out a model call that is already being recorded. */
-export function isInsideModelCall(): boolean {
-  return calling.getStore()?.isCurrent === true;
+/** Returns whether the calling code carries out a model call that is already being recorded. `sent` describes its request. */
+export function isInsideModelCall(sent?: () => ModelRequest): boolean {
+  const call = calling.getStore();
+  return call?.isCurrent === true && (sent === undefined || (call.isOwn?.(sent()) ?? true));
 }
 
 /** For bindings: applies a stop to one model call. A call inside a guarded tool finishes, like that tool. */
@@ -25,6 +27,7 @@ export class ModelAbort {
   constructor(
     private readonly halt: Halt,
     private readonly enclosing: readonly Enclosing[],
+    readonly isOwn: ModelRequest["isOwn"],
   ) {
     this.stop = halt.isInGuardedCall(enclosing) ? undefined : halt.stopSignal;
   }

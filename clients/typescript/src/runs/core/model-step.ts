@@ -46,7 +46,7 @@ export abstract class ModelStep {
     protected readonly request: ModelRequest,
   ) {
     this.journal = settings.journals.get(owner.sessionId);
-    this.abort = new ModelAbort(owner.halt, this.enclosing);
+    this.abort = new ModelAbort(owner.halt, this.enclosing, request.isOwn);
     this.model = request.model;
     owner.members.add(settings);
     this.rerun?.join(settings);

@@ -11,6 +11,7 @@ import { isUnreachable, type Journal } from "../events/journal.js";
 import { RunPaused } from "../guards/guard.js";
 import { detachedPause } from "./detached.js";
 import { type Enclosing, Halt, type Step } from "./halt.js";
+import { LoopPlans } from "./loop-plans.js";
 import { type FinalStatus, inputDigests, type Mode, Ownership, type OwnershipOptions, type RunInput } from "./ownership.js";
 import { OpenPauses } from "./pauses.js";
 import { type Asked, RunPath, repeatsTurnWithoutRun } from "./run-path.js";
@@ -62,8 +63,7 @@ export class Run {
   hasStepped = false;
   /** Whether an entry function owns the run. */
   isFunction = false;
-  /** Whether the latest tool calls that the entry function got from a wrapped client ended at the token limit. */
-  isPlanTruncated = false;
+  readonly plans = new LoopPlans();
   readonly began = performance.now();
   /** The recorders whose guards apply to all of the run's tool calls. */
   readonly members = new Set<Settings>();

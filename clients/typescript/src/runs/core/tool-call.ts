@@ -104,7 +104,7 @@ export class ToolCall {
   async invoke<T>(execute: Execution<T>["execute"], convert: Execution<T>["describe"]): Promise<{ output: T } | Reused> {
     const [outer] = this.enclosing;
     const { run, lane } = this.events;
-    if (outer === undefined && run.isPlanTruncated) {
+    if (outer === undefined && run.plans.mayBeTruncated(this.request.name, this.request.arguments)) {
       throw new CallRefused(
         `Not executed: the response ended at the token limit, so the call of ${this.request.name} may be cut off.`,
       );

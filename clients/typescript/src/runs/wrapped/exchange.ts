@@ -4,7 +4,7 @@ import { isInsideModelCall } from "../core/model-abort.js";
 import { type Api, isObject, parsed, type Wire } from "./api.js";
 import { apiOf, refusal } from "./endpoints.js";
 import { errorOf, responseOf } from "./failed-response.js";
-import { HttpCall, type Wrapping } from "./http-call.js";
+import { describeRequest, HttpCall, type Wrapping } from "./http-call.js";
 import { JsonReading, ProviderError, StreamReading } from "./reading.js";
 import { Relay } from "./relay.js";
 import { encode } from "./sse.js";
@@ -28,7 +28,7 @@ export async function exchange(
 ): Promise<{ response: Response } | { error: unknown }> {
   const path = relativePath(url, wrapping.client.baseURL);
   const api = apiOf(init.method?.toUpperCase() ?? "GET", path);
-  if (api === undefined || isInsideModelCall()) {
+  if (api === undefined || isInsideModelCall(() => describeRequest(api, Object(parsed(init.body))))) {
     return send().then(
       (response) => ({ response }),
       (error: unknown) => ({ error }),

@@ -30,11 +30,7 @@ export class HttpCall {
     private readonly api: Api,
     private readonly sent: Wire,
   ) {
-    const request = orPlaceholder<ModelRequest>(
-      () => api.request(sent),
-      (instructions) => ({ model: String(sent.model ?? ""), messages: [], instructions, settings: { digest: digest(sent) } }),
-    );
-    this.placement = place(wrapping.settings, wrapping.labels, request);
+    this.placement = place(wrapping.settings, wrapping.labels, describeRequest(api, sent));
   }
 
   get abort(): ModelAbort {
@@ -46,7 +42,7 @@ export class HttpCall {
     try {
       const recorded = (await this.placement.step.begin()) as Wire | undefined;
       if (recorded !== undefined) {
-        this.notePlan(this.replyOf(recorded));
+        this.placement.notePlan?.(this.replyOf(recorded));
       }
       return recorded;
     } catch (error) {
@@ -61,7 +57,7 @@ export class HttpCall {
       warn("a stream reported no usage, so its cost is unknown; pass stream_options: { include_usage: true }");
     }
     const reply = this.replyOf(body);
-    this.notePlan(reply);
+    this.placement.notePlan?.(reply);
     await this.placement.step.finish(reply).finally(() => this.placement.release?.());
   }
 
@@ -94,10 +90,12 @@ export class HttpCall {
     const model = typeof body.model === "string" ? body.model : undefined;
     return { model, usage: providerUsage(body, { provider, providerUrl: client.baseURL }) };
   }
+}
 
-  private notePlan({ message, isTruncated = false }: ModelReply): void {
-    if (this.placement.entry && message.parts.some(({ type }) => type === "tool_call")) {
-      this.placement.entry.isPlanTruncated = isTruncated;
-    }
-  }
+/** Returns the recorded form of a request's body. */
+export function describeRequest(api: Api, sent: Wire): ModelRequest {
+  return orPlaceholder<ModelRequest>(
+    () => api.request(sent),
+    (instructions) => ({ model: String(sent.model ?? ""), messages: [], instructions, settings: { digest: digest(sent) } }),
+  );
 }

@@ -1,13 +1,12 @@
 /** Finds the run to which a wrapped client's model call belongs. */
 
 import { newId } from "../../ids.js";
-import type { ModelRequest } from "../common/messages.js";
+import type { ModelReply, ModelRequest } from "../common/messages.js";
 import { isRerun, RERUN_ID_PREFIX, refuseStray } from "../core/active-rerun.js";
 import { AsideCall } from "../core/aside-call.js";
 import { enclosingTools, startingTools } from "../core/frames.js";
 import { ModelCall } from "../core/model-call.js";
 import type { ModelStep } from "../core/model-step.js";
-import type { Run } from "../core/run.js";
 import { ambientSession, asideRun, enclosingRuns, outsideRuns, RunScope, startingScope } from "../core/scope.js";
 import { isSameStore, type Settings } from "../core/settings.js";
 import { RunPaused } from "../guards/guard.js";
@@ -19,8 +18,8 @@ export type Labels = Readonly<Record<string, string>>;
 /** A model call in its run. */
 export interface Placement {
   readonly step: ModelStep;
-  /** The run, if an entry function's own code makes the call. */
-  readonly entry?: Run;
+  /** Takes the response, if an entry function's own code makes the call. */
+  notePlan?(reply: ModelReply): void;
   /** Ends the run, if the call has one of its own. */
   release?(error?: unknown): Promise<void>;
 }
@@ -44,7 +43,7 @@ export function place(settings: Settings, labels: Labels, request: ModelRequest)
     throw new RunPaused(pause);
   }
   return isMain
-    ? { step: new LoopCall(settings, session, request), entry: run }
+    ? { step: new LoopCall(settings, session, request), notePlan: run.plans.begin(request.messages) }
     : { step: new AsideCall(settings, run, request) };
 }
 

@@ -51,7 +51,7 @@ class FunctionCall(ToolCall):
         # In a track of its own, its pause stays open even if the caller goes on to call a model.
         super().__init__(recorder, session_id, PlannedCall(call_id, name, sent, None, control_flow, call_id), guard)
         self._is_started = self._is_safe = False
-        if self._scope and self._scope.is_plan_truncated and not self._outer:
+        if self._scope and not self._outer and self._scope._plans.may_be_truncated(name, sent):
             raise CallRefused(
                 f"Not executed: the response ended at the token limit, so the call of {name} may be cut off."
             )

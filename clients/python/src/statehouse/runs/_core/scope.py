@@ -22,6 +22,7 @@ from .active_rerun import active_rerun, active_rerun_of
 from .declaration import Declaration, StoredSettings
 from .dialog import Dialog
 from .enclosing_tool import outward
+from .loop_plans import LoopPlans
 from .run import End, Mode, Run, is_idle
 from .running_tool import inheriting, outlived_run, running_tool, starting_tool
 from .served import SERVED, ServedRun
@@ -77,8 +78,7 @@ class RunScope:
         """Raises the framework's interrupt for a guarded function outside tools. If it returns, the call is decided again."""
         self.is_function: bool = False
         """Whether an entry function has opened it."""
-        self.is_plan_truncated: bool = False
-        """Whether the last tool calls that a wrapped client returned to that function ended at the token limit."""
+        self._plans = LoopPlans()
         self._mode: Mode | None = "resume" if _RESUMING.get() and mode != "new" else mode
         self._declared, self._began = declared, time.monotonic()
         tool, self._outlived = starting_tool(), outlived_run(session_id)

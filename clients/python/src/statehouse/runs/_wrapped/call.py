@@ -76,6 +76,7 @@ class HttpCall(ProviderCall):
         self._model = str(body.get("model") or "")
         self._is_rerun = active_rerun() is not None
         self._entry: RunScope | None = None
+        self._note: Callable[[ModelReply], None] = lambda _: None
         self._own: RunScope | None = None
         """The run of a call outside any other."""
         meter = current_metering().meter
@@ -103,7 +104,8 @@ class HttpCall(ProviderCall):
                 return _LoopCall(recorder, self._own.session_id, request, None)
         session_id = tool.info.session_id if tool else scope.session_id if scope else RERUN_ID_PREFIX
         is_aside = bool(tool or (scope and not scope.is_function))
-        self._entry = None if is_aside else scope
+        if scope and not is_aside:
+            self._entry, self._note = scope, scope._plans.begin(request.messages)
         if isinstance(rerun, ActiveLiveRerun):
             return LiveModelCall(rerun, recorder, session_id, request, is_aside)
         return AsideCall(recorder, session_id, request) if is_aside else _LoopCall(recorder, session_id, request, None)
@@ -161,11 +163,6 @@ class HttpCall(ProviderCall):
             run.pauses.clear()
             run.release("failed", error_text(error))
         self._own.release(error)
-
-    def _note(self, reply: ModelReply) -> None:
-        has_calls = any(one["type"] == "tool_call" for one in reply.message["parts"])
-        if self._entry and has_calls:
-            self._entry.is_plan_truncated = reply.is_truncated
 
     def _reply(self, body: Json) -> ModelReply:
         # The Responses API echoes the request's tools.
