@@ -15,7 +15,10 @@ export function build(shop) {
 }
 
 function asking(client, instructions, tools) {
-  const schemas = tools.map(({ name, schema }) => ({ type: "function", function: { name, parameters: z.toJSONSchema(schema) } }));
+  const schemas = tools.map(({ name, schema }) => ({
+    type: "function",
+    function: { name, parameters: z.toJSONSchema(schema) },
+  }));
   return async (task, signal) => {
     const messages = [
       { role: "system", content: instructions },
