@@ -43,6 +43,7 @@ import io.statehouse.node.metrics.NodeMetrics;
 import io.statehouse.node.oidc.OidcProvider;
 import io.statehouse.node.oidc.SignInService;
 import io.statehouse.node.security.ApiTls;
+import io.statehouse.node.security.ConfiguredAdmin;
 import io.statehouse.node.security.TokenPolicy;
 import io.statehouse.node.service.AdvertisedAddresses;
 import io.statehouse.node.service.NodeHealth;
@@ -240,7 +241,9 @@ public final class StatehouseNode implements AutoCloseable {
                 : new TokenPolicy(
                         log,
                         tokens.bootstrap(),
-                        tokens.owner(),
+                        tokens.owner().isEmpty()
+                                ? ConfiguredAdmin.ofHash(tokens.adminSha256())
+                                : ConfiguredAdmin.ofOwner(tokens.owner()),
                         tokens.separatesDuties(),
                         Clock.systemUTC(),
                         config.audit(),

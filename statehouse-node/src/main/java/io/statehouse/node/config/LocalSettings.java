@@ -33,6 +33,7 @@ public final class LocalSettings {
             Setting.RAFT_TLS_CA,
             Setting.AUTH,
             Setting.AUTH_BOOTSTRAP,
+            Setting.AUTH_ADMIN_SHA256,
             Setting.AUTH_SEPARATE_DUTIES,
             Setting.ELECTION_TIMEOUT_MIN_MS,
             Setting.SHUTDOWN_GRACE_MS);

@@ -3,10 +3,13 @@ package io.statehouse.node.config;
 import io.statehouse.proto.address.HostPort;
 import io.statehouse.raft.tls.MemberTls;
 import io.statehouse.raft.tls.TlsFiles;
+import io.statehouse.statemachine.Sha256;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -33,9 +36,10 @@ public record NodeSecurity(
      *
      * @param bootstrap a secret that can create and revoke tokens; empty if none
      * @param owner the admin token of a node in local mode, which is not stored in the cluster; empty if none
+     * @param adminSha256 the hash of an admin token that is not stored in the cluster; empty if none
      * @param separatesDuties whether callers are barred from deciding their own approval requests
      */
-    public record Tokens(String bootstrap, String owner, boolean separatesDuties) {
+    public record Tokens(String bootstrap, String owner, String adminSha256, boolean separatesDuties) {
         /** Omits the secrets. */
         @Override
         public String toString() {
@@ -60,7 +64,7 @@ public record NodeSecurity(
 
     /** Returns the security of a single node that serves the holder of one token. */
     static NodeSecurity ofOwner(String token) {
-        return new NodeSecurity(null, false, null, new Tokens("", token, false), null);
+        return new NodeSecurity(null, false, null, new Tokens("", token, "", false), null);
     }
 
     /** Returns whether this is a node in local mode that requires its owner's token. */
@@ -75,6 +79,7 @@ public record NodeSecurity(
 
     private static @Nullable Tokens tokens(Settings settings) {
         String bootstrap = settings.text(Setting.AUTH_BOOTSTRAP);
+        String adminSha256 = adminSha256(settings);
         boolean separatesDuties = settings.isOn(Setting.AUTH_SEPARATE_DUTIES);
         if (!settings.isOn(Setting.AUTH)) {
             if (separatesDuties) {
@@ -91,7 +96,27 @@ public record NodeSecurity(
             throw new ConfigException(settings.name(Setting.AUTH_BOOTSTRAP) + " has fewer than "
                     + BOOTSTRAP_CHARACTERS_MIN + " characters; generate one with: openssl rand -hex 32");
         }
-        return new Tokens(bootstrap, "", separatesDuties);
+        return new Tokens(bootstrap, "", adminSha256, separatesDuties);
+    }
+
+    private static String adminSha256(Settings settings) {
+        String hash = settings.text(Setting.AUTH_ADMIN_SHA256).toLowerCase(Locale.ROOT);
+        if (hash.isEmpty()) {
+            return hash;
+        }
+        String name = settings.name(Setting.AUTH_ADMIN_SHA256);
+        if (!settings.isOn(Setting.AUTH)) {
+            throw new ConfigException(
+                    name + " is set, but " + Setting.AUTH.key() + " is off; turn it on, or remove the hash");
+        }
+        if (!hash.matches("[0-9a-f]{64}")) {
+            throw new ConfigException(name + " is not 64 hexadecimal digits; use the first word that sha256sum prints");
+        }
+        // Hashing an unset shell variable would otherwise make a caller without a secret the admin.
+        if (hash.equals(HexFormat.of().formatHex(Sha256.of(new byte[0])))) {
+            throw new ConfigException(name + " is the hash of an empty token; generate one with: openssl rand -hex 32");
+        }
+        return hash;
     }
 
     /** A malformed secret only causes a warning: a node that has run with it must restart, and other tokens work. */

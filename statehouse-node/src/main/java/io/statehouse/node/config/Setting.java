@@ -261,6 +261,11 @@ public enum Setting {
             "",
             "Bootstrap secret of at least 32 characters. It can create and revoke tokens; use it to"
                     + " create the first one."),
+    AUTH_ADMIN_SHA256(
+            "auth.admin.sha256",
+            Kind.SECRET,
+            "",
+            "SHA-256, in hex, of a random token that is admin of all namespaces (with auth)."),
     AUTH_SEPARATE_DUTIES(
             "auth.separate.duties",
             Kind.SWITCH,

@@ -40,14 +40,13 @@ import org.jspecify.annotations.Nullable;
 public final class TokenPolicy implements AccessPolicy {
     private static final String BOOTSTRAP = "bootstrap";
     private static final String BOOTSTRAP_CALLS = "statehouse.v1.AccessService/";
-    private static final String OWNER = "local";
     private static final String NO_SECRET = "";
     private static final Set<NotReady.Reason> BEHIND =
             Set.of(NotReady.Reason.NO_LEADER, NotReady.Reason.NO_MAJORITY, NotReady.Reason.CATCHING_UP);
 
     private final ReplicatedLog log;
     private final String bootstrapSha256;
-    private final AccessToken owner;
+    private final AccessToken admin;
     private final boolean separatesDuties;
     private final InstantSource clock;
     private final @Nullable AuditPlace place;
@@ -59,7 +58,7 @@ public final class TokenPolicy implements AccessPolicy {
      * Creates a policy that uses the tokens in the log's state.
      *
      * @param bootstrap a secret that may create and revoke tokens; empty if there is none
-     * @param ownerSecret the admin token of a node in local mode; empty if there is none
+     * @param admin an admin whose token is not stored
      * @param separatesDuties whether callers are barred from deciding their own requests
      * @param clock provides the timestamps of audit lines
      * @param place the location of the audit files; null to audit only to the process log
@@ -68,7 +67,7 @@ public final class TokenPolicy implements AccessPolicy {
     public TokenPolicy(
             ReplicatedLog log,
             String bootstrap,
-            String ownerSecret,
+            ConfiguredAdmin admin,
             boolean separatesDuties,
             InstantSource clock,
             @Nullable AuditPlace place,
@@ -79,8 +78,7 @@ public final class TokenPolicy implements AccessPolicy {
         this.clock = clock;
         this.place = place;
         this.bootstrapSha256 = bootstrap.isEmpty() ? NO_SECRET : TokenText.sha256(bootstrap);
-        String ownerSha256 = ownerSecret.isEmpty() ? NO_SECRET : TokenText.sha256(ownerSecret);
-        this.owner = new AccessToken(OWNER, ownerSha256, List.of(new Grant(Role.ADMIN, Grant.EVERYWHERE)), OWNER, 0, 0);
+        this.admin = admin.token();
     }
 
     @Override
@@ -139,8 +137,8 @@ public final class TokenPolicy implements AccessPolicy {
         if (shown == null) {
             return null;
         }
-        if (shown.name().isEmpty() && isSame(owner.secretSha256(), shown.secretSha256())) {
-            return new Authority(OWNER, shown.secretSha256(), shown.text(), arrival);
+        if (shown.name().isEmpty() && isSame(admin.secretSha256(), shown.secretSha256())) {
+            return new Authority(admin.name(), shown.secretSha256(), shown.text(), arrival);
         }
         if (shown.name().isEmpty()) {
             return isSame(bootstrapSha256, shown.secretSha256())
@@ -288,8 +286,8 @@ public final class TokenPolicy implements AccessPolicy {
         if (person != null) {
             return new AccessToken(authority.name(), NO_SECRET, person.grants(), "", person.expiresMillis(), 0);
         }
-        if (authority.name().equals(OWNER) && isSame(owner.secretSha256(), authority.secretSha256())) {
-            return owner;
+        if (authority.name().equals(admin.name()) && isSame(admin.secretSha256(), authority.secretSha256())) {
+            return admin;
         }
         // The name may have been reused by another token since authentication.
         return log.query(machine -> Optional.ofNullable(machine.token(authority.name())))

@@ -199,6 +199,10 @@ class NodeConfigTest {
         refused(Map.of(Setting.AUTH_BOOTSTRAP, "x".repeat(32)), "auth.bootstrap", "auth is off");
         refused(Map.of(Setting.AUTH_SEPARATE_DUTIES, "true"), "auth.separate.duties", "auth is off");
         refused(Map.of(Setting.AUTH, "true", Setting.AUTH_BOOTSTRAP, "short"), "auth.bootstrap", "32");
+        refused(Map.of(Setting.AUTH_ADMIN_SHA256, "a".repeat(64)), "auth.admin.sha256", "auth is off");
+        refused(Map.of(Setting.AUTH, "true", Setting.AUTH_ADMIN_SHA256, "a".repeat(64) + "  -"), "64 hexadecimal");
+        String ofNothing = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
+        refused(Map.of(Setting.AUTH, "true", Setting.AUTH_ADMIN_SHA256, ofNothing), "empty token");
     }
 
     @Test

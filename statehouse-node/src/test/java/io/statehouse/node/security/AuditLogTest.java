@@ -72,7 +72,8 @@ class AuditLogTest {
         var state = StateMachine.open(new TreeStore(), Limits.DEFAULT);
         try (ReplicatedLog log = SoloLog.open(new Member("n1", "", ""), state, Clock.systemUTC(), new Random(1))) {
             log.start();
-            var policy = new TokenPolicy(log, SecuredNode.BOOTSTRAP, "", false, Clock.systemUTC(), null, null);
+            var policy = new TokenPolicy(
+                    log, SecuredNode.BOOTSTRAP, ConfiguredAdmin.NONE, false, Clock.systemUTC(), null, null);
             var create = new Arrival(
                     "statehouse.v1.AccessService/CreateToken",
                     "Bearer " + SecuredNode.BOOTSTRAP,

@@ -55,7 +55,7 @@ class UnknownTokenTest {
                 (proxy, method, arguments) -> method.getName().equals("notReady")
                         ? state
                         : ((Function<StateMachine, ?>) arguments[0]).apply(empty));
-        var policy = new TokenPolicy(log, "", "", false, Clock.systemUTC(), null, null);
+        var policy = new TokenPolicy(log, "", ConfiguredAdmin.NONE, false, Clock.systemUTC(), null, null);
         policy.start();
         return policy;
     }
