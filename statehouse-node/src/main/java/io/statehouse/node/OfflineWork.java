@@ -11,18 +11,21 @@ import io.statehouse.raft.StartRefusedException;
 import io.statehouse.raft.backup.OfflineRebuild;
 import io.statehouse.raft.backup.Restore;
 import io.statehouse.raft.backup.Salvage;
+import io.statehouse.raft.disk.Bootstrap;
+import io.statehouse.raft.tls.MemberTls;
 import io.statehouse.statemachine.LogPosition;
 import io.statehouse.statemachine.state.Applied;
 import io.statehouse.statemachine.state.ErasureReceipt;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the offline commands of {@code statehoused} on the data directory of a stopped node, and reports the result. */
+/** Runs the commands of {@code statehoused} that start no node, and reports the result. */
 final class OfflineWork {
     private final PrintStream out;
     private final ArchiveWork archive;
@@ -34,6 +37,7 @@ final class OfflineWork {
 
     ExitCode run(OfflineCommand wish) {
         return switch (wish) {
+            case OfflineCommand.Bootstrap bootstrap -> bootstrap(bootstrap);
             case OfflineCommand.Restore restore -> restore(restore);
             case OfflineCommand.OnArchive onArchive -> archive.run(onArchive);
             case OfflineCommand.Rebuild rebuild -> rebuild(rebuild);
@@ -41,6 +45,17 @@ final class OfflineWork {
             case OfflineCommand.RepairLog repair -> repairLog(repair);
             case OfflineCommand.VerifyAudit audit -> verifyAudit(audit);
         };
+    }
+
+    private ExitCode bootstrap(OfflineCommand.Bootstrap command) {
+        var bootstrap =
+                new Bootstrap(command.members(), MemberTls.of(command.tls()), Clock.systemUTC(), command.until());
+        Bootstrap.Result result = bootstrap.run(command.timeout());
+        print(
+                result.isNew()
+                        ? "Founded cluster " + result.clusterId()
+                        : "Cluster " + result.clusterId() + " already exists; nothing was changed");
+        return ExitCode.OK;
     }
 
     private ExitCode restore(OfflineCommand.Restore wish) {

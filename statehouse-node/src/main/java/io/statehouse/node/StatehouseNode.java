@@ -304,7 +304,8 @@ public final class StatehouseNode implements AutoCloseable {
                 options.limits(),
                 options.retention(),
                 config.security().memberTls(),
-                config.featureLevelMax());
+                config.featureLevelMax(),
+                config.desiredMembers());
     }
 
     /** Starts the node and returns once it accepts requests, possibly before a leader is elected. */

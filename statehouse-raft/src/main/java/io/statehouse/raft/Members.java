@@ -3,6 +3,9 @@ package io.statehouse.raft;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
@@ -50,6 +53,11 @@ public final class Members {
                 .map(Members::member)
                 .sorted(Comparator.comparing(Member::id))
                 .toList();
+    }
+
+    /** Returns a new set of the members' node ids. */
+    public static SortedSet<String> ids(Collection<Member> members) {
+        return members.stream().map(Member::id).collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Returns the leader known to this member, or null if there is none. */

@@ -37,6 +37,7 @@ final class Doctor {
             "init",
             "join",
             "members",
+            "members.file",
             "tls.cert",
             "tls.key",
             "raft.tls.cert",

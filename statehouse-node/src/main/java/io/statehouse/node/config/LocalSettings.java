@@ -15,6 +15,7 @@ public final class LocalSettings {
     private static final Set<Setting> FIXED = EnumSet.of(
             Setting.NODE_ID,
             Setting.MEMBERS,
+            Setting.MEMBERS_FILE,
             Setting.INIT,
             Setting.JOIN,
             Setting.DATA_DIR,

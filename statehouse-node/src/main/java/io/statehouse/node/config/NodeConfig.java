@@ -2,6 +2,7 @@ package io.statehouse.node.config;
 
 import io.statehouse.node.audit.AuditPlace;
 import io.statehouse.proto.address.HostPort;
+import io.statehouse.raft.DesiredMembers;
 import io.statehouse.raft.FirstStart;
 import io.statehouse.raft.HostNames;
 import io.statehouse.raft.Member;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * The validated configuration of one node; {@link Setting} describes the remaining fields.
  *
  * @param members all members of the cluster, including this node
+ * @param desiredMembers the list that the membership follows, or null if only operators change it
  * @param firstStart how to initialize an empty data directory
  * @param apiAddress the gRPC listen address; the address that other members use is in {@code self}
  * @param advertisedAddresses host:port by node id, for nodes that clients and members reach at different addresses
@@ -35,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 public record NodeConfig(
         Member self,
         List<Member> members,
+        @Nullable DesiredMembers desiredMembers,
         FirstStart firstStart,
         Path dataDirectory,
         boolean isInMemory,
@@ -112,7 +115,10 @@ public record NodeConfig(
     }
 
     static NodeConfig from(Settings settings, NodeSecurity security) {
-        List<Member> members = members(settings);
+        MembersFile file = MembersFile.from(settings);
+        List<Member> members = file == null
+                ? parseMembers(settings.name(Setting.MEMBERS), settings.text(Setting.MEMBERS))
+                : file.withSelf(settings);
         Member self = self(settings, members);
         boolean isAsCalled = !members.isEmpty() && settings.isDefault(Setting.ADDR);
         HostPort api = isAsCalled ? HostPort.parse(self.apiAddress()) : Addresses.of(settings, Setting.ADDR);
@@ -128,6 +134,7 @@ public record NodeConfig(
         return new NodeConfig(
                 self,
                 members.isEmpty() ? List.of(self) : members,
+                file,
                 firstStart(settings),
                 settings.directory(Setting.DATA_DIR),
                 isInMemory,
@@ -152,8 +159,8 @@ public record NodeConfig(
                 settings.shown());
     }
 
-    private static List<Member> members(Settings settings) {
-        String text = settings.text(Setting.MEMBERS);
+    /** Parses a list of members. {@code source} names it in errors. */
+    static List<Member> parseMembers(String source, String text) {
         if (text.isEmpty()) {
             return List.of();
         }
@@ -161,14 +168,14 @@ public record NodeConfig(
         Set<String> seen = new HashSet<>();
         // An empty entry between two commas may be an unset variable.
         for (String part : text.replaceFirst(",\\s*$", "").split(",", -1)) {
-            Member member = member(settings, part.strip());
+            Member member = member(source, part.strip());
             for (String unique : List.of(member.id(), member.raftAddress(), member.apiAddress())) {
                 if (!seen.add(unique)) {
                     // Member ids contain no colon, so a value with one is an address.
                     boolean isOfEach =
                             unique.indexOf(':') >= 0 && HostPort.parse(unique).isOfOwnMachine();
-                    throw new ConfigException(settings.name(Setting.MEMBERS) + " names " + unique + " twice"
-                            + (isOfEach ? "; " + FOUND_BY_OTHERS : ""));
+                    throw new ConfigException(
+                            source + " names " + unique + " twice" + (isOfEach ? "; " + FOUND_BY_OTHERS : ""));
                 }
             }
             members.add(member);
@@ -177,16 +184,14 @@ public record NodeConfig(
         return members;
     }
 
-    private static Member member(Settings settings, String text) {
+    private static Member member(String source, String text) {
         int equals = text.indexOf('=');
         int slash = text.indexOf('/');
         if (equals <= 0 || slash < equals) {
-            throw new ConfigException(settings.name(Setting.MEMBERS) + " contains " + text
-                    + "; expected ID=RAFT_HOST:PORT/API_HOST:PORT");
+            throw new ConfigException(source + " contains " + text + "; expected ID=RAFT_HOST:PORT/API_HOST:PORT");
         }
-        String id = checkedId(
-                settings.name(Setting.MEMBERS), text.substring(0, equals).strip());
-        String name = settings.name(Setting.MEMBERS) + " " + id;
+        String id = checkedId(source, text.substring(0, equals).strip());
+        String name = source + " " + id;
         HostPort raft = Addresses.ofMember(name, text.substring(equals + 1, slash));
         HostPort api = Addresses.ofMember(name, text.substring(slash + 1));
         return new Member(id, raft.toString(), api.toString());

@@ -54,12 +54,17 @@ public record NodeSecurity(
             throw new ConfigException(settings.name(Setting.TLS_CLIENT_AUTH) + " is on, which needs "
                     + Setting.TLS_CERT.key() + ", " + Setting.TLS_KEY.key() + " and " + Setting.TLS_CA.key());
         }
+        TlsFiles raft = raftFiles(settings);
+        return new NodeSecurity(api, wantsClientCertificate, raft, tokens(settings), NodeOidc.from(settings));
+    }
+
+    static @Nullable TlsFiles raftFiles(Settings settings) {
         TlsFiles raft = files(settings, Setting.RAFT_TLS_CERT, Setting.RAFT_TLS_KEY, Setting.RAFT_TLS_CA);
         if (raft != null && raft.authorities() == null) {
             throw new ConfigException(settings.name(Setting.RAFT_TLS_CERT) + " is set without "
                     + Setting.RAFT_TLS_CA.key() + "; members accept only certificates signed by a configured CA");
         }
-        return new NodeSecurity(api, wantsClientCertificate, raft, tokens(settings), NodeOidc.from(settings));
+        return raft;
     }
 
     /** Returns the security of a single node that serves the holder of one token. */

@@ -1,11 +1,19 @@
 package io.statehouse.node.config;
 
+import io.statehouse.raft.DesiredMembers;
 import io.statehouse.raft.backup.RestorePoint;
+import io.statehouse.raft.tls.TlsFiles;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /** An offline command of {@code statehoused}. */
 public sealed interface OfflineCommand {
+    /** Founds a cluster of waiting, empty nodes, but not after {@code until}. */
+    record Bootstrap(DesiredMembers members, @Nullable TlsFiles tls, Instant until, Duration timeout)
+            implements OfflineCommand {}
+
     /** Restores a backup into the empty data directory of a founding member. */
     record Restore(
             Path backup,

@@ -45,6 +45,7 @@ final class OfflineFlags {
      * @param command creates a command with the flags of the given settings
      */
     static void addTo(CommandSpec main, Function<List<Setting>, CommandSpec> command) {
+        main.addSubcommand(BootstrapFlags.NAME, BootstrapFlags.define(command.apply(BootstrapFlags.SETTINGS)));
         List<Setting> restoring =
                 Stream.concat(PLACE.stream(), ArchiveAccess.SETTINGS.stream()).toList();
         main.addSubcommand(RESTORE, ArchiveFlags.addToRestore(restore(command.apply(restoring))));
@@ -122,7 +123,7 @@ final class OfflineFlags {
                                 "A chain hash from the node's log. Fail unless the audit log still has the line with this hash."));
     }
 
-    private static CommandSpec described(CommandSpec spec, String... description) {
+    static CommandSpec described(CommandSpec spec, String... description) {
         spec.usageMessage().description(description).abbreviateSynopsis(true);
         return spec;
     }
@@ -157,6 +158,9 @@ final class OfflineFlags {
 
     static OfflineCommand toCommand(ParseResult result, Settings settings) {
         String name = result.commandSpec().name();
+        if (name.equals(BootstrapFlags.NAME)) {
+            return BootstrapFlags.toCommand(result, settings);
+        }
         if (name.equals(ArchiveFlags.DRILL) || (name.equals(RESTORE) && ArchiveFlags.isArchive(result))) {
             return ArchiveFlags.toCommand(result, settings);
         }

@@ -25,6 +25,12 @@ public enum Setting {
             "",
             "All members, this node included: n1=RAFT_HOST:PORT/API_HOST:PORT,n2=... Empty = a"
                     + " cluster of this node alone."),
+    MEMBERS_FILE(
+            "members.file",
+            Kind.TEXT,
+            "",
+            "File that lists the desired members, one per line, in place of members, init and join. Listed nodes are"
+                    + " admitted without an operator, and unlisted ones are removed once they stop."),
     INIT("init", Kind.SWITCH, "false", "Bootstrap a new cluster if the data directory is empty, unless join is on."),
     JOIN(
             "join",

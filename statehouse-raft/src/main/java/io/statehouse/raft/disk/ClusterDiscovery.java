@@ -75,10 +75,7 @@ final class ClusterDiscovery {
                 }
                 continue;
             }
-            if (found != null && !peer.founders().equals(found.founders())) {
-                throw IdentityCheck.refused(found.nodeId() + " belongs to cluster " + found.clusterId() + ", but "
-                        + peer.nodeId() + " to " + peer.clusterId() + "; check STATEHOUSE_MEMBERS");
-            }
+            requireSameCluster(found, peer);
             found = peer;
         }
         // Deadlock: the others need this node to form a cluster, and it would wait for that cluster.
@@ -89,5 +86,13 @@ final class ClusterDiscovery {
                             + "; start it with --init and without --join (STATEHOUSE_JOIN)");
         }
         return found;
+    }
+
+    static void requireSameCluster(@Nullable NodeIdentity found, NodeIdentity peer) {
+        if (found != null && !peer.founders().equals(found.founders())) {
+            throw IdentityCheck.refused(found.nodeId() + " belongs to cluster " + found.clusterId() + ", but "
+                    + peer.nodeId() + " to " + peer.clusterId()
+                    + "; check STATEHOUSE_MEMBERS or members.file, and the data directories of both");
+        }
     }
 }

@@ -3,16 +3,14 @@ package io.statehouse.raft.disk;
 import io.statehouse.raft.ConditionWait;
 import io.statehouse.raft.FirstStart;
 import io.statehouse.raft.Member;
+import io.statehouse.raft.Members;
 import io.statehouse.raft.StartRefusedException;
 import io.statehouse.raft.disk.IdentityLink.FormingPort;
 import io.statehouse.raft.settings.RaftOptions;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +33,7 @@ final class ClusterFormation {
         this.options = options;
         this.self = options.self();
         this.probe = probe;
-        this.expected = options.members().stream().map(Member::id).collect(Collectors.toCollection(TreeSet::new));
+        this.expected = Members.ids(options.members());
     }
 
     /**
@@ -64,7 +62,7 @@ final class ClusterFormation {
         long startedNanos = System.nanoTime();
         long reportedNanos = startedNanos;
         while (true) {
-            Map<String, IdentityText.Response> responses = queryAll();
+            Map<String, IdentityText.Response> responses = probe.queryOthers(self.id(), options.members());
             if (mayJoin(announced.get(), responses)) {
                 return null;
             }
@@ -102,19 +100,6 @@ final class ClusterFormation {
                         .map(IdentityText.Response::identity)
                         .anyMatch(peer -> peer.state() != NodeIdentity.State.FORMING
                                 && !forming.incarnation().equals(peer.founders().get(self.id())));
-    }
-
-    private Map<String, IdentityText.Response> queryAll() {
-        Map<String, IdentityText.Response> responses = new HashMap<>();
-        for (Member member : options.members()) {
-            if (!member.id().equals(self.id())) {
-                IdentityText.Response response = probe.query(member);
-                if (response != null) {
-                    responses.put(member.id(), response);
-                }
-            }
-        }
-        return responses;
     }
 
     private static StartRefusedException timedOut(FormationRound.Waiting waiting) {

@@ -1,6 +1,7 @@
 package io.statehouse.raft.disk;
 
 import io.statehouse.proto.file.FileProblem;
+import io.statehouse.raft.DesiredMembers;
 import io.statehouse.raft.ExitCode;
 import io.statehouse.raft.Halt;
 import io.statehouse.raft.Member;
@@ -161,7 +162,16 @@ public final class DiskGuard implements AutoCloseable {
             throws IOException {
         IdentityCheck check = new IdentityCheck(directory, options.self().id());
         NodeIdentity identity = check.read(raftDirectory(directory));
-        if (identity == null) {
+        DesiredMembers desired = options.desired();
+        if (desired != null) {
+            if (identity == null || (identity.state() == NodeIdentity.State.FORMING && identity.seed() == null)) {
+                identity = new ClusterWait(options, desired, probe, check, identity).establishIdentity();
+                recordCluster(check, identity);
+            } else if (identity.state() == NodeIdentity.State.REMOVED) {
+                identity = RemovedData.setAside(directory, identity);
+                recordCluster(check, identity);
+            }
+        } else if (identity == null) {
             identity = begin(options, check, probe);
             check.write(identity);
         }
@@ -174,13 +184,7 @@ public final class DiskGuard implements AutoCloseable {
         if (identity.state() == NodeIdentity.State.FORMING) {
             NodeIdentity founder = new ClusterFormation(options, probe).establishIdentity(identity);
             identity = founder == null ? begin(options, check, probe) : founder;
-            check.write(identity);
-            LOG.info(
-                    "{} a cluster cluster={} member={} founders={}",
-                    identity.isFounder() ? "founded" : "waiting to be added to",
-                    identity.clusterId(),
-                    identity.nodeId(),
-                    identity.founders().keySet());
+            recordCluster(check, identity);
         }
         Path metadata = metadataDirectory(directory, identity);
         if (identity.state() == NodeIdentity.State.FORMED) {
@@ -197,6 +201,16 @@ public final class DiskGuard implements AutoCloseable {
         MetadataWitness.check(metadata);
         MetadataWitness.watch(metadata, halt);
         return identity;
+    }
+
+    private static void recordCluster(IdentityCheck check, NodeIdentity identity) throws IOException {
+        check.write(identity);
+        LOG.info(
+                "{} a cluster cluster={} member={} founders={}",
+                identity.isFounder() ? "founded" : "waiting to be added to",
+                identity.clusterId(),
+                identity.nodeId(),
+                identity.founders().keySet());
     }
 
     private static NodeIdentity begin(RaftOptions options, IdentityCheck check, IdentityProbe probe) {
@@ -227,7 +241,7 @@ public final class DiskGuard implements AutoCloseable {
         DurableFile.fsyncDirectory(group);
     }
 
-    private static Path raftDirectory(Path directory) {
+    static Path raftDirectory(Path directory) {
         return directory.resolve("raft");
     }
 
@@ -344,7 +358,7 @@ public final class DiskGuard implements AutoCloseable {
         }
     }
 
-    /** Records durably that this member was removed, so that it refuses to start from then on. */
+    /** Records durably that this member was removed, so that this incarnation never starts again. */
     public void recordRemoved() {
         try {
             new IdentityCheck(directory, identity.nodeId()).write(identity.asRemoved());
@@ -366,6 +380,11 @@ public final class DiskGuard implements AutoCloseable {
     /** Returns whether this node has ever been a member. If not, it may still be waiting to be added. */
     public boolean wasAdmitted() {
         return identity.isFounder() || Files.exists(directory.resolve(ADMITTED));
+    }
+
+    /** Deletes the data from before a removal, if any. Call it only once this incarnation {@link #wasAdmitted}. */
+    public void deleteRemovedData() throws IOException {
+        RemovedData.delete(directory);
     }
 
     private void record(UnaryOperator<LogMarks> change) {

@@ -73,7 +73,7 @@ final class FormationRound {
         return new Waiting(announced, missing);
     }
 
-    private static void requireSameName(String contacted, NodeIdentity peer) {
+    static void requireSameName(String contacted, NodeIdentity peer) {
         if (!contacted.equals(peer.nodeId())) {
             throw new StartRefusedException(
                     ExitCode.BAD_CONFIGURATION,

@@ -10,8 +10,10 @@ import io.statehouse.raft.MemberCalls;
 import io.statehouse.raft.StartRefusedException;
 import io.statehouse.raft.disk.ChecksummedLines.UnreadableException;
 import io.statehouse.raft.tls.MemberTls;
+import io.statehouse.raft.tls.NodeCheck;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -46,7 +48,7 @@ final class IdentityLink implements IdentityProbe {
     private static final int RESPONSE_BYTES_MAX = 64 << 10;
     private static final Duration PORT_FREE_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final String SERVICE = "statehouse.raft.Identity";
+    private static final String SERVICE = NodeCheck.IDENTITY_SERVICE;
     private static final MethodDescriptor<byte[], byte[]> WHO =
             MemberCalls.method(SERVICE, "Who", MethodDescriptor.MethodType.UNARY);
 
@@ -82,12 +84,14 @@ final class IdentityLink implements IdentityProbe {
             this.server = server;
         }
 
-        static FormingPort open(Member self, MemberTls tls, Supplier<byte[]> response) {
+        static FormingPort open(
+                Member self, MemberTls tls, Supplier<byte[]> response, ServerServiceDefinition... others) {
             try {
                 return new FormingPort(
                         tls.server(HostPort.parse(self.raftAddress()).resolve())
                                 .maxInboundMessageSize(RESPONSE_BYTES_MAX)
                                 .addService(service(response))
+                                .addServices(List.of(others))
                                 .build()
                                 .start(),
                         HostPort.parse(self.raftAddress()));
@@ -186,7 +190,20 @@ final class IdentityLink implements IdentityProbe {
         }
     }
 
-    private IdentityText.Response call(Member peer) {
+    /** Requests a node's identity, and throws {@link StatusRuntimeException} if the call fails. */
+    IdentityText.Response call(Member peer) {
+        try {
+            return IdentityText.decode(send(peer, WHO, new byte[0]));
+        } catch (UnreadableException e) {
+            throw new StartRefusedException(
+                    ExitCode.IDENTITY_REFUSED,
+                    "the identity response of " + peer.id() + " at " + peer.raftAddress() + " cannot be read: "
+                            + e.getMessage() + "; do all members run the same release?",
+                    e);
+        }
+    }
+
+    byte[] send(Member peer, MethodDescriptor<byte[], byte[]> method, byte[] request) {
         // Use a new channel per request: a reused one would back off longer and longer while the peer is down.
         ManagedChannel channel = tls.channel(peer.raftAddress())
                 .maxInboundMessageSize(RESPONSE_BYTES_MAX)
@@ -194,13 +211,7 @@ final class IdentityLink implements IdentityProbe {
         try {
             CallOptions options =
                     CallOptions.DEFAULT.withDeadlineAfter(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-            return IdentityText.decode(ClientCalls.blockingUnaryCall(channel, WHO, options, new byte[0]));
-        } catch (UnreadableException e) {
-            throw new StartRefusedException(
-                    ExitCode.IDENTITY_REFUSED,
-                    "the identity response of " + peer.id() + " at " + peer.raftAddress() + " cannot be read: "
-                            + e.getMessage() + "; do all members run the same release?",
-                    e);
+            return ClientCalls.blockingUnaryCall(channel, method, options, request);
         } finally {
             channel.shutdownNow();
         }

@@ -118,8 +118,10 @@ public final class RemovalDetector extends PeriodicTask {
         guard.recordRemoved();
         halt.now(
                 ExitCode.REMOVED,
-                "the cluster has removed this member; to add it again, start it with an empty data"
-                        + " directory and --join",
+                "the cluster has removed this member; "
+                        + (options.desired() == null
+                                ? "to add it again, start it with an empty data directory and --join"
+                                : "after a restart, it rejoins once members.file lists it"),
                 null);
     }
 

@@ -7,6 +7,7 @@ import io.statehouse.raft.settings.RaftSettings;
 import io.statehouse.raft.snapshot.FrameTimeout;
 import io.statehouse.raft.tls.MemberTls;
 import io.statehouse.statemachine.FeatureLevel;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -86,6 +87,15 @@ public final class PeerLink implements AutoCloseable {
     public CompletableFuture<Boolean> announce(Member member, AddressAnnouncement announcement) {
         return send(member, PeerMethods.ANNOUNCE, PeerMethods.request(clusterId, announcement.toText()))
                 .thenApply(result -> result == 1);
+    }
+
+    /** Asks a member to admit a peer, and returns the status, which is empty unless that member is the leader. */
+    public CompletableFuture<String> requestAdmission(Member member, String peerId) {
+        return call(
+                member,
+                PeerMethods.ADMIT,
+                PeerMethods.request(clusterId, peerId),
+                status -> new String(status, StandardCharsets.UTF_8));
     }
 
     /** Requests a member's last applied log index. Fails if the member runs an earlier release. */

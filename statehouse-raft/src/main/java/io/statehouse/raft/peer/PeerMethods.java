@@ -53,6 +53,9 @@ public final class PeerMethods {
     /** Cluster id and a request to the member's scrubber → its status. Only members at feature level 11 are called. */
     static final MethodDescriptor<byte[], byte[]> CLEAN_UP = method("CleanUp", MethodType.UNARY);
 
+    /** Cluster id and the caller's peer id → the status of its admission as text, empty unless from the leader. */
+    static final MethodDescriptor<byte[], byte[]> ADMIT = method("Admit", MethodType.UNARY);
+
     /** The header with a call's intended recipient, since another member may now be at the same address. */
     static final Metadata.Key<String> MEMBER = Metadata.Key.of("statehouse-member", Metadata.ASCII_STRING_MARSHALLER);
 

@@ -4,12 +4,14 @@ import io.statehouse.raft.Members;
 import io.statehouse.raft.RatisFailures;
 import io.statehouse.raft.tls.MemberTls;
 import io.statehouse.raft.tls.NodeCheck;
+import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
@@ -47,6 +49,7 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
      * @param featureLevelMax the highest feature level that this member supports
      * @param isMember tests whether a peer is in this leader's configuration
      * @param takeAnnouncement receives a member's address and returns whether it has been verified
+     * @param admit receives the id of a peer that asks to become a voter, and returns the status of its admission
      * @param flushIndex the last fsynced index of this member's log
      * @param appliedIndex the last index that this member has applied
      * @param currentTerm the latest term that this member knows
@@ -60,6 +63,7 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
             LongSupplier agreedTime,
             Predicate<String> isMember,
             Predicate<AddressAnnouncement> takeAnnouncement,
+            Function<String, CompletableFuture<String>> admit,
             LongSupplier flushIndex,
             LongSupplier appliedIndex,
             LongSupplier currentTerm,
@@ -97,6 +101,7 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
                 .addMethod(PeerMethods.READ_FORWARDING_KEY, number(() -> handlers.forwardingKey))
                 .addMethod(PeerMethods.READ_MEMBERSHIP, unary(this::readMembership))
                 .addMethod(PeerMethods.ANNOUNCE, unary(this::takeAnnouncement))
+                .addMethod(PeerMethods.ADMIT, unary(this::admit))
                 .addMethod(PeerMethods.CLEAN_UP, unary(this::cleanUp))
                 .build();
     }
@@ -130,15 +135,31 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
 
     private void takeAnnouncement(byte[] request, StreamObserver<byte[]> reply) {
         var announcement = AddressAnnouncement.parse(PeerMethods.text(request));
-        Set<String> nodes = NodeCheck.nodes();
-        if (nodes != null && !nodes.contains(announcement.member().id())) {
-            reply.onError(Status.PERMISSION_DENIED
-                    .withDescription("the caller's certificate is not that of node "
-                            + announcement.member().id())
-                    .asRuntimeException());
-            return;
+        if (!isOtherNode(announcement.member().id(), reply)) {
+            sendNumber(reply, handlers.takeAnnouncement.test(announcement) ? 1 : 0);
         }
-        sendNumber(reply, handlers.takeAnnouncement.test(announcement) ? 1 : 0);
+    }
+
+    private void admit(byte[] request, StreamObserver<byte[]> reply) {
+        String peerId = PeerMethods.text(request);
+        if (!isOtherNode(Members.name(peerId), reply)) {
+            var unused = handlers.admit.apply(peerId).thenAccept(status -> {
+                reply.onNext(status.getBytes(StandardCharsets.UTF_8));
+                reply.onCompleted();
+            });
+        }
+    }
+
+    /** Fails the call and returns true if the caller's certificate does not name the node. */
+    private static boolean isOtherNode(String nodeId, StreamObserver<byte[]> reply) {
+        Set<String> nodes = NodeCheck.nodes();
+        boolean isOther = nodes != null && !nodes.contains(nodeId);
+        if (isOther) {
+            reply.onError(Status.PERMISSION_DENIED
+                    .withDescription("the caller's certificate is not that of node " + nodeId)
+                    .asRuntimeException());
+        }
+        return isOther;
     }
 
     private void respondAsLeader(StreamObserver<byte[]> reply, LongUnaryOperator handler) {

@@ -1,5 +1,7 @@
 package io.statehouse.raft.server;
 
+import io.statehouse.raft.DesiredMembers;
+import io.statehouse.raft.Member;
 import io.statehouse.raft.Members;
 import io.statehouse.raft.disk.DiskGuard;
 import io.statehouse.raft.peer.PeerService;
@@ -10,6 +12,7 @@ import io.statehouse.raft.settings.RaftSettings;
 import io.statehouse.raft.settings.SettingsCheck;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.apache.ratis.RaftConfigKeys;
@@ -32,10 +35,7 @@ record RatisServerFactory(RaftOptions options, UUID clusterId, DiskGuard guard, 
         properties.set(RaftConfigKeys.Rpc.TYPE_KEY, BarrierRpcType.class.getName());
         change.accept(properties);
         SettingsCheck.check(properties, guard.raftDirectory());
-        // A peer that is not a founder learns the membership from the leader.
-        List<RaftPeer> peers = guard.identity().isFounder()
-                ? options.members().stream().map(Members::peer).toList()
-                : List.of();
+        List<RaftPeer> peers = initialVoters().stream().map(Members::peer).toList();
         return RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(guard.identity().peerId()))
                 .setGroup(RaftGroup.valueOf(RaftGroupId.valueOf(clusterId), peers))
@@ -45,6 +45,23 @@ record RatisServerFactory(RaftOptions options, UUID clusterId, DiskGuard guard, 
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setThreadGroup(new RatisThreads(options.self().id(), stateMachine::onThreadFailed))
                 .build();
+    }
+
+    /** Returns the voters that apply until the log holds a configuration. With none, the peer waits for a leader. */
+    private List<Member> initialVoters() {
+        if (!guard.identity().isFounder()) {
+            return List.of();
+        }
+        DesiredMembers desired = options.desired();
+        if (desired == null) {
+            return options.members();
+        }
+        // The list may have changed since the founding, and any other set of voters could elect a second leader.
+        Set<String> founders = guard.identity().founders().keySet();
+        List<Member> listed = desired.read().stream()
+                .filter(member -> founders.contains(member.id()))
+                .toList();
+        return listed.size() == founders.size() ? listed : List.of();
     }
 
     /** Returns the parameters for Ratis's connections to other members. */

@@ -1,5 +1,6 @@
 package io.statehouse.raft.server;
 
+import io.statehouse.raft.DesiredMembers;
 import io.statehouse.raft.Halt;
 import io.statehouse.raft.LogException;
 import io.statehouse.raft.Member;
@@ -20,10 +21,12 @@ import io.statehouse.raft.clock.ClockRounds;
 import io.statehouse.raft.clock.MemberTime;
 import io.statehouse.raft.disk.DiskGuard;
 import io.statehouse.raft.disk.SnapshotDirectory;
+import io.statehouse.raft.membership.AdmissionRequests;
 import io.statehouse.raft.membership.ClusterViewReader;
 import io.statehouse.raft.membership.FeatureLevels;
 import io.statehouse.raft.membership.LeadershipTransfer;
 import io.statehouse.raft.membership.MemberConnections;
+import io.statehouse.raft.membership.MemberReconciler;
 import io.statehouse.raft.membership.Membership;
 import io.statehouse.raft.membership.RemovalDetector;
 import io.statehouse.raft.peer.PeerLink;
@@ -79,6 +82,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
     final Membership membership;
     final Readiness readiness;
     final RemovalDetector removal;
+    final @Nullable AdmissionRequests admission;
     final LeadershipTransfer transfer;
     final PeerLink link;
     final CleanupCoordinator cleanup;
@@ -101,6 +105,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
     private final TimedCommands timedCommands;
     private final FeatureLevels features;
     private final MemberConnections connections;
+    private final MemberReconciler reconciler;
     private final Watchdog watchdog;
     private final Scrubber scrubber;
     private volatile boolean isClosing;
@@ -158,6 +163,9 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
         this.clockRounds = new ClockRounds(id, time.clock(), link, () -> Members.otherVoters(division()));
         this.features = new FeatureLevels(options, link, this, view, this::proposeInternal);
         this.membership = new Membership(options.tls(), features, division, registry);
+        this.reconciler = new MemberReconciler(options, division, registry, membership);
+        DesiredMembers desired = options.desired();
+        this.admission = desired == null ? null : new AdmissionRequests(desired, link, guard);
         this.connections = new MemberConnections(options, link, division, registry, membership);
         this.readiness = new Readiness(division, registry, time.clock(), proposals, link);
         this.transfer = new LeadershipTransfer(division, registry, proposals, link, options.electionTimeoutMax());
@@ -178,6 +186,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
                 time.clock()::agreedMillis,
                 peer -> Members.isMember(division(), peer),
                 announcement -> connections.isKnown(announcement),
+                peer -> reconciler.admit(peer),
                 () -> division().getRaftLog().getFlushIndex(),
                 () -> replica.entries().reached(),
                 () -> division().getInfo().getCurrentTerm(),
@@ -197,6 +206,10 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
         watchdog.start();
         removal.start();
         features.start();
+        if (admission != null) {
+            reconciler.start();
+            admission.start();
+        }
         cleanup.start();
         if (archiver != null) {
             archiver.start();
@@ -357,6 +370,10 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
         if (archiver != null) {
             archiver.close();
         }
+        if (admission != null) {
+            admission.close();
+        }
+        reconciler.close();
         removal.close();
         cleanup.close();
         scrubber.close();

@@ -1,5 +1,6 @@
 package io.statehouse.raft.settings;
 
+import io.statehouse.raft.DesiredMembers;
 import io.statehouse.raft.FirstStart;
 import io.statehouse.raft.LogRetention;
 import io.statehouse.raft.Member;
@@ -9,6 +10,7 @@ import io.statehouse.statemachine.Limits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The options of one member of a Raft cluster.
@@ -25,6 +27,8 @@ import java.util.List;
  * @param tls the TLS configuration between members
  * @param featureLevelMax the highest supported feature level: {@link FeatureLevel#LATEST}, unless this member should
  *     behave like an earlier release
+ * @param desired the list that the membership follows, in which case {@code firstStart} is not used; null if only
+ *     operators change the membership
  */
 public record RaftOptions(
         Member self,
@@ -41,7 +45,8 @@ public record RaftOptions(
         Limits limits,
         LogRetention retention,
         MemberTls tls,
-        int featureLevelMax) {
+        int featureLevelMax,
+        @Nullable DesiredMembers desired) {
     /** The default of {@code electionTimeoutMin}, and of the node's setting. */
     public static final Duration ELECTION_TIMEOUT_MIN = Duration.ofSeconds(1);
 
@@ -79,7 +84,8 @@ public record RaftOptions(
                 Limits.DEFAULT,
                 LogRetention.DEFAULT,
                 MemberTls.NONE,
-                FeatureLevel.LATEST);
+                FeatureLevel.LATEST,
+                null);
     }
 
     /** Returns a copy with a different log retention. */
@@ -108,6 +114,7 @@ public record RaftOptions(
                 limits,
                 kept,
                 tls,
-                level);
+                level,
+                desired);
     }
 }

@@ -95,7 +95,8 @@ class ReadBarrierTest {
                 options.limits(),
                 options.retention(),
                 options.tls(),
-                options.featureLevelMax());
+                options.featureLevelMax(),
+                options.desired());
     }
 
     private static void confirm(ReadBarrier barrier) {

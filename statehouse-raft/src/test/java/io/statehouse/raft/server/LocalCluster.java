@@ -126,8 +126,11 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Members at these addresses, each of which must be free, not started. */
     static LocalCluster at(Path root, List<Member> members) {
-        return new LocalCluster(
-                root, members, new World(UnaryOperator.identity(), properties -> {}, id -> Clock.systemUTC()));
+        return at(root, members, UnaryOperator.identity());
+    }
+
+    static LocalCluster at(Path root, List<Member> members, UnaryOperator<RaftOptions> change) {
+        return new LocalCluster(root, members, new World(change, properties -> {}, id -> Clock.systemUTC()));
     }
 
     /** The same members and data, some members at other addresses, not started. */
@@ -358,7 +361,8 @@ public final class LocalCluster implements AutoCloseable {
                 Limits.DEFAULT,
                 options.retention(),
                 options.tls(),
-                options.featureLevelMax());
+                options.featureLevelMax(),
+                options.desired());
     }
 
     @Override

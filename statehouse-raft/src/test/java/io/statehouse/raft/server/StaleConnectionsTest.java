@@ -116,6 +116,7 @@ class StaleConnectionsTest {
                 options.limits(),
                 options.retention(),
                 options.tls(),
-                options.featureLevelMax());
+                options.featureLevelMax(),
+                options.desired());
     }
 }

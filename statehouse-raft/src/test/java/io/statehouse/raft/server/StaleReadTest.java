@@ -97,7 +97,8 @@ class StaleReadTest {
                 Limits.DEFAULT,
                 options.retention(),
                 options.tls(),
-                options.featureLevelMax());
+                options.featureLevelMax(),
+                options.desired());
     }
 
     /** With nothing under way: Ratis confirms a read again without asking anybody as long as nothing more is committed. */
