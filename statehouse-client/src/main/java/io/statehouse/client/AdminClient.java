@@ -2,6 +2,7 @@ package io.statehouse.client;
 
 import io.statehouse.proto.v1.CallerServiceGrpc;
 import io.statehouse.proto.v1.ChangeMembersRequest;
+import io.statehouse.proto.v1.CheckStopRequest;
 import io.statehouse.proto.v1.ClusterServiceGrpc;
 import io.statehouse.proto.v1.ExamineNodeRequest;
 import io.statehouse.proto.v1.ExamineNodeResponse;
@@ -108,6 +109,25 @@ public final class AdminClient {
         var method = ClusterServiceGrpc.getTransferLeadershipMethod();
         return CallSender.map(
                 caller.change(method, request, nodeId.isEmpty()), TransferLeadershipResponse::getLeaderId);
+    }
+
+    /**
+     * Checks whether stopping members would leave a caught-up majority. The check reserves nothing and needs no token.
+     *
+     * @param nodeIds the voters that would stop together, or none to check each voter by itself
+     * @return the verdict of the responding member
+     * @throws StatehouseException.Refused if an ID is not a voter's, or with {@code UNSUPPORTED} before release 0.4
+     */
+    public StopCheck checkStop(List<String> nodeIds) {
+        var request = CheckStopRequest.newBuilder().addAllNodeIds(nodeIds).build();
+        var response = caller.await(caller.call(ClusterServiceGrpc.getCheckStopMethod(), request, null));
+        StopCheck.Outcome outcome = switch (response.getOutcome()) {
+            case STOP_OUTCOME_SAFE -> StopCheck.Outcome.SAFE;
+            case STOP_OUTCOME_NO_REDUNDANCY -> StopCheck.Outcome.NO_REDUNDANCY;
+            case STOP_OUTCOME_NO_MAJORITY -> StopCheck.Outcome.NO_MAJORITY;
+            case STOP_OUTCOME_UNSAFE, STOP_OUTCOME_UNSPECIFIED, UNRECOGNIZED -> StopCheck.Outcome.UNSAFE;
+        };
+        return new StopCheck(outcome, response.getReason());
     }
 
     /**

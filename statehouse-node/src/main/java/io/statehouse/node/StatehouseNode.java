@@ -118,6 +118,7 @@ public final class StatehouseNode implements AutoCloseable {
     private final Reducers reducers;
     private final GrpcServer grpc;
     private final HttpServer http;
+    private final AtomicBoolean isStopRequested = new AtomicBoolean();
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
     /** Assembles a node and takes ownership of the log, which must not have been started. */
@@ -389,9 +390,11 @@ public final class StatehouseNode implements AutoCloseable {
      * @param warnings is told if the archive lacks commits afterward
      */
     void close(Duration archiveWait, Consumer<String> warnings) {
-        if (!isClosed.compareAndSet(false, true)) {
+        if (!isStopRequested.compareAndSet(false, true)) {
             return;
         }
+        step("majority", () -> log.prepareStop(config.limits().shutdownWait()));
+        isClosed.set(true);
         LOG.info("node stopping node={}", config.self().id());
         health.stopping();
         grpc.stopping();

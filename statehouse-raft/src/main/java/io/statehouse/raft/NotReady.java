@@ -1,7 +1,7 @@
 package io.statehouse.raft;
 
 /**
- * The reason why a node is not ready: it is a leader that would reject writes, or it cannot reach a leader.
+ * The reason why a node is not ready: it is a leader that would reject writes, or it has not caught up with a leader.
  *
  * @param text an explanation for operators
  */
@@ -16,7 +16,7 @@ public record NotReady(Reason reason, String text) {
         NO_LEADER,
         /** The leader has no contact with a majority of the voters. */
         NO_MAJORITY,
-        /** The leader has not yet applied the entries of earlier terms, or a restarted follower its own log. */
+        /** The leader has not yet applied the entries of earlier terms, or a follower the leader's recent commits. */
         CATCHING_UP,
         /** The leader has no trusted time with which to stamp commits. */
         LOG_TIME,

@@ -7,6 +7,7 @@ import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.journal.JournalQuery;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +86,7 @@ public interface ReplicatedLog extends AutoCloseable {
         return new Leadership(view.self(), view.role(), view.leader());
     }
 
-    /** Returns why this member knows no leader, or would reject a write as the leader. Returns null if it is ready. */
+    /** Returns why this member lags, knows no leader, or would reject a write as the leader. Returns null if it is ready. */
     default @Nullable NotReady notReady() {
         ClusterView view = cluster();
         if (view.leader() == null) {
@@ -96,6 +97,25 @@ public interface ReplicatedLog extends AutoCloseable {
                         NotReady.Reason.CATCHING_UP, "this leader has not yet applied the entries of earlier terms")
                 : null;
     }
+
+    /** Returns why this replica's state is known to be too old to serve calls, or null. Meant for the request path. */
+    default @Nullable NotReady behind() {
+        return null;
+    }
+
+    /**
+     * Checks whether the voters may stop together or, if none is named, each one by itself. Works on any member, and
+     * changes nothing.
+     */
+    default CompletableFuture<StopVerdict> checkStop(Set<String> memberIds) {
+        return CompletableFuture.completedFuture(StopVerdict.NO_REDUNDANCY);
+    }
+
+    /**
+     * Blocks until this member may stop, waiting cannot help, or the timeout ends. From then on, other members that want
+     * to stop do not count on this one.
+     */
+    default void prepareStop(Duration timeout) {}
 
     /** Returns this replica's metrics. Not meant to be called often. */
     default LogStatistics statistics() {

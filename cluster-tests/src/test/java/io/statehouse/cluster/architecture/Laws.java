@@ -18,6 +18,7 @@ final class Laws {
     private static final String STORAGE = "io.statehouse.statemachine.storage..";
     private static final String RAFT = "io.statehouse.raft..";
     private static final String[] RAFT_PARTS = {
+        "io.statehouse.raft.stop..",
         "io.statehouse.raft.cleanup..",
         "io.statehouse.raft.membership..",
         "io.statehouse.raft.read..",
@@ -31,6 +32,7 @@ final class Laws {
     private static final List<String> RAFT_LAYERS = List.of(
             "server",
             "backup",
+            "stop",
             "cleanup",
             "membership",
             "read",

@@ -21,6 +21,7 @@ import picocli.CommandLine.Parameters;
             ClusterCommand.Status.class,
             ClusterCommand.ListMembers.class,
             ClusterCommand.Transfer.class,
+            MayStopCommand.class,
             ClusterCommand.ResetTime.class,
             ClusterCommand.TakeSnapshot.class,
             HorizonCommand.class,

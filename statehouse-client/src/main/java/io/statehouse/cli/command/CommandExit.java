@@ -8,9 +8,9 @@ public enum CommandExit {
     OK(0),
     /** A refusal, an unreachable cluster, missing data or a usage error; stderr has the details. */
     ERROR(1),
-    /** {@code doctor} found a warning. */
+    /** {@code doctor} found a warning, or {@code cluster may-stop} no majority that waiting could keep. */
     WARNING(2),
-    /** {@code doctor} found a critical problem. */
+    /** {@code doctor} found a critical problem, or {@code cluster may-stop} that the stop would cost the majority. */
     CRITICAL(3),
     /** Stopped by Ctrl-C: 128 + SIGINT, the code that the JVM itself exits with. */
     INTERRUPTED(130);

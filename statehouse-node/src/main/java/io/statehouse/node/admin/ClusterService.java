@@ -15,6 +15,7 @@ import io.statehouse.raft.Member;
 import io.statehouse.raft.MembershipChange;
 import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.raft.SnapshotTaken;
+import io.statehouse.raft.StopVerdict;
 import io.statehouse.raft.UncleanErasure;
 import io.statehouse.statemachine.Grant;
 import io.statehouse.statemachine.Role;
@@ -24,6 +25,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -123,6 +125,17 @@ public final class ClusterService {
         return policy.administered(caller, null, Subject.leader(memberId))
                 .thenComposeAsync(
                         written -> log.transferLeadership(memberId.isEmpty() ? null : memberId), caller.threads());
+    }
+
+    /** Checks whether the voters may stop together or, if none is named, each one by itself. Open to any caller. */
+    public CompletableFuture<StopVerdict> checkStop(List<String> memberIds) {
+        // A node that lags may not know the current voters.
+        NodeHealth.requireNotBehind(log);
+        List<String> voters = log.cluster().voters().stream().map(Member::id).toList();
+        if (!voters.containsAll(memberIds)) {
+            throw Refusals.invalid("node_ids", "must name voters, which are " + String.join(", ", voters));
+        }
+        return log.checkStop(Set.copyOf(memberIds));
     }
 
     /** Resets log time to the members' clocks. Completes with the amount by which it was ahead. */

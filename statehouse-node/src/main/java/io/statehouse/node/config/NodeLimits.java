@@ -22,6 +22,7 @@ public record NodeLimits(
         Duration callTimeoutMax,
         Duration watchStallMax,
         Duration shutdownGrace,
+        Duration shutdownWait,
         long diskReserveBytes,
         long auditFileBytesMax,
         int auditFilesMax) {
@@ -48,6 +49,8 @@ public record NodeLimits(
                 millis(settings, Setting.CALL_TIMEOUT_MAX_MS),
                 millis(settings, Setting.WATCH_STALL_MAX_MS),
                 millis(settings, Setting.SHUTDOWN_GRACE_MS),
+                Duration.ofMillis(settings.number(
+                        Setting.SHUTDOWN_WAIT_MS, 0, Duration.ofDays(1).toMillis())),
                 settings.number(Setting.DISK_RESERVE_BYTES, 1, Long.MAX_VALUE),
                 settings.number(Setting.AUDIT_FILE_BYTES_MAX, AUDIT_FILE_BYTES_LEAST, AUDIT_FILE_BYTES_MOST),
                 count(settings, Setting.AUDIT_FILES_MAX, AUDIT_FILES_MOST));

@@ -190,6 +190,11 @@ public enum Setting {
             "A watch, backup or verification ends when its client reads nothing for this long."),
     SHUTDOWN_GRACE_MS(
             "shutdown.grace.ms", Kind.NUMBER, "10s", "Time for in-flight calls to finish when the node stops."),
+    SHUTDOWN_WAIT_MS(
+            "shutdown.wait.ms",
+            Kind.NUMBER,
+            "0",
+            "How long a stopping member keeps serving while the others are not a caught-up majority; 0 stops at once."),
     ELECTION_TIMEOUT_MIN_MS(
             "election.timeout.min.ms",
             Kind.NUMBER,

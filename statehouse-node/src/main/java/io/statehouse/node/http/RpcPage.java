@@ -12,6 +12,7 @@ import io.statehouse.node.failure.FaultLog;
 import io.statehouse.node.grpc.call.CallDependencies;
 import io.statehouse.node.grpc.endpoint.Services;
 import io.statehouse.node.limit.NodeLimiters;
+import io.statehouse.node.service.NodeHealth;
 import io.statehouse.raft.LogException;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -84,6 +85,7 @@ record RpcPage(Services.AgentLayer agents, CallDependencies node, NodeLimits lim
             long deadline = System.nanoTime() + limits.callTimeout().toNanos();
             // Authenticate before reading the body.
             String caller = callers(request, deadline).apply(false).authority().account();
+            NodeHealth.requireNotBehind(node.log());
             try (var body = new RequestBody(node.shares().requestBytes(), caller)) {
                 if (!body.read(request, deadline)) {
                     tooLarge(response, callback);

@@ -11,7 +11,6 @@ import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.oidc.OidcProvider;
 import io.statehouse.proto.address.HostPort;
 import io.statehouse.raft.LogException;
-import io.statehouse.raft.NotReady;
 import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.statemachine.AccessToken;
 import io.statehouse.statemachine.Grant;
@@ -23,7 +22,6 @@ import java.security.MessageDigest;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -41,10 +39,9 @@ public final class TokenPolicy implements AccessPolicy {
     private static final String BOOTSTRAP = "bootstrap";
     private static final String BOOTSTRAP_CALLS = "statehouse.v1.AccessService/";
     private static final String NO_SECRET = "";
-    private static final Set<NotReady.Reason> BEHIND =
-            Set.of(NotReady.Reason.NO_LEADER, NotReady.Reason.NO_MAJORITY, NotReady.Reason.CATCHING_UP);
 
     private final ReplicatedLog log;
+    private final UnknownTokens unknownTokens;
     private final String bootstrapSha256;
     private final AccessToken admin;
     private final boolean separatesDuties;
@@ -74,6 +71,7 @@ public final class TokenPolicy implements AccessPolicy {
             @Nullable OidcProvider provider) {
         this.persons = provider == null ? null : new Persons(provider, audit);
         this.log = log;
+        this.unknownTokens = new UnknownTokens(log);
         this.separatesDuties = separatesDuties;
         this.clock = clock;
         this.place = place;
@@ -98,8 +96,10 @@ public final class TokenPolicy implements AccessPolicy {
         }
         if (authority == null) {
             audit.denied("", arrival, "no known token", About.NOTHING);
-            requireCurrentTokens(arrival);
-            throw Refusals.unauthenticated();
+            TokenText shown = TokenText.parse(arrival.authorization());
+            throw shown == null || shown.name().isEmpty()
+                    ? Refusals.unauthenticated()
+                    : unknownTokens.refusal(() -> authenticate(arrival) != null);
         }
         String where = rule.scope() == ProtoAccessRules.Scope.EVERYWHERE ? Grant.EVERYWHERE : null;
         var caller = new CallContext(authority, CallContext.Hop.FREE, Long.MAX_VALUE);
@@ -108,18 +108,6 @@ public final class TokenPolicy implements AccessPolicy {
             throw denial(authority, role, where, About.NOTHING);
         }
         return authority;
-    }
-
-    /**
-     * Makes the rejection of a stored token retryable while this node may not have applied its creation: after a
-     * restart, it replays its log only once a leader is elected.
-     */
-    private void requireCurrentTokens(Arrival arrival) {
-        TokenText shown = TokenText.parse(arrival.authorization());
-        NotReady state = shown == null || shown.name().isEmpty() ? null : log.notReady();
-        if (state != null && BEHIND.contains(state.reason())) {
-            throw new LogException.Unavailable("this node cannot check the token yet: " + state, null);
-        }
     }
 
     /** Returns the token's account. Calls without a valid token share their host's account across all connections. */

@@ -83,12 +83,14 @@ final class LeaderRoute {
 
     /**
      * Completes after the backoff. Fails with the given failure if the call was canceled or is out of time, or if this
-     * node is not a member or is stopping.
+     * node is not a member, lags or is stopping.
      */
     CompletableFuture<Void> pause(CallContext caller, int round, Throwable failure) {
         Duration wait = deadlines.delay(round);
         boolean isOver = caller.hasHungUp() || caller.timeLeft().compareTo(wait.plus(RESPONSE_TIME)) < 0;
-        return isOver || !log.isMember() ? CompletableFuture.failedFuture(failure) : deadlines.pause(wait, failure);
+        return isOver || !log.isMember() || log.behind() != null
+                ? CompletableFuture.failedFuture(failure)
+                : deadlines.pause(wait, failure);
     }
 
     /** Returns whether an error means that no leader is available, rather than that the request is at fault. */

@@ -11,8 +11,8 @@ import io.statehouse.raft.ReplicatedLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines readiness for all probes: a leader is ready if it would accept a write, and any other member if it knows a
- * leader.
+ * Determines readiness for all probes: a leader is ready if it would accept a write, and any other member if it has
+ * caught up with a leader.
  */
 public final class NodeHealth {
     /** The message of a node that is waiting to join or was removed. */
@@ -90,6 +90,14 @@ public final class NodeHealth {
                 Reason.DISK_FULL,
                 "this leader accepts only deletes: its disk has " + space.freeBytes() + " bytes free, and "
                         + space.reserveBytes() + " are reserved for deletes (disk.reserve.bytes)");
+    }
+
+    /** Sends the caller to another node, instead of letting it wait for this one to catch up. */
+    public static void requireNotBehind(ReplicatedLog log) {
+        NotReady behind = log.behind();
+        if (behind != null) {
+            throw Refusals.notReady(behind.toString());
+        }
     }
 
     public void requireReady() {

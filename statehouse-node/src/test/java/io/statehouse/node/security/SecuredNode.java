@@ -48,7 +48,11 @@ public final class SecuredNode implements AutoCloseable {
     }
 
     public SecuredNode(ReplicatedLog log) {
-        this(TestNode.start(secured(Map.of()), log));
+        this(Map.of(), log);
+    }
+
+    SecuredNode(Map<Setting, String> more, ReplicatedLog log) {
+        this(TestNode.start(secured(more), log));
     }
 
     private static Map<Setting, String> secured(Map<Setting, String> more) {

@@ -1,62 +1,143 @@
 package io.statehouse.node.security;
 
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThat;
 
-import io.statehouse.node.caller.AccessPolicy.Arrival;
-import io.statehouse.node.caller.Trace;
-import io.statehouse.node.error.ServiceException;
+import io.grpc.Status;
+import io.statehouse.node.config.Setting;
+import io.statehouse.proto.v1.AccessRole;
+import io.statehouse.proto.v1.ClusterServiceGrpc;
+import io.statehouse.proto.v1.StatehouseServiceGrpc;
+import io.statehouse.proto.v1.WatchServiceGrpc;
 import io.statehouse.raft.LogException;
+import io.statehouse.raft.Member;
 import io.statehouse.raft.NotReady;
 import io.statehouse.raft.ReplicatedLog;
+import io.statehouse.raft.server.SoloLog;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.storage.TreeStore;
-import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.security.SecureRandom;
 import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** A node that has not replayed its log must not tell a client that a valid token is invalid. */
+/** A node that may be behind must not tell a client that a valid token is invalid, on any transport. */
 class UnknownTokenTest {
-    private static final String TOKEN = "Bearer sh1.worker." + "a".repeat(43);
+    private static final String UNKNOWN = "sh1.worker." + "a".repeat(43);
 
-    @ParameterizedTest
-    @EnumSource(names = {"NO_LEADER", "NO_MAJORITY", "CATCHING_UP"})
-    void isRetryableWhileTheNodeMayBeBehind(NotReady.Reason reason) throws IOException {
-        TokenPolicy policy = policy(new NotReady(reason, "not ready"));
+    private final StateMachine empty = StateMachine.open(new TreeStore(), Limits.DEFAULT);
+    private volatile @Nullable NotReady notReady;
+    private volatile @Nullable NotReady behind;
+    private volatile boolean isStale;
+    private volatile Runnable barrier = () -> {};
+    private final SecuredNode node = new SecuredNode(Map.of(Setting.HTTP_MCP, "true"), log());
 
-        assertThatExceptionOfType(LogException.Unavailable.class).isThrownBy(() -> policy.admit(commit(TOKEN)));
-        assertThatExceptionOfType(ServiceException.class).isThrownBy(() -> policy.admit(commit(null)));
+    @AfterEach
+    void stop() {
+        node.close();
     }
 
     @Test
-    void isFinalOnAReadyNode() throws IOException {
-        TokenPolicy policy = policy(null);
-
-        assertThatExceptionOfType(ServiceException.class)
-                .isThrownBy(() -> policy.admit(commit(TOKEN)))
-                .withMessageContaining("the token is missing or invalid");
+    void isRetryableWhileTheNodeIsNotReady() throws Exception {
+        for (String reason : List.of("NOT_A_MEMBER", "NO_LEADER", "NO_MAJORITY", "CATCHING_UP")) {
+            notReady = new NotReady(NotReady.Reason.valueOf(reason), "not ready");
+            assertEverywhere(UNKNOWN, Status.Code.UNAVAILABLE, 503);
+            assertEverywhere("malformed", Status.Code.UNAUTHENTICATED, 401);
+        }
     }
 
-    private static Arrival commit(@Nullable String authorization) {
-        return new Arrival("statehouse.v1.StatehouseService/Commit", authorization, "/127.0.0.1:1", Trace.NONE);
+    @Test
+    void isFinalOnlyAfterAReadBarrier() throws Exception {
+        assertEverywhere(UNKNOWN, Status.Code.UNAUTHENTICATED, 401);
+        assertThat(status(UNKNOWN, request("/metrics"))).isEqualTo(401);
+        barrier = () -> {
+            throw new LogException.NotLeader(null);
+        };
+        assertEverywhere(UNKNOWN, Status.Code.UNAVAILABLE, 503);
+        assertThat(status(UNKNOWN, request("/metrics"))).isEqualTo(503);
     }
 
-    @SuppressWarnings("unchecked") // The only call with an argument is query.
-    private static TokenPolicy policy(@Nullable NotReady state) throws IOException {
-        var empty = StateMachine.open(new TreeStore(), Limits.DEFAULT);
-        var log = (ReplicatedLog) Proxy.newProxyInstance(
+    @Test
+    void newTokenWorksOnRetryAtAReadyNodeThatLackedIt() {
+        String token = node.token(SecuredNode.BOOTSTRAP, "app", AccessRole.ACCESS_ROLE_WRITER, "*");
+        isStale = true;
+        barrier = () -> isStale = false;
+        assertThat(read(token)).isEqualTo(Status.Code.UNAVAILABLE);
+        assertThat(read(token)).isEqualTo(Status.Code.OK);
+    }
+
+    @Test
+    void laggingNodeSendsApplicationsElsewhereButReportsItsStatus() throws Exception {
+        String token = node.token(SecuredNode.BOOTSTRAP, "app", AccessRole.ACCESS_ROLE_WRITER, "*");
+        behind = new NotReady(NotReady.Reason.CATCHING_UP, "behind");
+        assertEverywhere(token, Status.Code.UNAVAILABLE, 503);
+        assertThat(node.call(token, ClusterServiceGrpc.getGetClusterStatusMethod(), new byte[0]))
+                .isEqualTo(Status.Code.OK);
+    }
+
+    private void assertEverywhere(String token, Status.Code grpc, int http) throws Exception {
+        assertThat(read(token)).isEqualTo(grpc);
+        assertThat(node.call(token, WatchServiceGrpc.getWatchMethod(), new byte[0]))
+                .isEqualTo(grpc);
+        for (String path : List.of("/statehouse.v1.StatehouseService/GetState", "/rpc", "/mcp")) {
+            var post = request(path)
+                    .header("Content-Type", "application/json")
+                    .header("Accept", "application/json, text/event-stream")
+                    .POST(HttpRequest.BodyPublishers.ofString("{}"));
+            assertThat(status(token, post)).as(path).isEqualTo(http);
+        }
+    }
+
+    private Status.Code read(String token) {
+        var method = StatehouseServiceGrpc.getGetStateMethod();
+        return node.call(token, method, WireCalls.request(method, "default"));
+    }
+
+    private HttpRequest.Builder request(String path) {
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.httpPort() + path));
+    }
+
+    private static int status(String token, HttpRequest.Builder request) throws Exception {
+        try (var client = HttpClient.newHttpClient()) {
+            return client.send(
+                            request.header("Authorization", "Bearer " + token).build(),
+                            HttpResponse.BodyHandlers.discarding())
+                    .statusCode();
+        }
+    }
+
+    @SuppressWarnings("unchecked") // The argument of query.
+    private ReplicatedLog log() {
+        ReplicatedLog real = SoloLog.open(
+                new Member("n1", "127.0.0.1:1", "127.0.0.1:2"),
+                StateMachine.open(new TreeStore(), Limits.DEFAULT),
+                Clock.systemUTC(),
+                new SecureRandom());
+        return (ReplicatedLog) Proxy.newProxyInstance(
                 ReplicatedLog.class.getClassLoader(),
                 new Class<?>[] {ReplicatedLog.class},
-                (proxy, method, arguments) -> method.getName().equals("notReady")
-                        ? state
-                        : ((Function<StateMachine, ?>) arguments[0]).apply(empty));
-        var policy = new TokenPolicy(log, "", ConfiguredAdmin.NONE, false, Clock.systemUTC(), null, null);
-        policy.start();
-        return policy;
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "notReady" -> notReady;
+                    case "behind" -> behind;
+                    case "awaitReadable" ->
+                        CompletableFuture.runAsync(
+                                barrier, CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS));
+                    case "query" ->
+                        isStale
+                                ? ((Function<StateMachine, ?>) arguments[0]).apply(empty)
+                                : method.invoke(real, arguments);
+                    default -> method.invoke(real, arguments);
+                });
     }
 }

@@ -54,6 +54,7 @@ class StagedTransactionsTest {
                 usual.callTimeoutMax(),
                 usual.watchStallMax(),
                 usual.shutdownGrace(),
+                usual.shutdownWait(),
                 1,
                 usual.auditFileBytesMax(),
                 usual.auditFilesMax());

@@ -120,6 +120,14 @@ public final class PeerLink implements AutoCloseable {
                         : CompletableFuture.failedFuture(failure));
     }
 
+    /** Requests a member's encoded stop status, which is empty if the member runs an earlier release. */
+    public CompletableFuture<byte[]> readStopStatus(Member member) {
+        return call(member, PeerMethods.READ_STOP_STATUS, PeerMethods.request(clusterId), response -> response)
+                .exceptionallyCompose(failure -> Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
+                        ? CompletableFuture.completedFuture(new byte[0])
+                        : CompletableFuture.failedFuture(failure));
+    }
+
     /** Sends a request to a member's scrubber and returns its response. */
     public CompletableFuture<byte[]> cleanUp(Member member, byte[] request) {
         return call(member, PeerMethods.CLEAN_UP, PeerMethods.request(clusterId, request), response -> response);

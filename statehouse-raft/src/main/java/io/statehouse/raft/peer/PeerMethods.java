@@ -56,6 +56,9 @@ public final class PeerMethods {
     /** Cluster id and the caller's peer id → the status of its admission as text, empty unless from the leader. */
     static final MethodDescriptor<byte[], byte[]> ADMIT = method("Admit", MethodType.UNARY);
 
+    /** Cluster id → the member's progress and whether it is about to stop. Releases before 0.4 do not implement it. */
+    static final MethodDescriptor<byte[], byte[]> READ_STOP_STATUS = method("ReadStopStatus", MethodType.UNARY);
+
     /** The header with a call's intended recipient, since another member may now be at the same address. */
     static final Metadata.Key<String> MEMBER = Metadata.Key.of("statehouse-member", Metadata.ASCII_STRING_MARSHALLER);
 

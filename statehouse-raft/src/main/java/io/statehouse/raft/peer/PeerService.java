@@ -54,6 +54,7 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
      * @param appliedIndex the last index that this member has applied
      * @param currentTerm the latest term that this member knows
      * @param scrubber responds to the leader's requests about the disk cleanup after erasures
+     * @param stopStatus tells other members whether they can count on this one when they stop
      * @param forwardingKey the secret with which other members authenticate to this member's API
      */
     public record Handlers(
@@ -68,6 +69,7 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
             LongSupplier appliedIndex,
             LongSupplier currentTerm,
             UnaryOperator<byte[]> scrubber,
+            Supplier<byte[]> stopStatus,
             int featureLevelMax,
             long forwardingKey) {}
 
@@ -103,6 +105,7 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
                 .addMethod(PeerMethods.ANNOUNCE, unary(this::takeAnnouncement))
                 .addMethod(PeerMethods.ADMIT, unary(this::admit))
                 .addMethod(PeerMethods.CLEAN_UP, unary(this::cleanUp))
+                .addMethod(PeerMethods.READ_STOP_STATUS, unary((request, reply) -> readStopStatus(reply)))
                 .build();
     }
 
@@ -126,6 +129,11 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
 
     private void cleanUp(byte[] request, StreamObserver<byte[]> reply) {
         reply.onNext(handlers.scrubber.apply(PeerMethods.payload(request)));
+        reply.onCompleted();
+    }
+
+    private void readStopStatus(StreamObserver<byte[]> reply) {
+        reply.onNext(handlers.stopStatus.get());
         reply.onCompleted();
     }
 

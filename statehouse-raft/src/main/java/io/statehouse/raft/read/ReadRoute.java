@@ -48,6 +48,11 @@ public final class ReadRoute {
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(RatisFailures.waiting(failure)));
     }
 
+    /** Returns an index that covers every commit acknowledged before this call, without waiting to apply it. */
+    public CompletableFuture<Long> readIndex() {
+        return rounds.join();
+    }
+
     private CompletableFuture<Void> awaitEntry(long index) {
         var wait = replica.entries().await(index);
         return wait.isDone() ? wait : wait.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);

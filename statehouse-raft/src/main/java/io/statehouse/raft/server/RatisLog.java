@@ -21,6 +21,7 @@ import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.raft.SnapshotTaken;
 import io.statehouse.raft.StartRefusedException;
 import io.statehouse.raft.StateCopy;
+import io.statehouse.raft.StopVerdict;
 import io.statehouse.raft.archive.ArchiveOptions;
 import io.statehouse.raft.archive.Archiver;
 import io.statehouse.raft.disk.DiskGuard;
@@ -37,6 +38,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
@@ -240,6 +242,25 @@ public final class RatisLog implements ReplicatedLog {
     @Override
     public @Nullable NotReady notReady() {
         return running().readiness.whyNotReady();
+    }
+
+    @Override
+    public @Nullable NotReady behind() {
+        var member = running;
+        return member == null ? null : member.readiness.whyBehind();
+    }
+
+    @Override
+    public CompletableFuture<StopVerdict> checkStop(Set<String> memberIds) {
+        return orFailed(() -> running().stopGuard.check(memberIds));
+    }
+
+    @Override
+    public void prepareStop(Duration timeout) {
+        var member = running;
+        if (member != null) {
+            member.stopGuard.prepare(timeout);
+        }
     }
 
     @Override

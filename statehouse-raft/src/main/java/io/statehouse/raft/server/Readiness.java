@@ -1,49 +1,49 @@
 package io.statehouse.raft.server;
 
 import io.statehouse.raft.LogException;
+import io.statehouse.raft.Members;
 import io.statehouse.raft.NotReady;
 import io.statehouse.raft.RatisFailures;
 import io.statehouse.raft.clock.ClusterClock;
 import io.statehouse.raft.peer.PeerLink;
 import io.statehouse.raft.propose.GroupCommit;
 import io.statehouse.raft.read.AppenderRegistry;
+import io.statehouse.raft.read.LagProbe;
 import java.util.Collection;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/** Reports whether this member would accept a write as the leader, or else knows a leader and has replayed its log. */
+/** Reports whether this member would accept a write as the leader, or else knows a leader and has caught up with it. */
 final class Readiness {
     private final RaftServer.Division division;
     private final AppenderRegistry registry;
     private final ClusterClock clock;
     private final GroupCommit proposals;
     private final PeerLink link;
-
-    /** The last index that the log had when this member started. */
-    private volatile long replayEnd = -1;
+    private final LagProbe lag;
 
     Readiness(
             RaftServer.Division division,
             AppenderRegistry registry,
             ClusterClock clock,
             GroupCommit proposals,
-            PeerLink link) {
+            PeerLink link,
+            LagProbe lag) {
         this.division = division;
         this.registry = registry;
         this.clock = clock;
         this.proposals = proposals;
         this.link = link;
-    }
-
-    /** Notes the entries that this member must apply again after a restart. Call it once the log is open. */
-    void start() {
-        replayEnd = lastIndex();
+        this.lag = lag;
     }
 
     /** Returns why this member is not ready, or null if it is. */
     @Nullable
     NotReady whyNotReady() {
+        if (!isConfigured()) {
+            return notAMember();
+        }
         NotReady ofMember = whyMemberNotReady();
         if (ofMember != null) {
             return ofMember;
@@ -51,16 +51,38 @@ final class Readiness {
         return division.getInfo().isLeader() ? proposals.whyNotReady() : whyFollowerNotReady();
     }
 
-    /** A restarted follower lacks its unflushed state, such as recent tokens. The leader may have truncated its log. */
-    private @Nullable NotReady whyFollowerNotReady() {
-        long applied = division.getInfo().getLastAppliedIndex();
-        return applied < replayEnd && applied < lastIndex()
-                ? new NotReady(NotReady.Reason.CATCHING_UP, "this member is replaying its log after a restart")
+    /** Returns why callers should use another node, or null. Without a leader, no other node is known to be better. */
+    @Nullable
+    NotReady whyBehind() {
+        if (!isConfigured()) {
+            return notAMember();
+        }
+        return lag.isBehind()
+                        && !division.getInfo().isLeader()
+                        && division.getInfo().getLeaderId() != null
+                ? whyFollowerNotReady()
                 : null;
     }
 
-    private long lastIndex() {
-        return division.getRaftLog().getNextIndex() - 1;
+    /** Returns whether this member leads, or is in contact with a leader and has caught up with it. */
+    boolean isCaughtUp() {
+        return whyMemberNotReady() == null && (division.getInfo().isLeader() || lag.isCaughtUp());
+    }
+
+    private boolean isConfigured() {
+        return Members.configured(division, division.getId()) != null;
+    }
+
+    private NotReady notAMember() {
+        return new NotReady(
+                NotReady.Reason.NOT_A_MEMBER,
+                "this node is not a member of the cluster, or has not learned yet that it is");
+    }
+
+    private @Nullable NotReady whyFollowerNotReady() {
+        return lag.isCaughtUp()
+                ? null
+                : new NotReady(NotReady.Reason.CATCHING_UP, "this member has not caught up with the leader");
     }
 
     /** Returns why this member is not ready, ignoring the command queue. Explains why the queue is closed. */

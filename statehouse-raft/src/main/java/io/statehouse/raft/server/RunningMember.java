@@ -35,12 +35,16 @@ import io.statehouse.raft.propose.GroupCommit;
 import io.statehouse.raft.propose.LeaderStamp;
 import io.statehouse.raft.propose.PendingCommand;
 import io.statehouse.raft.read.AppenderRegistry;
+import io.statehouse.raft.read.LagProbe;
 import io.statehouse.raft.read.ReadBarrier;
 import io.statehouse.raft.read.ReadRoute;
 import io.statehouse.raft.settings.RaftEnvironment;
 import io.statehouse.raft.settings.RaftOptions;
 import io.statehouse.raft.snapshot.SnapshotInstall;
 import io.statehouse.raft.snapshot.SnapshotSender;
+import io.statehouse.raft.stop.StopGuard;
+import io.statehouse.raft.stop.StopStatus;
+import io.statehouse.raft.stop.Surveyor;
 import io.statehouse.statemachine.StoreFailedException;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.command.Command;
@@ -81,6 +85,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
     final StateFlusher flusher;
     final Membership membership;
     final Readiness readiness;
+    final StopGuard stopGuard;
     final RemovalDetector removal;
     final @Nullable AdmissionRequests admission;
     final LeadershipTransfer transfer;
@@ -108,6 +113,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
     private final MemberReconciler reconciler;
     private final Watchdog watchdog;
     private final Scrubber scrubber;
+    private final LagProbe lag;
     private volatile boolean isClosing;
 
     RunningMember(RaftOptions options, RaftEnvironment environment, DiskGuard guard, @Nullable ArchiveOptions archive)
@@ -167,7 +173,12 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
         DesiredMembers desired = options.desired();
         this.admission = desired == null ? null : new AdmissionRequests(desired, link, guard);
         this.connections = new MemberConnections(options, link, division, registry, membership);
-        this.readiness = new Readiness(division, registry, time.clock(), proposals, link);
+        this.lag = new LagProbe(division, link, () -> replica.entries().reached());
+        this.readiness = new Readiness(division, registry, time.clock(), proposals, link, lag);
+        this.stopGuard = new StopGuard(
+                new Surveyor(division, link, reads, this::stopStatus)::survey,
+                options.electionTimeoutMax(),
+                environment.random());
         this.transfer = new LeadershipTransfer(division, registry, proposals, link, options.electionTimeoutMax());
         this.removal = new RemovalDetector(options, division, link, guard, halt);
         this.scrubber = new Scrubber(id, replica, directory, flusher, time::now, archiver);
@@ -191,13 +202,22 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
                 () -> replica.entries().reached(),
                 () -> division().getInfo().getCurrentTerm(),
                 request -> scrubber.respond(request),
+                () -> stopStatus().encode(),
                 options.featureLevelMax(),
                 forwardingKey);
     }
 
+    private StopStatus stopStatus() {
+        return new StopStatus(
+                division.getId().toString(),
+                stopGuard.intent(),
+                readiness.isCaughtUp(),
+                replica.entries().reached());
+    }
+
     void start() throws IOException {
         server.start();
-        readiness.start();
+        lag.start();
         connections.start();
         clockRounds.start();
         proposals.start();
@@ -374,6 +394,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
             admission.close();
         }
         reconciler.close();
+        lag.close();
         removal.close();
         cleanup.close();
         scrubber.close();

@@ -25,7 +25,9 @@ import io.statehouse.node.limit.FairExecutor;
 import io.statehouse.node.limit.FairShareLimiter;
 import io.statehouse.node.limit.NodeLimiters;
 import io.statehouse.node.metrics.NodeMetrics;
+import io.statehouse.node.security.PendingRefusal;
 import io.statehouse.node.security.ProtoAccessRules;
+import io.statehouse.node.service.NodeHealth;
 import io.statehouse.node.tracing.Tracing;
 import io.statehouse.proto.v1.GetStateAtVersionResponse;
 import io.statehouse.proto.v1.GetStateResponse;
@@ -151,6 +153,12 @@ public final class Calls implements ServerInterceptor {
         CallContext admitted;
         try {
             admitted = caller(policy.admit(turns.arrival(call, headers, span.trace())), method, headers, arrived);
+            if (!CallExecutors.isAdmin(method)) {
+                NodeHealth.requireNotBehind(log);
+            }
+        } catch (PendingRefusal pending) {
+            var unused = pending.error().thenAccept(served::close);
+            return new ServerCall.Listener<>() {};
         } catch (RuntimeException e) {
             served.close(e);
             return new ServerCall.Listener<>() {};

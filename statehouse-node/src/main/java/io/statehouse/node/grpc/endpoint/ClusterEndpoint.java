@@ -13,6 +13,8 @@ import io.statehouse.node.grpc.mapping.DiskMapper;
 import io.statehouse.node.grpc.mapping.MembershipMapper;
 import io.statehouse.proto.v1.ChangeMembersRequest;
 import io.statehouse.proto.v1.ChangeMembersResponse;
+import io.statehouse.proto.v1.CheckStopRequest;
+import io.statehouse.proto.v1.CheckStopResponse;
 import io.statehouse.proto.v1.ClusterMember;
 import io.statehouse.proto.v1.ClusterServiceGrpc;
 import io.statehouse.proto.v1.ExamineNodeRequest;
@@ -93,6 +95,11 @@ record ClusterEndpoint(
                                 request,
                                 () -> cluster.change(caller, MembershipMapper.change(request, cluster.status(caller)))
                                         .thenApply(done -> ChangeMembersResponse.getDefaultInstance()))));
+    }
+
+    @Override
+    public void checkStop(CheckStopRequest request, StreamObserver<CheckStopResponse> observer) {
+        calls.respond(observer, () -> cluster.checkStop(request.getNodeIdsList()), MembershipMapper::verdict);
     }
 
     @Override

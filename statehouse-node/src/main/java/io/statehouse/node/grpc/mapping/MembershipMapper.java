@@ -4,15 +4,31 @@ import io.statehouse.node.config.Addresses;
 import io.statehouse.node.config.ConfigException;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.proto.v1.ChangeMembersRequest;
+import io.statehouse.proto.v1.CheckStopResponse;
 import io.statehouse.proto.v1.NewMember;
 import io.statehouse.proto.v1.ReplaceMember;
+import io.statehouse.proto.v1.StopOutcome;
 import io.statehouse.raft.ClusterView;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.MembershipChange;
+import io.statehouse.raft.StopVerdict;
 
 /** Converts membership change requests to the log's types. */
 public final class MembershipMapper {
     private MembershipMapper() {}
+
+    public static CheckStopResponse verdict(StopVerdict verdict) {
+        StopOutcome outcome = switch (verdict.outcome()) {
+            case SAFE -> StopOutcome.STOP_OUTCOME_SAFE;
+            case UNSAFE -> StopOutcome.STOP_OUTCOME_UNSAFE;
+            case NO_REDUNDANCY -> StopOutcome.STOP_OUTCOME_NO_REDUNDANCY;
+            case NO_MAJORITY -> StopOutcome.STOP_OUTCOME_NO_MAJORITY;
+        };
+        return CheckStopResponse.newBuilder()
+                .setOutcome(outcome)
+                .setReason(verdict.reason())
+                .build();
+    }
 
     /** Converts a request, filling in omitted fields from the current membership. */
     public static MembershipChange change(ChangeMembersRequest request, ClusterView cluster) {
