@@ -29,7 +29,7 @@ async function renew(due) {
     // The result of another tab's renewal may still be on its way.
     await new Promise(done => setTimeout(done, TAB_REPLY_MS));
     const sentAt = Date.now();
-    const result = session.peek() === due && (await call("redeemSignIn", { refresh: { token: due.refreshToken } }, undefined, "").catch(e => e));
+    const result = session.peek() === due && (await redeem(due));
     if (session.peek() !== due) {
         return;
     }
@@ -42,4 +42,15 @@ async function renew(due) {
     }
     retryRenewalAt = Date.now() + RENEWAL_RETRY_MS;
     signInProblem.value = `Your sign-in could not be renewed: ${result.message}`;
+}
+
+/**
+ * Returns the response or the error. During an upgrade, a 0.3 node refuses `idToken` as an unknown field.
+ *
+ * @param {import("./token.js").Session} due
+ */
+async function redeem({ refreshToken, idToken }) {
+    const send = (/** @type {object} */ refresh) => call("redeemSignIn", { refresh }, undefined, "").catch(e => e);
+    const result = await send({ token: refreshToken, idToken });
+    return result.kind === "INVALID_REQUEST" ? send({ token: refreshToken }) : result;
 }

@@ -58,7 +58,7 @@ const tabs = new BroadcastChannel(KEY);
 tabs.addEventListener("message", ({ data }) => {
     if (data.kind === "who" && token.value) {
         share();
-    } else if (data.kind === "me" && (!token.value || data.session?.expiresAt > (session.value?.expiresAt ?? Infinity))) {
+    } else if (data.kind === "me" && (!token.value || data.session?.renewAt > (session.value?.renewAt ?? Infinity))) {
         keep(data.token, data.session);
     } else if (data.kind === "out") {
         keep("");

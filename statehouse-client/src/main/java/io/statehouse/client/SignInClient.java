@@ -1,14 +1,20 @@
 package io.statehouse.client;
 
 import io.grpc.MethodDescriptor;
+import io.statehouse.proto.file.Checksums;
 import io.statehouse.proto.v1.EndSignInRequest;
 import io.statehouse.proto.v1.GetSignInRequest;
 import io.statehouse.proto.v1.RedeemSignInRequest;
 import io.statehouse.proto.v1.RedeemSignInResponse;
+import io.statehouse.proto.v1.SignInCode;
 import io.statehouse.proto.v1.SignInRefresh;
 import io.statehouse.proto.v1.SignInServiceGrpc;
 import io.statehouse.proto.v1.StartDeviceSignInRequest;
+import io.statehouse.proto.v1.StartSignInRequest;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -23,6 +29,8 @@ import java.util.function.BiConsumer;
 public final class SignInClient {
     private static final long SLOW_DOWN_MILLIS = 5_000;
     private static final int FAILED_POLLS_MAX = 3;
+    private static final int RANDOM_BYTES = 32;
+    private static final Base64.Encoder BASE64_URL = Base64.getUrlEncoder().withoutPadding();
 
     private final CallSender caller;
 
@@ -40,6 +48,20 @@ public final class SignInClient {
         public String toString() {
             return "Tokens[name=" + name + ", life=" + life + "]";
         }
+    }
+
+    /** The person's part of the authorization code flow. */
+    @FunctionalInterface
+    public interface Authorization {
+        /**
+         * Sends the person to the provider, and waits for its redirect.
+         *
+         * @param url the page to open in a browser
+         * @param state the value that the redirect's {@code state} parameter must have; ignore other redirects
+         * @return the redirect's {@code code} parameter
+         * @throws InterruptedException if the thread is interrupted while waiting
+         */
+        String awaitCode(String url, String state) throws InterruptedException;
     }
 
     SignInClient(CallSender caller) {
@@ -98,12 +120,57 @@ public final class SignInClient {
     }
 
     /**
+     * Runs the authorization code flow with PKCE. Nodes before 0.4 cause a refusal with {@code UNSUPPORTED}.
+     *
+     * @param redirectUri a URI that is registered for the command line's client, usually on loopback (RFC 8252)
+     * @param authorization obtains the code
+     * @return the person's tokens
+     * @throws InterruptedException if the thread is interrupted while waiting
+     */
+    public Tokens withAuthorizationCode(String redirectUri, Authorization authorization) throws InterruptedException {
+        String verifier = randomText();
+        byte[] challenge = Checksums.sha256().digest(verifier.getBytes(StandardCharsets.US_ASCII));
+        var start = StartSignInRequest.newBuilder()
+                .setRedirectUri(redirectUri)
+                .setState(randomText())
+                .setNonce(randomText())
+                .setCodeChallenge(BASE64_URL.encodeToString(challenge))
+                .setIsDevice(true)
+                .build();
+        var started = relay(SignInServiceGrpc.getStartSignInMethod(), start);
+        if (!started.getIsDevice()) {
+            throw new StatehouseException.Refused(
+                    RefusalCode.UNSUPPORTED, "this node supports only the device flow", Map.of());
+        }
+        var code = SignInCode.newBuilder()
+                .setCode(authorization.awaitCode(started.getAuthorizationUrl(), start.getState()))
+                .setCodeVerifier(verifier)
+                .setRedirectUri(redirectUri)
+                .setNonce(start.getNonce())
+                .setIsDevice(true);
+        var request = RedeemSignInRequest.newBuilder().setCode(code);
+        return tokens(relay(SignInServiceGrpc.getRedeemSignInMethod(), request.build()));
+    }
+
+    /**
      * {@return new tokens, which replace both previous ones}
      *
      * @param refreshToken the latest refresh token
      */
     public Tokens refresh(String refreshToken) {
-        var request = RedeemSignInRequest.newBuilder().setRefresh(wire(refreshToken));
+        return refresh(refreshToken, "");
+    }
+
+    /**
+     * Renews a sign-in, also with a provider that issues no new bearer token.
+     *
+     * @param refreshToken the latest refresh token
+     * @param token the current bearer token, which is returned again in that case until it expires
+     * @return the tokens that replace both previous ones
+     */
+    public Tokens refresh(String refreshToken, String token) {
+        var request =
+                RedeemSignInRequest.newBuilder().setRefresh(wire(refreshToken).setIdToken(token));
         return tokens(relay(SignInServiceGrpc.getRedeemSignInMethod(), request.build()));
     }
 
@@ -124,11 +191,14 @@ public final class SignInClient {
                 caller.with(options.tryTimeout(options.callTimeout())).call(method, request, null));
     }
 
-    private static SignInRefresh wire(String refreshToken) {
-        return SignInRefresh.newBuilder()
-                .setToken(refreshToken)
-                .setIsDevice(true)
-                .build();
+    private static String randomText() {
+        byte[] bytes = new byte[RANDOM_BYTES];
+        new SecureRandom().nextBytes(bytes);
+        return BASE64_URL.encodeToString(bytes);
+    }
+
+    private static SignInRefresh.Builder wire(String refreshToken) {
+        return SignInRefresh.newBuilder().setToken(refreshToken).setIsDevice(true);
     }
 
     private static Tokens tokens(RedeemSignInResponse response) {

@@ -7,6 +7,7 @@ import io.statehouse.node.config.OfflineCommand;
 import io.statehouse.node.config.Setting;
 import io.statehouse.node.config.Settings;
 import io.statehouse.node.local.ClassPreloader;
+import io.statehouse.proto.proxy.ProxyPassword;
 import io.statehouse.proto.text.Printable;
 import io.statehouse.proto.text.TypedText;
 import io.statehouse.raft.ExitCode;
@@ -53,6 +54,7 @@ public final class NodeMain {
     }
 
     public static void main(String[] arguments) {
+        ProxyPassword.allowForTunnels();
         ClassPreloader.start();
         HostNames.resolveAgainSoon();
         exitWithStdinIfRequested();

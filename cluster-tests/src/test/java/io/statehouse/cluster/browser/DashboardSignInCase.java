@@ -203,6 +203,20 @@ class DashboardSignInCase extends BrowserCase {
     }
 
     @Test
+    void renewalWithoutAnIdTokenKeepsTheSignIn() {
+        provider.renewsIdTokens = false;
+        open("approvals");
+        signIn();
+        String refreshToken = "JSON.parse(sessionStorage['statehouse.token:/ui/:session'] ?? '{}').refreshToken";
+        browser.eval("window.first = " + refreshToken);
+
+        advanceClockAnHour();
+
+        browser.awaitTrue(refreshToken + " !== first");
+        assertThat(provider.refreshTokens).contains(browser.eval(refreshToken + " ?? 'signed out'"));
+    }
+
+    @Test
     void tabsShareOneRenewalAndSignOutTogether() {
         open("approvals");
         signIn();

@@ -32,6 +32,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the Keycloak setup of docs/security.md against a real Keycloak. */
 class KeycloakCase extends BrowserCase {
@@ -131,11 +133,16 @@ class KeycloakCase extends BrowserCase {
         browser.await("guest has no access");
     }
 
-    @Test
-    void deviceFlowSignsInTheCommandLine(@TempDir Path home) throws Exception {
+    @ParameterizedTest(name = "--browser={0}")
+    @ValueSource(booleans = {false, true})
+    void deviceAndLoopbackFlowsSignInTheCommandLine(boolean isLoopback, @TempDir Path home) throws Exception {
         Path output = home.resolve("output");
         var command = Distribution.assemble()
                 .command("statehousectl", "login", "--address", node.address(), "--timeout", "2m");
+        if (isLoopback) {
+            command.command().add("--browser");
+        }
+        command.environment().put("BROWSER", "");
         command.environment().put("XDG_CONFIG_HOME", home.toString());
         Process login = command.redirectErrorStream(true)
                 .redirectOutput(output.toFile())
@@ -144,28 +151,30 @@ class KeycloakCase extends BrowserCase {
             Await.until(
                     "login shows a URL",
                     Browser.TIMEOUT,
-                    () -> !login.isAlive() || Keycloak.read(output).contains("the code"));
+                    () -> !login.isAlive() || Keycloak.read(output).contains(isLoopback ? "this machine" : "the code"));
             assertThat(output).content(UTF_8).contains("Open " + keycloak.url());
             browser.open(Files.readString(output).replaceFirst("(?s).*Open (\\S+).*", "$1"));
             enterPassword("dana");
-            submit("[name=accept]", "");
+            if (isLoopback) {
+                browser.await("close this tab");
+            } else {
+                submit("[name=accept]", "");
+            }
             assertThat(login.onExit()).succeedsWithin(Browser.TIMEOUT);
         } finally {
             login.destroyForcibly();
         }
         assertThat(output).content(UTF_8).contains("Signed in as dana");
+        String id = isLoopback ? "by-loopback" : "by-device";
         try (var agent = connect(agentToken)) {
             agent.put("ada", "card", Json.of(1));
-            agent.agentLayer()
-                    .approvals("support")
-                    .request("by-cli", "refund", Json.of(Map.of()), "", Duration.ofHours(1));
+            agent.agentLayer().approvals("support").request(id, "refund", Json.of(Map.of()), "", Duration.ofHours(1));
         }
         makeRenewalDue(home.resolve("statehouse/logins"));
         var shell = shell("XDG_CONFIG_HOME", home.toString());
 
-        assertThat(shell.run("approval", "decide", "by-cli", "--approve").screen())
-                .doesNotContain("Cannot renew", "✗");
-        assertThat(shell.run("approval", "show", "by-cli", "--json").screen()).contains("oidc:dana");
+        assertThat(shell.run("approval", "decide", id, "--approve").screen()).doesNotContain("Cannot renew", "✗");
+        assertThat(shell.run("approval", "show", id, "--json").screen()).contains("oidc:dana");
         assertThat(shell.run("erase", "ada", "card", "--reason", "test", "--yes")
                         .screen())
                 .contains("PERMISSION_DENIED");

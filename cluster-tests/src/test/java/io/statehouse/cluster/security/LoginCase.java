@@ -1,6 +1,7 @@
 package io.statehouse.cluster.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.statehouse.cli.CommandShell;
 import io.statehouse.cli.command.CommandExit;
@@ -11,6 +12,10 @@ import io.statehouse.node.config.Setting;
 import io.statehouse.node.oidc.MockIssuer;
 import io.statehouse.node.oidc.MockSignIn;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -38,6 +43,7 @@ class LoginCase {
     private TestNode node;
     private CommandShell shell;
     private Path logins;
+    private Path opened;
     private String operator;
 
     @BeforeEach
@@ -46,7 +52,15 @@ class LoginCase {
         node = TestNode.start(settings);
         logins = home.resolve(".config/statehouse/logins");
         operator = "--token-file=" + Files.writeString(home.resolve("token"), issuer.token("sre@example.org", "sre"));
+        opened = home.resolve("browser.url");
+        Path browser = Files.writeString(home.resolve("browser"), """
+            #!/bin/sh
+            printf %s "$1" > "$0.part" && mv "$0.part" "$0.url"
+            """);
+        Files.setPosixFilePermissions(browser, PosixFilePermissions.fromString("rwx------"));
         shell = new CommandShell(Map.of(
+                "BROWSER",
+                browser.toString(),
                 "HOME",
                 home.toString(),
                 "STATEHOUSE_ADDRESS",
@@ -129,6 +143,57 @@ class LoginCase {
     }
 
     @Test
+    void refreshWithoutAnIdTokenKeepsTheSignIn() throws IOException {
+        provider.renewsIdTokens = false;
+        login();
+
+        for (int renewals = 1; renewals <= 2; renewals++) {
+            makeDue("renew_ms");
+            assertThat(whoAmI()).contains("approver:default").doesNotContain("Cannot renew");
+            assertThat(provider.count(REFRESH)).isEqualTo(renewals);
+        }
+    }
+
+    @Test
+    void browserFlowUsesTheCommandLinesClientAndIgnoresOtherRedirects() throws Exception {
+        node.close();
+        settings.put(Setting.OIDC_DEVICE_CLIENT_ID, "terminal");
+        node = TestNode.start(settings);
+        int port = Ports.freeRun(1);
+        var login = inBackground("login", "--browser", "--port", String.valueOf(port));
+        String url = openedUrl();
+        String callback = "http://127.0.0.1:" + port + "/callback";
+
+        assertThat(visit(callback + "?code=stale&state=earlier")).contains("another sign-in");
+        assertThat(visit(callback + "?error=access_denied")).contains("another sign-in");
+        assertThat(shell.run("login", "--browser", "--port=" + port).screen()).contains("choose another --port");
+        assertThat(visit(url)).contains("close this tab");
+
+        assertThat(login).succeedsWithin(TIMEOUT);
+        assertThat(login.join().screen()).contains("Open " + url, "Signed in as dana@example.org");
+        makeDue("renew_ms|expires_ms");
+        assertThat(whoAmI()).contains("approver:default");
+        assertThat(provider.requests)
+                .hasSize(3)
+                .allSatisfy(request -> assertThat(request).containsEntry("client_id", "terminal"));
+        assertThatIOException().isThrownBy(() -> visit(callback));
+    }
+
+    @Test
+    void browserFlowExplainsFailuresAndSavesNothing() throws Exception {
+        assertThat(shell.run("login", "--port=8400").screen()).contains("requires --browser");
+        assertThat(shell.run("login", "--browser", "--port=65536").screen()).contains("use 1 to 65535");
+        provider.errors.add("access_denied&error_description=not+assigned");
+        var login = inBackground("login", "--browser");
+
+        visit(openedUrl());
+
+        assertThat(login).succeedsWithin(TIMEOUT);
+        assertThat(login.join().screen()).contains("refused: access_denied (not assigned)");
+        assertThat(logins).doesNotExist();
+    }
+
+    @Test
     void watchOutlivesItsToken() {
         provider.life = Duration.ofSeconds(12);
         login();
@@ -158,7 +223,8 @@ class LoginCase {
     @Test
     void failuresAreExplainedAndSaveNothing() {
         provider.errors.add("access_denied");
-        assertThat(shell.run("login").screen()).contains("the identity provider refused: access_denied");
+        assertThat(shell.run("login").screen())
+                .contains("the identity provider refused: access_denied", "login --browser");
         provider.group = "sales";
         assertThat(shell.run("login").screen()).contains("dana@example.org has no access", "oidc.grants");
         try (var plain = TestNode.start()) {
@@ -182,6 +248,21 @@ class LoginCase {
     private void login() {
         var run = shell.run("login");
         assertThat(run.code()).as(run.screen()).isEqualTo(CommandExit.OK);
+    }
+
+    private String openedUrl() throws IOException {
+        Await.until("login starts the browser", TIMEOUT, () -> Files.exists(opened));
+        return Files.readString(opened);
+    }
+
+    private static String visit(String url) throws IOException, InterruptedException {
+        try (var http = HttpClient.newBuilder()
+                .followRedirects(HttpClient.Redirect.NORMAL)
+                .build()) {
+            var request = HttpRequest.newBuilder(URI.create(url)).timeout(TIMEOUT);
+            return http.send(request.build(), HttpResponse.BodyHandlers.ofString())
+                    .body();
+        }
     }
 
     private String whoAmI() {

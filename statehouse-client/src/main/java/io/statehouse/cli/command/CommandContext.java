@@ -1,5 +1,6 @@
 package io.statehouse.cli.command;
 
+import io.statehouse.cli.credentials.BrowserLauncher;
 import io.statehouse.cli.credentials.Credentials;
 import io.statehouse.cli.input.Moment;
 import io.statehouse.cli.input.OptionValues;
@@ -10,6 +11,7 @@ import io.statehouse.client.Read;
 import io.statehouse.client.StatehouseClient;
 import io.statehouse.client.Timeline;
 import io.statehouse.proto.file.FileProblem;
+import io.statehouse.proto.proxy.HttpsProxy;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,6 +35,7 @@ public final class CommandContext implements AutoCloseable {
 
     private @Nullable Credentials credentials;
     private @Nullable Path savedToken;
+    private String proxyHint = "";
     private boolean isLongRunning;
     private @Nullable Output output;
 
@@ -82,8 +85,29 @@ public final class CommandContext implements AutoCloseable {
             } catch (IllegalArgumentException e) {
                 throw new UsageError(String.valueOf(e.getMessage()), e);
             }
+            if (clientOptions.access().tls() != null && !isBesideNode()) {
+                proxyHint = ClusterProxy.install(proxy(), endpoints());
+            }
         }
         return clientOptions;
+    }
+
+    /** A node's proxy is meant for its archive and identity provider, and must not affect its health checks. */
+    private boolean isBesideNode() {
+        return isFromListenAddress() || process.environment().containsKey("STATEHOUSE_NODE_ID");
+    }
+
+    public HttpsProxy proxy() {
+        return new HttpsProxy(process.environment());
+    }
+
+    /** Returns a hint for error messages if nodes are reached through a proxy. */
+    String proxyHint() {
+        return proxyHint;
+    }
+
+    public BrowserLauncher browser() {
+        return new BrowserLauncher(process.environment(), process.isTerminal().getAsBoolean());
     }
 
     /** Returns the client options with the saved sign-in, unless the command was given a token. */

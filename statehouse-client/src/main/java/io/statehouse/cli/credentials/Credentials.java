@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +37,11 @@ public final class Credentials implements AutoCloseable {
     private @Nullable StatehouseClient connection;
     private @Nullable Thread renewer;
 
+    /** A way to obtain a person's tokens. */
+    public interface Flow {
+        SignInClient.Tokens run(SignInClient client) throws InterruptedException;
+    }
+
     public Credentials(Map<String, String> environment, ClientOptions options, Consumer<String> warnings) {
         this.files = LoginFiles.of(environment);
         this.anonymous = options.access(new Access(options.access().tls(), null));
@@ -45,14 +49,14 @@ public final class Credentials implements AutoCloseable {
         this.warnings = warnings;
     }
 
-    /** Runs the device flow, saves its tokens and returns the person's name. */
-    public String signIn(BiConsumer<String, String> prompt) throws IOException, InterruptedException {
+    /** Runs a flow, saves its tokens and returns the person's name. */
+    public String signIn(Flow flow) throws IOException, InterruptedException {
         String fingerprint = fingerprint();
         if (fingerprint.isEmpty()) {
             throw new UsageError("this cluster has no sign-in (oidc.issuer); if it requires a token, use --token-file");
         }
         LoginFiles saved = requireFiles();
-        SignInClient.Tokens tokens = provider().withDeviceCode(prompt);
+        SignInClient.Tokens tokens = flow.run(provider());
         saved.locked(() -> {
             // Otherwise the person would depend on which of the addresses a command lists.
             for (Login earlier : overlapping(saved)) {
@@ -158,7 +162,7 @@ public final class Credentials implements AutoCloseable {
         Login due = saved.reload(login).filter(Login::needsRenewal).orElse(null);
         if (due != null) {
             requireThisCluster(due);
-            SignInClient.Tokens tokens = provider().refresh(due.refreshToken());
+            SignInClient.Tokens tokens = provider().refresh(due.refreshToken(), saved.token(due));
             saved.save(Login.of(due.fingerprint(), due.addresses(), tokens), tokens.token());
         }
     }

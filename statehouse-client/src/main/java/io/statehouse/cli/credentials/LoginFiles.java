@@ -64,6 +64,15 @@ record LoginFiles(Path directory) {
         return file(login, ".token");
     }
 
+    /** Returns an empty string if the file is missing or damaged, so that a renewal can replace it. */
+    String token(Login login) {
+        try {
+            return Files.readString(tokenFile(login)).strip();
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
     /** Runs a change under a lock: providers may end a session whose refresh token is used twice. */
     void locked(Change change) throws IOException {
         Files.createDirectories(directory);

@@ -1,19 +1,16 @@
 package io.statehouse.node.archive;
 
+import io.statehouse.proto.proxy.ProxyPassword;
+import io.statehouse.proto.proxy.ProxyRules;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Authenticator;
 import java.net.HttpURLConnection;
-import java.net.InetSocketAddress;
-import java.net.PasswordAuthentication;
 import java.net.Proxy;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.SdkHttpService;
@@ -25,9 +22,6 @@ public final class HttpClients implements SdkHttpService {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(15);
 
-    /** By default, the JDK sends no password when it asks a proxy for a tunnel. */
-    private static final String DISABLED_SCHEMES = "jdk.http.auth.tunneling.disabledSchemes";
-
     /** The JDK reuses a connection only with the same authenticator. */
     private final Map<String, Authenticator> authenticators = new ConcurrentHashMap<>();
 
@@ -36,7 +30,7 @@ public final class HttpClients implements SdkHttpService {
         if (ProxyRules.ofProcess().isConfigured()) {
             System.getProperties()
                     .putIfAbsent(SdkSystemSetting.SYNC_HTTP_SERVICE_IMPL.property(), HttpClients.class.getName());
-            System.getProperties().putIfAbsent(DISABLED_SCHEMES, "");
+            ProxyPassword.allowForTunnels();
         }
     }
 
@@ -52,9 +46,7 @@ public final class HttpClients implements SdkHttpService {
     private HttpURLConnection open(URI target) {
         try {
             ProxyRules.Server server = ProxyRules.ofProcess().select(target);
-            Proxy proxy = server == null
-                    ? Proxy.NO_PROXY
-                    : new Proxy(Proxy.Type.HTTP, InetSocketAddress.createUnresolved(server.host(), server.port()));
+            Proxy proxy = server == null ? Proxy.NO_PROXY : server.toProxy();
             var connection = (HttpURLConnection) target.toURL().openConnection(proxy);
             connection.setConnectTimeout((int) CONNECT_TIMEOUT.toMillis());
             connection.setReadTimeout((int) READ_TIMEOUT.toMillis());
@@ -63,9 +55,7 @@ public final class HttpClients implements SdkHttpService {
                 connection.setAuthenticator(authenticators.computeIfAbsent(userInfo, ProxyPassword::new));
             } else if (userInfo != null) {
                 // A streamed upload cannot be repeated after a challenge.
-                connection.setRequestProperty(
-                        "Proxy-Authorization",
-                        "Basic " + Base64.getEncoder().encodeToString(userInfo.getBytes(StandardCharsets.UTF_8)));
+                connection.setRequestProperty("Proxy-Authorization", new ProxyPassword(userInfo).header());
             }
             return connection;
         } catch (IOException e) {
@@ -77,21 +67,6 @@ public final class HttpClients implements SdkHttpService {
         @Override
         public SdkHttpClient buildWithDefaults(AttributeMap defaults) {
             return UrlConnectionHttpClient.create(HttpClients.this::open);
-        }
-    }
-
-    private static final class ProxyPassword extends Authenticator {
-        private final String[] userAndPassword;
-
-        ProxyPassword(String userInfo) {
-            this.userAndPassword = (userInfo.contains(":") ? userInfo : userInfo + ":").split(":", 2);
-        }
-
-        @Override
-        protected @Nullable PasswordAuthentication getPasswordAuthentication() {
-            return getRequestorType() == RequestorType.PROXY
-                    ? new PasswordAuthentication(userAndPassword[0], userAndPassword[1].toCharArray())
-                    : null;
         }
     }
 }

@@ -30,6 +30,7 @@ record Claims(NodeOidc config, JWTClaimsSet claims) {
             throw SignInRefusals.invalid("its audience " + claims.getAudience()
                     + " is not in oidc.client.id or oidc.audience; send the ID token that was issued for Statehouse");
         }
+        requireAuthorizedParty();
         if (claims.getExpirationTime() == null) {
             throw SignInRefusals.invalid("it has no expiry (exp)");
         }
@@ -49,6 +50,36 @@ record Claims(NodeOidc config, JWTClaimsSet claims) {
                         .distinct()
                         .toList(),
                 claims.getExpirationTime().toInstant().toEpochMilli());
+    }
+
+    /** Returns whether the provider replaced the groups with a marker, as Entra ID does if there are too many. */
+    boolean hasGroupOverage() {
+        return (claims.getClaim("_claim_names") instanceof Map<?, ?> names && names.containsKey(config.groupsClaim()))
+                || (config.groupsClaim().equals("groups")
+                        && String.valueOf(claims.getClaim("hasgroups")).equals("true"));
+    }
+
+    /**
+     * Refuses another application's token that merely lists our client among its audiences. A token for an audience of
+     * oidc.audience is exempt: access tokens for an API are meant to be issued to other clients.
+     */
+    private void requireAuthorizedParty() {
+        List<String> clients =
+                List.of(config.client().id(), config.deviceClient().id());
+        List<String> others = claims.getAudience().stream()
+                .filter(audience -> audience != null && !clients.contains(audience))
+                .toList();
+        if (others.isEmpty() || others.stream().anyMatch(config.audiences()::contains)) {
+            return;
+        }
+        if (!(claims.getClaim("azp") instanceof String party)) {
+            throw SignInRefusals.invalid("it has the other audiences " + others
+                    + " and no authorized party (azp); remove them at the provider, or add one to oidc.audience");
+        }
+        if (!config.audiences().contains(party)) {
+            throw SignInRefusals.invalid("it was issued to the client " + party
+                    + " (azp); send a token that was issued for Statehouse, or add that client to oidc.audience");
+        }
     }
 
     /** People can often enter any address. Some providers omit the flag, which is tolerated for a name but not for grants. */
@@ -77,11 +108,17 @@ record Claims(NodeOidc config, JWTClaimsSet claims) {
         return items.filter(String.class::isInstance).map(String.class::cast).toList();
     }
 
-    /** Tries the whole name first, because custom claims are often named by a URL. */
+    /** A dot may separate two names or belong to one, as in {@code kubernetes.io.namespace}. The whole name wins. */
     private static @Nullable Object find(Map<?, ?> members, String path) {
-        int dot = path.indexOf('.');
-        return !members.containsKey(path) && dot > 0 && members.get(path.substring(0, dot)) instanceof Map<?, ?> nested
-                ? find(nested, path.substring(dot + 1))
-                : members.get(path);
+        if (members.containsKey(path)) {
+            return members.get(path);
+        }
+        Object found = null;
+        for (int dot = path.indexOf('.'); dot >= 0 && found == null; dot = path.indexOf('.', dot + 1)) {
+            if (members.get(path.substring(0, dot)) instanceof Map<?, ?> nested) {
+                found = find(nested, path.substring(dot + 1));
+            }
+        }
+        return found;
     }
 }

@@ -91,15 +91,19 @@ public final class OidcProvider implements AutoCloseable {
 
     /** Returns a URL of the discovery document, or null if it has none. May block; throws NOT_READY without the document. */
     public @Nullable URI endpoint(String name) {
-        if (cache.published() == null) {
-            download(ProviderClient.TIMEOUT);
-        }
         try {
-            return ProviderClient.endpoint(
-                    Objects.requireNonNull(cache.published()).discovery(), name);
+            return ProviderClient.endpoint(discovery(), name);
         } catch (IOException e) {
             throw SignInRefusals.unavailable(e.getMessage());
         }
+    }
+
+    /** Returns the discovery document. May block; throws NOT_READY without it. */
+    Map<String, Object> discovery() {
+        if (cache.published() == null) {
+            download(ProviderClient.TIMEOUT);
+        }
+        return Objects.requireNonNull(cache.published()).discovery();
     }
 
     /** Like {@link #verify(String, Duration)}, for a thread that may block. */
@@ -149,9 +153,11 @@ public final class OidcProvider implements AutoCloseable {
         }
     }
 
-    /** Returns the error for a person without a mapped group. */
-    public ServiceException noAccess(Person person) {
-        return SignInRefusals.noAccess(person, config.groupsClaim());
+    /** Returns the error for a person without a mapped group, given their verified token. */
+    public ServiceException noAccess(Person person, String jwt) {
+        return person.groups().isEmpty() && claims(parse(jwt)).hasGroupOverage()
+                ? SignInRefusals.groupOverage(person)
+                : SignInRefusals.noAccess(person, config.groupsClaim());
     }
 
     Duration remainingLife(Person person) {
@@ -169,9 +175,13 @@ public final class OidcProvider implements AutoCloseable {
         if (key == null) {
             throw SignInRefusals.invalid("its signature matches no key of " + config.issuer() + "; sign in again");
         }
+        String issuer = Objects.requireNonNull(cache.published()).issuer();
+        return new Verified(claims(jwt).person(issuer, clock.instant()), key);
+    }
+
+    private Claims claims(SignedJWT jwt) {
         try {
-            String issuer = Objects.requireNonNull(cache.published()).issuer();
-            return new Verified(new Claims(config, jwt.getJWTClaimsSet()).person(issuer, clock.instant()), key);
+            return new Claims(config, jwt.getJWTClaimsSet());
         } catch (ParseException e) {
             throw SignInRefusals.invalid("its claims are malformed: " + e.getMessage());
         }

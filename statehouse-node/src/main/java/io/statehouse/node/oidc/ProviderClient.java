@@ -3,6 +3,7 @@ package io.statehouse.node.oidc;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import io.statehouse.node.config.NodeOidc;
+import io.statehouse.proto.proxy.HttpsProxy;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -33,6 +34,10 @@ final class ProviderClient implements AutoCloseable {
 
     private static final int BODY_BYTES_MAX = 1 << 20;
 
+    private static final String JSON = "application/json";
+    private static final String KEY_SET = "application/jwk-set+json, " + JSON;
+
+    private final HttpsProxy proxy = new HttpsProxy(System.getenv());
     private final String issuer;
     private final HttpClient http;
 
@@ -48,19 +53,19 @@ final class ProviderClient implements AutoCloseable {
     ProviderClient(NodeOidc config) {
         issuer = withoutSlash(config.issuer());
         HttpClient.Builder builder =
-                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
+                proxy.newClient().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
         http = (config.authorities().isEmpty() ? builder : builder.sslContext(trusting(config.authorities()))).build();
     }
 
     /** Throws unless the provider serves its discovery document now. */
     void probe() throws IOException {
-        var unused = get(URI.create(issuer + NodeOidc.DISCOVERY));
+        var unused = get(URI.create(issuer + NodeOidc.DISCOVERY), JSON);
     }
 
     /** Blocks for at most twice {@link #TIMEOUT}. */
     Published fetch() throws IOException {
         URI location = URI.create(issuer + NodeOidc.DISCOVERY);
-        Map<String, Object> discovery = get(location);
+        Map<String, Object> discovery = get(location, JSON);
         String named = String.valueOf(discovery.get("issuer"));
         if (!withoutSlash(named).equals(issuer)) {
             throw new IOException(location + " names the issuer " + named + "; oidc.issuer must be the same");
@@ -70,7 +75,8 @@ final class ProviderClient implements AutoCloseable {
             throw new IOException(location + " has no jwks_uri");
         }
         try {
-            return new Published(named, discovery, JWKSet.parse(get(keys)).toPublicJWKSet());
+            return new Published(
+                    named, discovery, JWKSet.parse(get(keys, KEY_SET)).toPublicJWKSet());
         } catch (ParseException e) {
             throw new IOException(keys + " is not a key set: " + e.getMessage(), e);
         }
@@ -88,10 +94,10 @@ final class ProviderClient implements AutoCloseable {
         }
     }
 
-    private Map<String, Object> get(URI url) throws IOException {
-        Response response = send(HttpRequest.newBuilder(url));
+    private Map<String, Object> get(URI url, String mediaTypes) throws IOException {
+        Response response = send(HttpRequest.newBuilder(url).header("Accept", mediaTypes));
         if (response.status() != HttpURLConnection.HTTP_OK) {
-            throw new IOException(url + " returned HTTP status " + response.status());
+            throw new IOException(unexpected(url, response));
         }
         try {
             return JSONObjectUtils.parse(response.body());
@@ -102,7 +108,7 @@ final class ProviderClient implements AutoCloseable {
 
     /** Blocks for at most {@link #TIMEOUT}, and follows no redirects. */
     Response send(HttpRequest.Builder builder) throws IOException {
-        HttpRequest request = builder.header("Accept", "application/json").build();
+        HttpRequest request = proxy.authorize(builder);
         URI url = request.uri();
         var body = new ByteArrayOutputStream();
         // A request's own timeout ends with the response headers.
@@ -119,18 +125,23 @@ final class ProviderClient implements AutoCloseable {
         } catch (ExecutionException e) {
             if (e.getCause() instanceof ConnectException) {
                 // The JDK's client gives this exception no message.
-                throw new IOException("the node cannot connect to " + url, e);
+                throw new IOException("the node cannot connect to " + url + proxy.hint(url), e);
             }
             String remedy = e.getCause() instanceof SSLException ? "; for a private CA, set oidc.ca" : "";
-            throw new IOException("cannot read " + url + ": " + e.getCause() + remedy, e);
+            throw new IOException("cannot read " + url + ": " + e.getCause() + remedy + proxy.hint(url), e);
         } catch (TimeoutException e) {
-            throw new IOException(url + " did not respond within " + TIMEOUT.toSeconds() + " s", e);
+            throw new IOException(url + " did not respond within " + TIMEOUT.toSeconds() + " s" + proxy.hint(url), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while reading " + url, e);
         } finally {
             response.cancel(true);
         }
+    }
+
+    /** Describes a status that the caller cannot use, which may be the proxy's. */
+    String unexpected(URI url, Response response) {
+        return url + " returned HTTP status " + response.status() + proxy.hint(url);
     }
 
     private static String withoutSlash(String url) {

@@ -8,19 +8,24 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.text.ParseException;
 import java.time.Duration;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /** Sends OAuth requests to the provider, and distinguishes its refusals from its outages. */
-record ProviderRequests(ProviderClient http) {
+final class ProviderRequests {
     private static final int TOO_MANY_REQUESTS = 429;
     private static final int REASON_CHARS_MAX = 400;
     private static final long SECONDS_MAX = 3600;
+
+    private final OidcProvider provider;
+    private final ProviderClient http;
+
+    /** The clients whose secret the provider accepted only at the second attempt. */
+    private final Map<NodeOidc.Client, SecretMethod> learned = new ConcurrentHashMap<>();
 
     /** A successful response or an OAuth error. */
     record Reply(Map<String, Object> fields) {
@@ -62,24 +67,21 @@ record ProviderRequests(ProviderClient http) {
         }
     }
 
+    ProviderRequests(OidcProvider provider) {
+        this.provider = provider;
+        this.http = provider.client();
+    }
+
     Reply post(URI endpoint, NodeOidc.Client client, Map<String, String> fields) {
-        Map<String, String> form = new TreeMap<>(fields);
-        form.put("client_id", client.id());
-        if (!client.secret().isEmpty()) {
-            form.put("client_secret", client.secret());
-        }
-        HttpRequest.Builder request = HttpRequest.newBuilder(endpoint)
-                .header("Content-Type", "application/x-www-form-urlencoded")
-                .POST(HttpRequest.BodyPublishers.ofString(encode(form)));
         try {
-            ProviderClient.Response response = http.send(request);
+            ProviderClient.Response response = sendAs(client, endpoint, fields);
             var reply = new Reply(fieldsOf(response.body()));
             int status = response.status();
             String error = reply.text("error");
             boolean isBusy = status >= HttpURLConnection.HTTP_INTERNAL_ERROR
                     || (status == TOO_MANY_REQUESTS && !error.equals("slow_down"));
             if (isBusy || (status >= HttpURLConnection.HTTP_MULT_CHOICE && error.isEmpty())) {
-                throw SignInRefusals.unavailable(endpoint + " returned HTTP status " + status);
+                throw SignInRefusals.unavailable(http.unexpected(endpoint, response));
             }
             return reply;
         } catch (IOException e) {
@@ -99,6 +101,34 @@ record ProviderRequests(ProviderClient http) {
         return fields.entrySet().stream()
                 .map(field -> field.getKey() + "=" + URLEncoder.encode(field.getValue(), StandardCharsets.UTF_8))
                 .collect(Collectors.joining("&"));
+    }
+
+    /**
+     * Discovery lists the provider's methods, but not the one that a client is registered with, so a rejected secret is
+     * sent once more in the other way. Providers authenticate the client before they consume a code.
+     */
+    private ProviderClient.Response sendAs(NodeOidc.Client client, URI endpoint, Map<String, String> fields)
+            throws IOException {
+        SecretMethod method = learned.getOrDefault(client, SecretMethod.preferred(provider.discovery()));
+        ProviderClient.Response first = http.send(method.request(endpoint, client, fields));
+        if (client.secret().isEmpty() || !rejectsClient(first)) {
+            return first;
+        }
+        ProviderClient.Response second = http.send(method.other().request(endpoint, client, fields));
+        if (second.status() == HttpURLConnection.HTTP_OK) {
+            learned.put(client, method.other());
+        }
+        // A provider that does not know the other method misses a parameter, which would hide the wrong secret.
+        return errorOf(second).equals("invalid_request") ? first : second;
+    }
+
+    private static boolean rejectsClient(ProviderClient.Response response) {
+        return response.status() == HttpURLConnection.HTTP_UNAUTHORIZED
+                || errorOf(response).equals("invalid_client");
+    }
+
+    private static String errorOf(ProviderClient.Response response) {
+        return new Reply(fieldsOf(response.body())).text("error");
     }
 
     /** A revocation has no body, and a proxy's error page is not JSON. */

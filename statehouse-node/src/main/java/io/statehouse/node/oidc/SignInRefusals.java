@@ -32,10 +32,19 @@ final class SignInRefusals {
         String reason = person.groups().isEmpty()
                 ? "the provider sent no groups in the claim '" + claim + "' (oidc.groups.claim)"
                 : "oidc.grants maps none of their groups (" + abridged(person.groups()) + ")";
-        return new ServiceException(
-                ErrorKind.PERMISSION_DENIED,
-                person.name() + " has no access: " + reason + "; ask an administrator for access",
-                Map.of());
+        return denied(person, reason + "; ask an administrator for access");
+    }
+
+    static ServiceException groupOverage(Person person) {
+        return denied(
+                person,
+                "the provider left their groups out of the token, as Entra ID does above 200 groups (group overage);"
+                        + " ask an administrator to send only the groups assigned to the application,"
+                        + " or to use app roles (oidc.groups.claim = roles)");
+    }
+
+    private static ServiceException denied(Person person, String reason) {
+        return new ServiceException(ErrorKind.PERMISSION_DENIED, person.name() + " has no access: " + reason, Map.of());
     }
 
     private static String abridged(List<String> groups) {

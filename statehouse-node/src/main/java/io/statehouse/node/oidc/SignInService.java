@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Runs the authorization code and device flows for callers, who keep all of a flow's state. Client secrets therefore
@@ -53,11 +54,11 @@ public final class SignInService {
     public SignInService(OidcProvider provider, ReplicatedLog log) {
         this.provider = provider;
         this.config = provider.config();
-        this.requests = new ProviderRequests(provider.client());
+        this.requests = new ProviderRequests(provider);
         this.log = log;
     }
 
-    /** Identifies the cluster and the client to which the device flow's tokens belong. */
+    /** Identifies the cluster and the client to which the command line's tokens belong. */
     public String fingerprint() {
         String identity = String.join(
                 "\n",
@@ -68,10 +69,10 @@ public final class SignInService {
     }
 
     public String authorizationUrl(
-            String redirectUri, String state, String nonce, String challenge, boolean mustPrompt) {
+            String redirectUri, String state, String nonce, String challenge, boolean mustPrompt, boolean isDevice) {
         Map<String, String> query = new TreeMap<>();
         query.put("response_type", "code");
-        query.put("client_id", config.client().id());
+        query.put("client_id", client(isDevice).id());
         query.put("scope", config.scopes());
         query.put("redirect_uri", checked("redirect_uri", redirectUri));
         query.put("state", checked("state", state));
@@ -91,14 +92,14 @@ public final class SignInService {
         return endpoint + (endpoint.getRawQuery() == null ? "?" : "&") + ProviderRequests.encode(query);
     }
 
-    public Tokens redeemCode(String code, String verifier, String redirectUri, String nonce) {
+    public Tokens redeemCode(String code, String verifier, String redirectUri, String nonce, boolean isDevice) {
         String expected = checked("nonce", nonce);
         Map<String, String> form = Map.of(
                 "grant_type", "authorization_code",
                 "code", checked("code", code),
                 "code_verifier", checked("code_verifier", verifier),
                 "redirect_uri", checked("redirect_uri", redirectUri));
-        Tokens tokens = verified(requests.post(endpoint(TOKEN_ENDPOINT), config.client(), form), "");
+        Tokens tokens = verified(requests.post(endpoint(TOKEN_ENDPOINT), client(isDevice), form));
         if (!hasNonce(tokens.idToken(), expected)) {
             throw new ServiceException(
                     ErrorKind.UNAUTHENTICATED,
@@ -131,15 +132,21 @@ public final class SignInService {
         return switch (reply.text("error")) {
             case "authorization_pending" -> new Pending(false);
             case "slow_down" -> new Pending(true);
-            default -> verified(reply, "");
+            default -> verified(reply);
         };
     }
 
-    public Tokens refresh(String token, boolean isDevice) {
+    /** Renews a sign-in. {@code current} is its bearer token, or empty if the caller did not send it. */
+    public Tokens refresh(String token, String current, boolean isDevice) {
         // Some providers return a new ID token only if the scopes are repeated.
         Map<String, String> form = Map.of(
                 "grant_type", "refresh_token", "refresh_token", checked("token", token), "scope", config.scopes());
-        return verified(requests.post(endpoint(TOKEN_ENDPOINT), client(isDevice), form), token);
+        Reply reply = requests.post(endpoint(TOKEN_ENDPOINT), client(isDevice), form);
+        reply.requireSuccess();
+        String idToken = reply.text("id_token");
+        String next = reply.text("refresh_token");
+        // The previous refresh token stays valid unless the provider replaces it.
+        return tokens(idToken.isEmpty() ? substitute(reply, current) : idToken, next.isEmpty() ? token : next);
     }
 
     public void revoke(String token, boolean isDevice) {
@@ -150,17 +157,36 @@ public final class SignInService {
         }
     }
 
-    /** The previous refresh token stays valid unless the provider replaces it. */
-    private Tokens verified(Reply reply, String previousRefreshToken) {
+    /** Selects the bearer token after a refresh without an ID token, which OpenID Connect allows. */
+    private String substitute(Reply reply, String current) {
+        return Stream.of(reply.text("access_token"), current)
+                .filter(this::grantsAccess)
+                .findFirst()
+                .orElseThrow(() -> new ServiceException(
+                        ErrorKind.UNAUTHENTICATED,
+                        "the identity provider does not renew ID tokens; sign in again",
+                        Map.of()));
+    }
+
+    private boolean grantsAccess(String token) {
+        try {
+            return !provider.verify(token).grants().isEmpty();
+        } catch (ServiceException unusable) {
+            return false;
+        }
+    }
+
+    private Tokens verified(Reply reply) {
         reply.requireSuccess();
-        String idToken = reply.required("id_token");
+        return tokens(reply.required("id_token"), reply.text("refresh_token"));
+    }
+
+    private Tokens tokens(String idToken, String refreshToken) {
         Person person = provider.verify(idToken);
         if (person.grants().isEmpty()) {
-            throw provider.noAccess(person);
+            throw provider.noAccess(person, idToken);
         }
-        String next = reply.text("refresh_token");
-        Duration life = provider.remainingLife(person);
-        return new Tokens(person.name(), idToken, next.isEmpty() ? previousRefreshToken : next, life);
+        return new Tokens(person.name(), idToken, refreshToken, provider.remainingLife(person));
     }
 
     private static boolean hasNonce(String idToken, String nonce) {

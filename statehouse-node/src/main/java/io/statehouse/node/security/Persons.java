@@ -34,7 +34,7 @@ record Persons(OidcProvider provider, AuditLog audit) {
         Authority authority = authority(person, jwt, arrival);
         if (person.grants().isEmpty()) {
             audit.denied(authority.audited(), arrival, "no mapped group", AccessPolicy.About.NOTHING);
-            throw provider.noAccess(person);
+            throw provider.noAccess(person, jwt);
         }
         return authority;
     }

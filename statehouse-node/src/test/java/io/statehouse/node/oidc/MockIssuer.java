@@ -16,6 +16,8 @@ import com.nimbusds.jwt.SignedJWT;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import io.statehouse.node.config.NodeOidc;
 import io.statehouse.node.config.Setting;
 import java.io.IOException;
@@ -34,12 +36,15 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /** An OpenID Connect provider on loopback that publishes its keys and signs any claims. */
 public final class MockIssuer implements AutoCloseable {
     public static final String CLIENT_ID = "statehouse";
 
     private final HttpServer server;
+    private final String issuer;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Map<String, HttpHandler> handlers = new ConcurrentHashMap<>();
     private final List<JWK> keys = new CopyOnWriteArrayList<>();
@@ -48,8 +53,19 @@ public final class MockIssuer implements AutoCloseable {
     private volatile boolean isDown;
 
     public MockIssuer() {
+        this("127.0.0.1", null);
+    }
+
+    /** Listens on loopback whatever host its URLs name, with TLS if a context is given. */
+    public MockIssuer(String host, @Nullable SSLContext tls) {
         try {
-            server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+            server = tls == null ? HttpServer.create() : HttpsServer.create();
+            if (server instanceof HttpsServer secure) {
+                secure.setHttpsConfigurator(new HttpsConfigurator(tls));
+            }
+            server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+            issuer = (tls == null ? "http://" : "https://") + host + ":"
+                    + server.getAddress().getPort();
             keys.add(new RSAKeyGenerator(2048).keyID("first").generate());
         } catch (IOException | JOSEException e) {
             throw new IllegalStateException(e);
@@ -65,7 +81,7 @@ public final class MockIssuer implements AutoCloseable {
     }
 
     public String issuer() {
-        return "http://127.0.0.1:" + server.getAddress().getPort();
+        return issuer;
     }
 
     /** Returns the modifiable settings of a node that trusts this issuer. */

@@ -46,6 +46,7 @@ public final class MockSignIn {
     public volatile Duration tokenLatency = Duration.ZERO;
     public volatile @Nullable String forgedState;
     public volatile String lastRedirect = "";
+    public volatile boolean renewsIdTokens = true;
 
     private final MockIssuer issuer;
     private final Map<String, Map<String, String>> codes = new ConcurrentHashMap<>();
@@ -107,6 +108,7 @@ public final class MockSignIn {
             case "authorization_code" ->
                 "S256".equals(start.get("code_challenge_method"))
                         && challenge(form.getOrDefault("code_verifier", "")).equals(start.get("code_challenge"))
+                        && Objects.equals(form.get("client_id"), start.get("client_id"))
                         && Objects.equals(form.get("redirect_uri"), start.get("redirect_uri"));
             case "refresh_token" -> refreshTokens.remove(form.get("refresh_token"));
             case "urn:ietf:params:oauth:grant-type:device_code" -> "device".equals(form.get("device_code"));
@@ -119,6 +121,10 @@ public final class MockSignIn {
         }
         String refreshToken = UUID.randomUUID().toString();
         refreshTokens.add(refreshToken);
+        if (!renewsIdTokens && form.containsKey("refresh_token")) {
+            respond(exchange, 200, Map.of("access_token", "opaque", "refresh_token", refreshToken));
+            return;
+        }
         var claims = issuer.claims(EMAIL, group)
                 .audience(form.get("client_id"))
                 .jwtID(UUID.randomUUID().toString())

@@ -11,6 +11,7 @@ import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.ECDSASigner;
 import com.nimbusds.jose.crypto.MACSigner;
 import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
@@ -73,6 +74,52 @@ class OidcProviderTest {
     @Test
     void tokenForAnotherAudienceGetsARemedy() {
         assertRefused(issuer.sign(dana().audience("account")), "send the ID token");
+    }
+
+    @Test
+    void tokenWithOtherAudiencesMustBeIssuedToAnAcceptedClient() {
+        var shared = dana().audience(List.of("wiki", MockIssuer.CLIENT_ID));
+
+        assertRefused(issuer.sign(shared), "[wiki] and no authorized party");
+        assertRefused(issuer.sign(shared.claim("azp", "wiki")), "issued to the client wiki");
+        assertAccepted(issuer.sign(shared.claim("azp", MockIssuer.CLIENT_ID)));
+        assertAccepted(issuer.sign(shared.claim("azp", "api")));
+        assertAccepted(issuer.sign(dana().claim("azp", "script")));
+        assertAccepted(issuer.sign(dana().audience(List.of("api", "account")).claim("azp", "script")));
+    }
+
+    @Test
+    void groupOverageIsNamed() {
+        assertThat(noAccess(issuer.claims(DANA).claim("_claim_names", Map.of("groups", "src1"))))
+                .hasMessageContainingAll("group overage", "app roles");
+        assertThat(noAccess(issuer.claims(DANA).claim("hasgroups", true))).hasMessageContaining("group overage");
+        assertThat(noAccess(issuer.claims(DANA).claim("_claim_names", Map.of("address", "src1"))))
+                .hasMessageContaining("no groups");
+    }
+
+    @Test
+    void claimNamesMayContainDotsAtAnyLevel() {
+        try (var dotted = provider("https://example.org/name", "kubernetes.io.pod.v1.team")) {
+            var claims = issuer.claims(DANA)
+                    .claim("https://example.org/name", "dana")
+                    .claim("kubernetes", Map.of("io", Map.of()))
+                    .claim("kubernetes.io", Map.of("pod.v1", Map.of("team", "desk")));
+
+            assertThat(dotted.verify(issuer.sign(claims)))
+                    .extracting(Person::name, Person::grants)
+                    .containsExactly("dana", GRANTS);
+        }
+    }
+
+    @Test
+    void keySetMayRequireItsOwnMediaType() {
+        issuer.handle("/keys", exchange -> {
+            boolean isAcceptable =
+                    String.valueOf(exchange.getRequestHeaders().get("Accept")).contains("application/jwk-set+json");
+            MockIssuer.respond(exchange, isAcceptable ? 200 : 406, new JWKSet(issuer.publicKey()).toString());
+        });
+
+        assertAccepted(issuer.sign(dana()));
     }
 
     @Test
@@ -220,7 +267,12 @@ class OidcProviderTest {
     }
 
     private ServiceException noAccess(String... groups) {
-        return provider.noAccess(provider.verify(issuer.token(DANA, groups)));
+        return noAccess(issuer.claims(DANA, groups));
+    }
+
+    private ServiceException noAccess(JWTClaimsSet.Builder claims) {
+        String token = issuer.sign(claims);
+        return provider.noAccess(provider.verify(token), token);
     }
 
     private void assertFails(String token, ErrorKind kind, String reason) {
@@ -237,7 +289,7 @@ class OidcProviderTest {
                 client,
                 client,
                 "openid",
-                Set.of(client.id()),
+                Set.of(client.id(), "api"),
                 nameClaim,
                 groupsClaim,
                 Map.of("desk", GRANTS, DANA, GRANTS),

@@ -11,6 +11,8 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -97,6 +99,20 @@ class SignInFlowsTest {
     }
 
     @Test
+    void refreshWithoutAnIdTokenReturnsAnotherValidToken() {
+        String current = issuer.token(MockSignIn.EMAIL, "support");
+        var claims = issuer.claims(MockSignIn.EMAIL, "support").jwtID("other");
+        String access = issuer.sign(claims);
+        String expired = issuer.sign(claims.expirationTime(Date.from(Instant.EPOCH)));
+
+        assertThat(refresh(current, "opaque")).contains(current, "rotated");
+        assertThat(refresh(current, issuer.token(MockSignIn.EMAIL))).contains(current);
+        assertThat(refresh(current, access)).contains(access, "rotated");
+        assertThat(refresh(expired, "opaque")).contains("UNAUTHENTICATED", "does not renew ID tokens");
+        assertThat(refresh("", "opaque")).contains("UNAUTHENTICATED");
+    }
+
+    @Test
     void unusableTokensAreNotHandedOut() {
         respondWith(issuer.token(MockSignIn.EMAIL, "sales"));
         assertThat(call("RedeemSignIn", POLL))
@@ -141,6 +157,12 @@ class SignInFlowsTest {
         }
 
         assertThat(calls.stream().map(CompletableFuture::join)).anyMatch(body -> body.contains("signInCallsMax"));
+    }
+
+    private String refresh(String current, String accessToken) {
+        String reply = JSONObjectUtils.toJSONString(Map.of("access_token", accessToken, "refresh_token", "rotated"));
+        issuer.handle("/token", exchange -> MockIssuer.respond(exchange, 200, reply));
+        return call("RedeemSignIn", Map.of("refresh", Map.of("token", "first", "idToken", current)));
     }
 
     private void respondWith(String idToken) {

@@ -60,8 +60,12 @@ final class SignInEndpoint implements SignInServiceGrpc.AsyncService {
                     request.getState(),
                     request.getNonce(),
                     request.getCodeChallenge(),
-                    request.getPrompt());
-            return StartSignInResponse.newBuilder().setAuthorizationUrl(url).build();
+                    request.getPrompt(),
+                    request.getIsDevice());
+            return StartSignInResponse.newBuilder()
+                    .setAuthorizationUrl(url)
+                    .setIsDevice(request.getIsDevice())
+                    .build();
         });
     }
 
@@ -98,9 +102,14 @@ final class SignInEndpoint implements SignInServiceGrpc.AsyncService {
         SignInRefresh refresh = request.getRefresh();
         return switch (request.getGrantCase()) {
             case CODE ->
-                service.redeemCode(code.getCode(), code.getCodeVerifier(), code.getRedirectUri(), code.getNonce());
+                service.redeemCode(
+                        code.getCode(),
+                        code.getCodeVerifier(),
+                        code.getRedirectUri(),
+                        code.getNonce(),
+                        code.getIsDevice());
             case DEVICE_CODE -> service.pollDevice(request.getDeviceCode());
-            case REFRESH -> service.refresh(refresh.getToken(), refresh.getIsDevice());
+            case REFRESH -> service.refresh(refresh.getToken(), refresh.getIdToken(), refresh.getIsDevice());
             case GRANT_NOT_SET -> throw Refusals.invalid("grant", "is missing; set code, device_code or refresh");
         };
     }

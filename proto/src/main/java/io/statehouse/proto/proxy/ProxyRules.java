@@ -1,8 +1,10 @@
-package io.statehouse.node.archive;
+package io.statehouse.proto.proxy;
 
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.UnknownHostException;
@@ -16,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Selects the proxy for a request from {@code HTTPS_PROXY}, {@code HTTP_PROXY} and {@code NO_PROXY}. Lower-case names take precedence. */
-record ProxyRules(Map<String, String> environment) {
+public record ProxyRules(Map<String, String> environment) {
     private static final Pattern AUTHORITY =
             Pattern.compile("(?:(?<user>.*)@)?(?<host>\\[.+]|[^:@]+)(?::(?<port>[0-9]{1,5}))?");
     private static final Pattern HOST_AND_PORT = Pattern.compile("(\\[.*]|[^:]*):([0-9]{1,5})");
@@ -32,7 +34,12 @@ record ProxyRules(Map<String, String> environment) {
      *
      * @param userInfo {@code USER:PASSWORD}, or null
      */
-    record Server(String host, int port, @Nullable String userInfo) {
+    public record Server(String host, int port, @Nullable String userInfo) {
+        /** Returns the proxy without resolving its name. */
+        public Proxy toProxy() {
+            return new Proxy(Proxy.Type.HTTP, InetSocketAddress.createUnresolved(host, port));
+        }
+
         /** Omits the credentials. */
         @Override
         public String toString() {
@@ -40,14 +47,20 @@ record ProxyRules(Map<String, String> environment) {
         }
     }
 
-    /** Returns the rules of this process. Java's proxy properties, which the SDK applies itself, override the variables. */
-    static ProxyRules ofProcess() {
-        boolean isOverridden =
-                System.getProperty("http.proxyHost") != null || System.getProperty("https.proxyHost") != null;
-        return new ProxyRules(isOverridden ? Map.of() : System.getenv());
+    /** Returns the rules of this process. */
+    public static ProxyRules ofProcess() {
+        return of(System.getenv());
     }
 
-    boolean isConfigured() {
+    /** Returns the rules of an environment. Java's proxy properties, which libraries apply themselves, override it. */
+    public static ProxyRules of(Map<String, String> environment) {
+        boolean isOverridden =
+                System.getProperty("http.proxyHost") != null || System.getProperty("https.proxyHost") != null;
+        return new ProxyRules(isOverridden ? Map.of() : environment);
+    }
+
+    /** Returns whether a variable names a proxy. */
+    public boolean isConfigured() {
         return variable("https_proxy", "http_proxy") != null;
     }
 
@@ -56,8 +69,7 @@ record ProxyRules(Map<String, String> environment) {
      *
      * @throws IOException if the variable that applies is not the URL of an HTTP proxy
      */
-    @Nullable
-    Server select(URI target) throws IOException {
+    public @Nullable Server select(URI target) throws IOException {
         boolean isTls = "https".equalsIgnoreCase(target.getScheme());
         String name = isTls ? variable("https_proxy", "http_proxy") : variable("http_proxy");
         int port = target.getPort() >= 0 ? target.getPort() : isTls ? HTTPS_PORT : HTTP_PORT;
@@ -65,7 +77,8 @@ record ProxyRules(Map<String, String> environment) {
     }
 
     /** Returns the first of the variables that is set, in either case. */
-    private @Nullable String variable(String... names) {
+    @Nullable
+    String variable(String... names) {
         return Stream.of(names)
                 .flatMap(name -> Stream.of(name, name.toUpperCase(Locale.ROOT)))
                 .filter(name -> !value(name).isEmpty())

@@ -1,4 +1,4 @@
-package io.statehouse.node.archive;
+package io.statehouse.proto.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
