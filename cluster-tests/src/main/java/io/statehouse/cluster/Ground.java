@@ -12,6 +12,16 @@ public interface Ground {
     /** This machine, without isolation. */
     Ground PLAIN = new Ground() {};
 
+    /** The number of nodes. */
+    default int size() {
+        return ProcessCluster.SIZE;
+    }
+
+    /** Whether the nodes run with {@code members.file}, and so admit themselves. */
+    default boolean hasMembersFile() {
+        return false;
+    }
+
     /** The address its processes listen on. */
     default String host(int node) {
         return "127.0.0.1";

@@ -27,6 +27,8 @@ public final class NodeProcess {
     /** The exit status of a JVM that shuts down cleanly after SIGTERM. */
     public static final int STOPPED_BY_REQUEST = 128 + 15;
 
+    static final String MEMBERS_FILE = "STATEHOUSE_MEMBERS_FILE";
+
     private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+)(?:-\\d+)?");
     private static final int HTTP_TIMEOUT_MILLIS = 2_000;
     private static final Duration DEATH_MAX = Duration.ofSeconds(10);
@@ -191,6 +193,13 @@ public final class NodeProcess {
         startWith(List.of("--join"));
     }
 
+    /** Runs {@code statehoused bootstrap} with this node's settings, and returns its output. */
+    public String bootstrap() {
+        var builder = distribution.command("statehoused", "bootstrap");
+        builder.environment().putAll(environment);
+        return Shell.run(builder, READY_MAX);
+    }
+
     /** Waits until the API is listening. Adding a member contacts it first, and treats no response as a refusal. */
     public void awaitListening() {
         Await.until(this + " listens; see " + log(), LISTENING_MAX, this::isListening);
@@ -213,8 +222,10 @@ public final class NodeProcess {
                 "--data-dir", seat.dataDirectory().toString(),
                 "--addr", seat.listening().api(),
                 "--raft-addr", seat.listening().raft(),
-                "--http-addr", seat.listening().http(),
-                "--members", seat.members()));
+                "--http-addr", seat.listening().http()));
+        if (!environment.containsKey(MEMBERS_FILE)) {
+            flags.addAll(List.of("--members", seat.members()));
+        }
         flags.addAll(more);
         var builder = distribution.command("statehoused", flags.toArray(String[]::new));
         builder.command().addAll(0, seat.commandPrefix());

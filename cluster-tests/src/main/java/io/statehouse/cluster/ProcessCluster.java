@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three real nodes on free ports of this machine. Their data and logs stay under {@code cluster-tests/target/clusters}
+ * Real nodes, usually three, on free ports of this machine. Their data and logs stay under {@code cluster-tests/target/clusters}
  * until a cluster of the same name is started again.
  */
 public final class ProcessCluster implements AutoCloseable {
@@ -69,7 +69,12 @@ public final class ProcessCluster implements AutoCloseable {
         var environment = new HashMap<>(Map.of("STATEHOUSE_JVM_OPTS", JVM_OPTIONS));
         environment.putAll(settings);
         var seats = seats(directory, ground);
-        var cluster = new ProcessCluster(IntStream.range(0, SIZE)
+        if (ground.hasMembersFile()) {
+            Path file = Shell.directory(directory).resolve("members");
+            Io.replace(file, seats.getFirst().members());
+            environment.put(NodeProcess.MEMBERS_FILE, file.toString());
+        }
+        var cluster = new ProcessCluster(IntStream.range(0, seats.size())
                 .mapToObj(i -> {
                     var own = new HashMap<>(environment);
                     own.putAll(ground.environment(i + 1));
@@ -77,7 +82,10 @@ public final class ProcessCluster implements AutoCloseable {
                 })
                 .toList());
         try {
-            cluster.nodes.forEach(node -> node.start(true));
+            cluster.nodes.forEach(node -> node.start(!ground.hasMembersFile()));
+            if (ground.hasMembersFile()) {
+                cluster.nodes.getFirst().bootstrap();
+            }
             cluster.awaitReady();
             return cluster;
         } catch (RuntimeException | Error e) {
@@ -94,19 +102,20 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     private static List<NodeProcess.Seat> seats(Path directory, Ground ground) {
-        int first = Ports.freeRun(SIZE * 3);
-        var listening = IntStream.range(0, SIZE)
+        int size = ground.size();
+        int first = Ports.freeRun(size * 3);
+        var listening = IntStream.range(0, size)
                 .mapToObj(i -> new NodeProcess.Listening(
-                        ground.host(i + 1), ground.raftHost(i + 1), first + i, first + SIZE + i, first + 2 * SIZE + i))
+                        ground.host(i + 1), ground.raftHost(i + 1), first + i, first + size + i, first + 2 * size + i))
                 .toList();
         ground.raftAddresses(listening.stream().map(NodeProcess.Listening::raft).toList());
-        var apis = IntStream.range(0, SIZE)
+        var apis = IntStream.range(0, size)
                 .mapToObj(i -> ground.reachedAt(i + 1, listening.get(i).api()))
                 .toList();
-        var members = IntStream.range(0, SIZE)
+        var members = IntStream.range(0, size)
                 .mapToObj(i -> idOf(i) + "=" + listening.get(i).raft() + "/" + apis.get(i))
                 .collect(Collectors.joining(","));
-        return IntStream.range(0, SIZE)
+        return IntStream.range(0, size)
                 .mapToObj(i -> new NodeProcess.Seat(
                         idOf(i),
                         listening.get(i),

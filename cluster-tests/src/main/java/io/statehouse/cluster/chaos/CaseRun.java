@@ -99,14 +99,14 @@ final class CaseRun {
         settings.put(SEED, Long.toString(options.seed()));
         settings.put(Checks.REQUIRE, String.join(",", checkers));
         settings.put(Checks.MINIMUM, Long.toString(FACTS_MIN));
-        settings.put(Judge.NODES, Integer.toString(ProcessCluster.SIZE));
+        settings.put(Judge.NODES, Integer.toString(subject.shape().size()));
         settings.put(Judge.TRAFFIC, Integer.toString(options.trafficMin()));
         settings.put(Judge.DEADLINE, Long.toString(Traffic.CALL_MAX.toMillis()));
         settings.forEach((name, value) -> history.write(new Setting(name, value)));
     }
 
     private void run(HistoryWriter history, List<Workload> workloads) {
-        progress.phase("starting three nodes");
+        progress.phase("starting " + subject.shape().size() + " nodes");
         try (var site = Site.build(subject.shape(), directory, part -> seed.random(SITE_PART + part));
                 var cluster = ProcessCluster.start(directory, site.settings(), site)) {
             Map<String, String> nodes =

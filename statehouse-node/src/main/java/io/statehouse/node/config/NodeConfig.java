@@ -155,7 +155,7 @@ public record NodeConfig(
                 security,
                 NodeAgents.from(settings),
                 NodeArchive.from(settings),
-                warnings(settings, members, self),
+                warnings(settings, file == null ? members : file.read(), self),
                 settings.shown());
     }
 

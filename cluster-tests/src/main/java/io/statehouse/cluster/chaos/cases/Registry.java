@@ -18,6 +18,7 @@ public final class Registry {
                     DiskCases.damages(),
                     DiskCases.failures(),
                     MemberCases.all(),
+                    AdmissionCases.all(),
                     ClientCases.crowds(),
                     ClientCases.repeats(),
                     MixedCases.all())

@@ -1,5 +1,6 @@
 package io.statehouse.cluster.chaos.scenario;
 
+import io.statehouse.cluster.ProcessCluster;
 import io.statehouse.cluster.fault.FakeClock;
 import io.statehouse.cluster.fault.LoopDisk;
 import io.statehouse.cluster.fault.NetworkLab;
@@ -11,15 +12,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The infrastructure that a case needs for its three nodes. Start from {@link #PLAIN} and add to it.
+ * The infrastructure that a case needs for its nodes. Start from {@link #PLAIN} and add to it.
  *
  * @param tools the fault injection mechanisms
  * @param diskMegabytes the size of each node's dedicated disk, if it has one
  * @param settings the settings of every node, by environment variable
+ * @param size the number of nodes
  */
-public record Shape(Set<Tool> tools, int diskMegabytes, Map<String, String> settings) {
+public record Shape(
+        Set<Tool> tools, int diskMegabytes, Map<String, String> settings, int size, boolean hasMembersFile) {
     /** Processes on loopback, directories on the machine's disk. */
-    public static final Shape PLAIN = new Shape(Set.of(), 0, Map.of());
+    public static final Shape PLAIN = new Shape(Set.of(), 0, Map.of(), ProcessCluster.SIZE, false);
 
     /** Fault injection mechanisms that not every machine supports. */
     public enum Tool {
@@ -62,20 +65,25 @@ public record Shape(Set<Tool> tools, int diskMegabytes, Map<String, String> sett
 
     /** Gives each node a dedicated ext4 disk; see {@link Site#disk}. */
     public Shape withDisks(int megabytes) {
-        return new Shape(with(Tool.DISKS).tools, megabytes, settings);
+        return new Shape(with(Tool.DISKS).tools, megabytes, settings, size, hasMembersFile);
+    }
+
+    /** Runs this many nodes with {@code members.file}, so that they admit themselves. */
+    public Shape withMembersFile(int nodes) {
+        return new Shape(tools, diskMegabytes, settings, nodes, true);
     }
 
     /** Adds a setting of {@code statehoused}, such as {@code STATEHOUSE_SNAPSHOT_INTERVAL}. */
     public Shape with(String variable, String value) {
         var more = new TreeMap<>(settings);
         more.put(variable, value);
-        return new Shape(tools, diskMegabytes, more);
+        return new Shape(tools, diskMegabytes, more, size, hasMembersFile);
     }
 
     public Shape with(Tool... others) {
         var more = new TreeSet<>(tools);
         more.addAll(List.of(others));
-        return new Shape(more, diskMegabytes, settings);
+        return new Shape(more, diskMegabytes, settings, size, hasMembersFile);
     }
 
     public boolean has(Tool tool) {

@@ -1,7 +1,6 @@
 package io.statehouse.cluster.chaos.scenario;
 
 import io.statehouse.cluster.Ground;
-import io.statehouse.cluster.ProcessCluster;
 import io.statehouse.cluster.chaos.scenario.Shape.Tool;
 import io.statehouse.cluster.fault.FakeClock;
 import io.statehouse.cluster.fault.LoopDisk;
@@ -45,17 +44,17 @@ public final class Site implements Ground, AutoCloseable {
      * @param chance provides a random generator for each proxy number
      */
     public static Site build(Shape shape, Path directory, IntFunction<RandomGenerator> chance) {
-        var network = shape.has(Tool.CABLES) ? NetworkLab.build(ProcessCluster.SIZE) : null;
+        var network = shape.has(Tool.CABLES) ? NetworkLab.build(shape.size()) : null;
         var site = new Site(shape, network, chance);
         try {
-            for (int node = 1; node <= ProcessCluster.SIZE && shape.has(Tool.DISKS); node++) {
+            for (int node = 1; node <= shape.size() && shape.has(Tool.DISKS); node++) {
                 site.disks.add(LoopDisk.make(directory, "disk-" + node, shape.diskMegabytes()));
             }
-            for (int node = 1; node <= ProcessCluster.SIZE && shape.has(Tool.CLOCKS); node++) {
+            for (int node = 1; node <= shape.size() && shape.has(Tool.CLOCKS); node++) {
                 site.clocks.add(FakeClock.at(directory.resolve("clock-" + node)));
             }
             if (shape.has(Tool.NAMES)) {
-                site.names = MemberNames.in(directory, ProcessCluster.SIZE);
+                site.names = MemberNames.in(directory, shape.size());
             }
             return site;
         } catch (RuntimeException e) {
@@ -70,6 +69,16 @@ public final class Site implements Ground, AutoCloseable {
             settings.put("STATEHOUSE_INSECURE", "true");
         }
         return settings;
+    }
+
+    @Override
+    public int size() {
+        return shape.size();
+    }
+
+    @Override
+    public boolean hasMembersFile() {
+        return shape.hasMembersFile();
     }
 
     @Override
