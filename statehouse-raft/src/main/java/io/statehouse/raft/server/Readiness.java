@@ -5,6 +5,7 @@ import io.statehouse.raft.Members;
 import io.statehouse.raft.NotReady;
 import io.statehouse.raft.RatisFailures;
 import io.statehouse.raft.clock.ClusterClock;
+import io.statehouse.raft.membership.AdmissionRequests;
 import io.statehouse.raft.peer.PeerLink;
 import io.statehouse.raft.propose.GroupCommit;
 import io.statehouse.raft.read.AppenderRegistry;
@@ -22,6 +23,7 @@ final class Readiness {
     private final GroupCommit proposals;
     private final PeerLink link;
     private final LagProbe lag;
+    private final @Nullable AdmissionRequests admission;
 
     Readiness(
             RaftServer.Division division,
@@ -29,13 +31,15 @@ final class Readiness {
             ClusterClock clock,
             GroupCommit proposals,
             PeerLink link,
-            LagProbe lag) {
+            LagProbe lag,
+            @Nullable AdmissionRequests admission) {
         this.division = division;
         this.registry = registry;
         this.clock = clock;
         this.proposals = proposals;
         this.link = link;
         this.lag = lag;
+        this.admission = admission;
     }
 
     /** Returns why this member is not ready, or null if it is. */
@@ -74,9 +78,12 @@ final class Readiness {
     }
 
     private NotReady notAMember() {
+        String status = admission == null ? null : admission.status();
         return new NotReady(
                 NotReady.Reason.NOT_A_MEMBER,
-                "this node is not a member of the cluster, or has not learned yet that it is");
+                status == null
+                        ? "this node is not a member of the cluster, or has not learned yet that it is"
+                        : "this node is waiting for admission: " + status);
     }
 
     private @Nullable NotReady whyFollowerNotReady() {

@@ -87,7 +87,6 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
     final Readiness readiness;
     final StopGuard stopGuard;
     final RemovalDetector removal;
-    final @Nullable AdmissionRequests admission;
     final LeadershipTransfer transfer;
     final PeerLink link;
     final CleanupCoordinator cleanup;
@@ -111,6 +110,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
     private final FeatureLevels features;
     private final MemberConnections connections;
     private final MemberReconciler reconciler;
+    private final @Nullable AdmissionRequests admission;
     private final Watchdog watchdog;
     private final Scrubber scrubber;
     private final LagProbe lag;
@@ -174,7 +174,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
         this.admission = desired == null ? null : new AdmissionRequests(desired, link, guard);
         this.connections = new MemberConnections(options, link, division, registry, membership);
         this.lag = new LagProbe(division, link, () -> replica.entries().reached());
-        this.readiness = new Readiness(division, registry, time.clock(), proposals, link, lag);
+        this.readiness = new Readiness(division, registry, time.clock(), proposals, link, lag, admission);
         this.stopGuard = new StopGuard(
                 new Surveyor(division, link, reads, this::stopStatus)::survey,
                 options.electionTimeoutMax(),

@@ -135,8 +135,7 @@ final class ListedCluster implements AutoCloseable {
     void awaitStatus(String id, String reason) {
         await().atMost(LocalCluster.SOON).untilAsserted(() -> {
             assertThat(nodes.ids()).contains(id);
-            assertThat(Objects.requireNonNull(nodes.log(id).running().admission).status())
-                    .contains(reason);
+            assertThat(String.valueOf(nodes.log(id).notReady())).contains(reason);
         });
     }
 

@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,10 +89,8 @@ class SelfAdmissionTest {
                 second.start("n3");
                 await().during(PAST_SILENCE)
                         .atMost(LocalCluster.SOON)
-                        .until(() -> String.valueOf(
-                                        Objects.requireNonNull(second.log("n3").running().admission)
-                                                .status())
-                                .contains("voter n3 has this node's name"));
+                        .until(() ->
+                                String.valueOf(second.log("n3").notReady()).contains("voter n3 has this node's name"));
             }
 
             // A third voter is never removed, listed or not.

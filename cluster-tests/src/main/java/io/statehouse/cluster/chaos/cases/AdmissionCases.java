@@ -138,6 +138,7 @@ final class AdmissionCases {
     private static void startWithoutMajority(Scene scene, List<NodeProcess> stopped, Runnable meanwhile) {
         var fault = new Fault(EMPTY_MAJORITY, same -> {
             loseDisks(scene, stopped);
+            stopped.forEach(NodeProcess::awaitListening);
             return new Harm(
                     Evidence.ids(stopped, ", "),
                     () -> stopped.stream().allMatch(node -> node.logged(REMEDY) > 0) ? "each names the remedy" : null,
