@@ -3,9 +3,7 @@ package io.statehouse.raft.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.statehouse.proto.address.HostPort;
 import io.statehouse.raft.FirstStart;
-import io.statehouse.raft.Listening;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.Members;
 import io.statehouse.raft.disk.Bootstrap;
@@ -39,6 +37,10 @@ final class ListedCluster implements AutoCloseable {
     ListedCluster(Path root) {
         this.root = root;
         this.nodes = LocalCluster.at(root, all, this::options);
+        // In advance: a process forked while a node probes its port briefly inherits the socket, so the port looks
+        // taken.
+        all.forEach(member -> tls("node", member.id()));
+        tls("bootstrap");
     }
 
     RaftOptions options(RaftOptions base) {
@@ -94,9 +96,6 @@ final class ListedCluster implements AutoCloseable {
     /** Starts nodes in the background, and waits until they respond on the Raft port. */
     void start(String... ids) {
         for (String id : ids) {
-            // A killed member releases its port asynchronously.
-            HostPort address = HostPort.parse(nodes.member(id).raftAddress());
-            await().atMost(LocalCluster.SOON).until(() -> Listening.at(address) == Listening.POSSIBLE);
             starts.add(Thread.ofPlatform().daemon().start(() -> nodes.start(id)));
         }
         Stream.of(ids).forEach(this::identity);
