@@ -141,7 +141,8 @@ public final class NodeMain {
     private ExitCode workOffline(OfflineCommand command) {
         NodeLogging.start(NodeConfig.LogFormat.TEXT);
         try {
-            return written(new OfflineWork(out, new ArchiveWork(out, err, Clock.systemUTC())).run(command));
+            Clock clock = Clock.systemUTC();
+            return written(new OfflineWork(out, new ArchiveWork(out, err, clock), clock).run(command));
         } catch (StartRefusedException e) {
             printError(e.getMessage());
             return e.exitCode();

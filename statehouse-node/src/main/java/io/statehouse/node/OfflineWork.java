@@ -29,10 +29,12 @@ import org.jspecify.annotations.Nullable;
 final class OfflineWork {
     private final PrintStream out;
     private final ArchiveWork archive;
+    private final Clock clock;
 
-    OfflineWork(PrintStream out, ArchiveWork archive) {
+    OfflineWork(PrintStream out, ArchiveWork archive, Clock clock) {
         this.out = out;
         this.archive = archive;
+        this.clock = clock;
     }
 
     ExitCode run(OfflineCommand wish) {
@@ -48,8 +50,7 @@ final class OfflineWork {
     }
 
     private ExitCode bootstrap(OfflineCommand.Bootstrap command) {
-        var bootstrap =
-                new Bootstrap(command.members(), MemberTls.of(command.tls()), Clock.systemUTC(), command.until());
+        var bootstrap = new Bootstrap(command.members(), MemberTls.of(command.tls()), clock, command.until());
         Bootstrap.Result result = bootstrap.run(command.timeout());
         print(
                 result.isNew()
