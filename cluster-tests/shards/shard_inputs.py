@@ -21,6 +21,7 @@ _LANGUAGES = {
 """Maps the files of each client language to the text with which other code can run that language's test helpers."""
 _CLIENTS = ("{clients,examples,integrations,packaging}/*", "cluster-tests/{soak,src/test/python}/*")
 _DEVELOPER_SCRIPTS = "scripts/{bank,bench,chaos,compose-test,dev,mutants,nightly,package,set-version,simulate,soak}"
+_KUBERNETES = ("cluster-tests/{,*/}kubernetes/*", "scripts/kubernetes")
 _NEVER_READ = ("{.ci,.github,cluster-tests/shards}/*", "scripts/test")
 """They select and start tests. The fingerprint covers the resulting commands instead."""
 
@@ -43,6 +44,8 @@ class Inputs:
             return files
         roots = {CHAOS_TEST if test.startswith(CHAOS_PREFIX) else test for test in tests}
         roots.update(script for script in select(files, "scripts/*") if any(script in one for one in shard.commands))
+        if "scripts/kubernetes" in roots:
+            roots.update(select(files, *_KUBERNETES))
         runs_clients = bool(shard.commands) or any(not root.endswith(".java") for root in roots)
         modules = {self._module(root) for root in roots if root.endswith(".java")}
         # JUnit loads extensions from service files, and Logback loads appenders from its configuration.
@@ -54,7 +57,7 @@ class Inputs:
         used = self._closure(roots)
         text = "\n".join(self._code(file) for file in used)
 
-        excluded = self._optional | set(select(files, *_NEVER_READ))
+        excluded = self._optional | set(select(files, *_NEVER_READ, *_KUBERNETES))
         reads_manual = _READS_MANUAL.search(text) is not None
         # The manual's console blocks can run any client.
         reads_clients = runs_clients or reads_manual or _READS_CLIENTS.search(text) is not None

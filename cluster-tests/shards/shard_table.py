@@ -22,6 +22,8 @@ class Shard:
     """Tools that `.ci/run` installs in addition to those of the default layer."""
     in_ci: bool = False
     """Whether `.ci/run` runs it."""
+    has_own_workflow: bool = False
+    """Whether the matrix of `ci.yml` omits it, because it cannot run in that container."""
     reads_everything: bool = False
     """Whether its tests scan or copy the source tree, so that a change to any file discards its result."""
 
@@ -106,6 +108,12 @@ SHARDS = (
         ),
         tools=("chromium",),
         reads_everything=True,
+    ),
+    Shard(
+        "kubernetes",
+        commands=("./scripts/kubernetes --chart", "./scripts/kubernetes"),
+        tools=("git", "kubernetes", "shellcheck"),
+        has_own_workflow=True,
     ),
     Shard("lint", ("cluster-tests/*/architecture/*",), commands=("./scripts/test --lint",), reads_everything=True),
     Shard("faults", ("cluster-tests/*/{bench,check,fault}/*",)),

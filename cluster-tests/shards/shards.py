@@ -253,7 +253,8 @@ def main(arguments: list[str]) -> bool:
     if chosen.slowest:
         runner.print_slowest(chosen.slowest)
     elif chosen.matrix:
-        print(json.dumps({"include": [{"shard": shard.name, "tools": shard.tools} for shard in SHARDS]}))
+        jobs = [{"shard": shard.name, "tools": shard.tools} for shard in SHARDS if not shard.has_own_workflow]
+        print(json.dumps({"include": jobs}))
     elif chosen.ci_names:
         print(",".join(shard.name for shard in SHARDS if shard.in_ci))
     elif chosen.tools:

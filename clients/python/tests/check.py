@@ -25,7 +25,14 @@ BANK = Path("cluster-tests/bank")
 DESK = Path("examples/support-desk")
 MCP_PAYMENTS = "examples/mcp-payments"
 SHARDS = Path("cluster-tests/shards")
-SCRIPTS = ["scripts/set-version", "compatibility/record", "packaging", str(SOAK), str(SHARDS)]
+SCRIPTS = [
+    "scripts/set-version",
+    "compatibility/record",
+    "packaging",
+    "cluster-tests/kubernetes",
+    str(SOAK),
+    str(SHARDS),
+]
 BROWSER_SCRIPTS = "cluster-tests/src/test/python"
 CLIENT_MYPY = ("mypy", "--strict", f"--cache-dir={sys.prefix}/mypy-whole")
 FRAMEWORK_MYPY = (

@@ -1,4 +1,4 @@
-# Scrapes the pods of kubernetes/statehouse.yaml in the namespace "default".
+# Scrapes the Helm release "statehouse" in the namespace "default", without the Prometheus Operator.
 # Mount ca.pem and a token (statehousectl token create prometheus --grant 'reader:*') into Prometheus.
 global:
   scrape_interval: 15s

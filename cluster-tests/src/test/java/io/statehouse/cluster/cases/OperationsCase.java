@@ -6,12 +6,9 @@ import io.statehouse.client.Json;
 import io.statehouse.cluster.Await;
 import io.statehouse.cluster.NodeProcess;
 import io.statehouse.cluster.ProcessCluster;
-import io.statehouse.cluster.ProjectRoot;
 import io.statehouse.cluster.SingleNode;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -181,15 +178,5 @@ class OperationsCase {
                 var client = node.client()) {
             assertThat(client.get("ada", "plan").commitTs()).isEqualTo(2);
         }
-    }
-
-    @Test
-    void certificatesForKubernetesAreMade() throws Exception {
-        var certs = Files.createDirectory(directory.resolve("scripts")).resolve("certs");
-        Files.copy(ProjectRoot.find().resolve("scripts/certs"), certs, StandardCopyOption.COPY_ATTRIBUTES);
-
-        shows("kubernetes-certs");
-
-        assertThat(directory.resolve("certs/statehouse-2-key.pem")).exists();
     }
 }

@@ -2,6 +2,7 @@ package io.statehouse.node.shipped;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -15,7 +16,7 @@ class ContainersTest {
     private static final String DOCKERFILE = Shipped.read(Shipped.ROOT.resolve("Dockerfile"));
     private static final Pattern DEFAULTED = Pattern.compile("\\$\\{[A-Z_]+:-([^}]*)}");
     private static final Pattern MODULE = Pattern.compile("<module>([^<]+)</module>");
-    private static final List<String> PROBED = List.of("/healthz", "/readyz");
+    private static final Path CHART = Shipped.ROOT.resolve("packaging/helm/statehouse");
 
     private static String instruction(String name) {
         return DOCKERFILE
@@ -123,146 +124,18 @@ class ContainersTest {
         }
     }
 
-    private static Yaml ofKind(String kind) {
-        return Yaml.read(Shipped.FILES.resolve("kubernetes/statehouse.yaml")).stream()
-                .filter(document -> document.at("kind").text().equals(kind))
-                .findFirst()
-                .orElseThrow(() -> new AssertionError("no " + kind));
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2})
-    void aPodOfKubernetesIsANodeThatStarts(int ordinal) {
-        var container = container();
-        Map<String, String> environment = new TreeMap<>();
-        for (Yaml variable : container.at("env").items()) {
-            String name = variable.at("name").text();
-            environment.put(
-                    name,
-                    variable.has("value")
-                            ? expanded(variable.at("value").text(), environment)
-                            : variable.at("valueFrom").has("secretKeyRef")
-                                    ? "s".repeat(64)
-                                    : ofField(
-                                            variable.at("valueFrom", "fieldRef", "fieldPath")
-                                                    .text(),
-                                            ordinal));
-        }
-        environment.remove("NAMESPACE");
-
-        var config = Shipped.config(environment);
-
-        assertThat(config.members()).hasSize(replicas());
-        assertThat(config.self().id()).isEqualTo("statehouse-" + ordinal);
-        assertThat(config.self().raftAddress())
-                .isEqualTo("statehouse-" + ordinal + "."
-                        + ofKind("StatefulSet").at("spec", "serviceName").text() + ".ours.svc.cluster.local:50061");
-        assertThat(config.agents().hosts())
-                .contains("statehouse", "*.statehouse", "*.statehouse.ours.svc.cluster.local");
-        assertThat(port("api")).isEqualTo(config.apiAddress().port());
-        assertThat(port("http")).isEqualTo(config.httpAddress().port());
-        assertThat(config.self().raftAddress()).endsWith(":" + port("raft"));
-        assertThat(environment).containsEntry("STATEHOUSE_AUTH", "true").containsKey("STATEHOUSE_AUTH_BOOTSTRAP");
-        var job = Yaml.read(Shipped.FILES.resolve("prometheus/kubernetes.yml"))
-                .getFirst()
-                .at("scrape_configs")
-                .items()
-                .getFirst();
-        assertThat(job.at("static_configs")
-                        .items()
-                        .getFirst()
-                        .at("targets")
-                        .items()
-                        .get(ordinal)
-                        .text())
-                .as("the name in the pod's certificate")
-                .isEqualTo(config.self()
-                        .raftAddress()
-                        .replace(".ours.", ".default.")
-                        .replace(":50061", ":" + port("http")));
-        assertThat(job.at("job_name").text()).isEqualTo("statehouse");
-        assertThat(job.at("scheme").text()).isEqualTo("https");
-        assertThat(job.has("tls_config") && job.has("authorization")).isTrue();
-        assertThat(config.security().api()).isNotNull();
-        assertThat(config.security().raft()).isNotNull();
-        assertThat(config.dataDirectory())
-                .startsWithRaw(java.nio.file.Path.of(container
-                        .at("volumeMounts")
-                        .named("data")
-                        .at("mountPath")
-                        .text()));
-    }
-
-    private static Yaml container() {
-        return ofKind("StatefulSet")
-                .at("spec", "template", "spec", "containers")
-                .named("statehoused");
-    }
-
-    private static int replicas() {
-        return Integer.parseInt(ofKind("StatefulSet").at("spec", "replicas").text());
-    }
-
-    private static int port(String name) {
-        return Integer.parseInt(
-                container().at("ports").named(name).at("containerPort").text());
-    }
-
-    private static String ofField(String path, int ordinal) {
-        return switch (path) {
-            case "metadata.name" -> "statehouse-" + ordinal;
-            case "metadata.namespace" -> "ours";
-            default -> throw new AssertionError("no such field: " + path);
-        };
-    }
-
-    /** As the kubelet does: with the variables that stand before. */
-    private static String expanded(String text, Map<String, String> before) {
-        String expanded = text;
-        for (var variable : before.entrySet()) {
-            expanded = expanded.replace("$(" + variable.getKey() + ")", variable.getValue());
-        }
-        assertThat(expanded).doesNotContain("$(");
-        return expanded;
-    }
-
     @Test
-    void theManifestIsConsistentInItself() {
-        var set = ofKind("StatefulSet").at("spec");
-        var labels = set.at("template", "metadata", "labels").texts();
-        var service = ofKind("Service");
+    void chartRunsPodsAsTheUserOfTheImage() {
+        String[] ids = instruction("USER").split(":", -1);
 
-        assertThat(set.at("selector", "matchLabels").texts()).isEqualTo(labels);
-        assertThat(service.at("spec", "selector").texts()).isEqualTo(labels);
-        assertThat(ofKind("PodDisruptionBudget")
-                        .at("spec", "selector", "matchLabels")
-                        .texts())
-                .isEqualTo(labels);
-        assertThat(service.at("metadata", "name").text())
-                .isEqualTo(set.at("serviceName").text());
-        assertThat(service.at("spec", "clusterIP").text()).isEqualTo("None");
-        assertThat(service.at("spec", "publishNotReadyAddresses").text()).isEqualTo("true");
-        for (Yaml port : service.at("spec", "ports").items()) {
-            assertThat(Integer.parseInt(port.at("port").text()))
-                    .isEqualTo(port(port.at("targetPort").text()));
-        }
-        for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
-            assertThat(container().at(probe, "httpGet", "path").text()).isIn(PROBED);
-            assertThat(port(container().at(probe, "httpGet", "port").text())).isPositive();
-        }
-        for (Yaml mount : container().at("volumeMounts").items()) {
-            String name = mount.at("name").text();
-            assertThat(name.equals("data")
-                            || set.at("template", "spec", "volumes").named(name).has("name"))
-                    .isTrue();
-        }
+        assertThat(Shipped.read(CHART.resolve("values.yaml")))
+                .contains("runAsUser: " + ids[0], "runAsGroup: " + ids[1]);
     }
 
+    /** A chart cannot read files outside its directory. */
     @Test
-    void aPodRunsAsTheUserOfTheImage() {
-        var pod = ofKind("StatefulSet").at("spec", "template", "spec", "securityContext");
-
-        assertThat(pod.at("runAsUser").text() + ":" + pod.at("runAsGroup").text())
-                .isEqualTo(instruction("USER"));
+    void chartHasACurrentCopyOfTheAlertRules() {
+        assertThat(CHART.resolve("files/alerts.yml"))
+                .hasSameBinaryContentAs(Shipped.FILES.resolve("prometheus/alerts.yml"));
     }
 }

@@ -1,0 +1,91 @@
+"""A release of the chart in a namespace of its own."""
+
+import json
+from typing import Any
+
+import yaml
+
+from .commands import CHART, ROOT, WORK, Failure, run, wait_for
+from .platforms import Platform
+
+REPOSITORY = "localhost/statehouse"
+IMAGE = f"{REPOSITORY}:{yaml.safe_load((CHART / 'Chart.yaml').read_text())['appVersion']}"
+MEMBERS = "--selector=app.kubernetes.io/name=statehouse"
+# Five members and the control plane must fit on two cores.
+RESOURCES = {"requests": {"cpu": "300m"}, "limits": {"memory": "1Gi"}}
+QUICK_JVM = {"name": "JAVA_TOOL_OPTIONS", "value": "-XX:TieredStopAtLevel=1"}
+
+
+class Release:
+    def __init__(self, platform: Platform, namespace: str) -> None:
+        self.platform = platform
+        self.namespace = namespace
+        self.certs = WORK / "certs" / namespace
+
+    def kubectl(self, *arguments: str, stdin: str = "") -> str:
+        return self.platform.run("kubectl", f"--namespace={self.namespace}", *arguments, stdin=stdin)
+
+    def helm(self, command: str, *arguments: str, stdin: str = "") -> str:
+        return self.platform.run(
+            "helm", f"--namespace={self.namespace}", command, "statehouse", *arguments, stdin=stdin
+        )
+
+    def apply(self, resource: dict[str, Any]) -> None:
+        self.kubectl("apply", "--filename=-", stdin=json.dumps(resource))
+
+    def create_namespace(self) -> None:
+        labels = {"pod-security.kubernetes.io/enforce": "restricted"}
+        self.apply({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": self.namespace, "labels": labels}})
+        wait_for("the service account", lambda: self.kubectl("get", "serviceaccount/default"))
+
+    def create_certificate(self) -> None:
+        secret = run(ROOT / "scripts/certs", "--dir", self.certs, "kubernetes", "statehouse", self.namespace)
+        self.kubectl("apply", "--filename=-", stdin=secret)
+
+    def install(self, *arguments: str) -> None:
+        values = {
+            "image": {"repository": REPOSITORY, "pullPolicy": "Never"},
+            "spreadAcrossNodes": self.platform.has_several_nodes,
+            "resources": RESOURCES,
+            "extraEnv": [QUICK_JVM],
+        }
+        self.helm("install", str(CHART), "--values=-", *arguments, stdin=json.dumps(values))
+
+    def upgrade(self, *arguments: str) -> None:
+        self.helm("upgrade", str(CHART), "--reset-then-reuse-values", *arguments)
+
+    def pods(self) -> dict[str, Any]:
+        """Returns the members' pods by name."""
+        listed = json.loads(self.kubectl("get", "pods", MEMBERS, "--output=json"))
+        return {pod["metadata"]["name"]: pod for pod in listed["items"]}
+
+    def running(self) -> set[str]:
+        """Returns the container ids of the members that are ready and not terminating. A restart changes the id."""
+        return {
+            status["containerID"]
+            for pod in self.pods().values()
+            for status in pod["status"].get("containerStatuses", [])
+            if status["ready"] and "deletionTimestamp" not in pod["metadata"]
+        }
+
+    def await_ready(self, count: int) -> None:
+        wait_for(f"{count} ready pods", lambda: len(self.running()) == count)
+
+    def await_log(self, pod: str, text: str) -> None:
+        wait_for(f"'{text}' in the log of {pod}", lambda: text in self.kubectl("logs", pod))
+
+    def save_logs(self, name: str) -> None:
+        folder = WORK / "logs" / name
+        folder.mkdir(parents=True, exist_ok=True)
+        (folder / "resources.log").write_text(self.kubectl("get", "all,pvc,events", "--output=wide"))
+        for pod in self.kubectl("get", "pods", "--output=name").split():
+            try:
+                log = self.kubectl("logs", pod)
+            except Failure as failure:
+                log = str(failure)
+            (folder / f"{pod.removeprefix('pod/')}.log").write_text(log)
+
+    def discard(self) -> None:
+        """Stops everything in the namespace, whatever its state."""
+        self.kubectl("delete", "statefulsets,jobs", "--all", "--cascade=orphan")
+        self.kubectl("delete", "pods", "--all", "--grace-period=1")

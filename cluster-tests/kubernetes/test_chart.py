@@ -1,0 +1,173 @@
+"""Renders the chart without a cluster."""
+
+import base64
+import re
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+import pytest
+import yaml
+
+from .commands import CHART, ROOT, Failure, run
+
+REQUIRED = "--set=image.repository=localhost:5000/statehouse,admin.existingSecret=first-token"
+EVERYTHING = f"--values={Path(__file__).with_name('all-options.yaml')}"
+
+
+@cache
+def render(*arguments: str, release: str = "statehouse") -> dict[str, Any]:
+    """Returns the resources by KIND/NAME."""
+    text = run("helm", "template", release, CHART, "--namespace=shop", REQUIRED, *arguments)
+    return {f"{one['kind']}/{one['metadata']['name']}": one for one in yaml.safe_load_all(text) if one}
+
+
+def member(*arguments: str) -> Any:
+    return render(*arguments)["StatefulSet/statehouse"]["spec"]["template"]
+
+
+def pods() -> list[Any]:
+    owners = [one for one in render(EVERYTHING).values() if one["kind"] in ("StatefulSet", "Job", "Pod")]
+    assert len(owners) == 4
+    return [one["spec"].get("template", one) for one in owners]
+
+
+def settings(*arguments: str) -> dict[str, Any]:
+    return {
+        one["name"].removeprefix("STATEHOUSE_").lower().replace("_", "."): one.get("value") or one["valueFrom"]
+        for one in member(*arguments)["spec"]["containers"][0]["env"]
+        if one["name"].startswith("STATEHOUSE_")
+    }
+
+
+def test_chart_passes_lint() -> None:
+    run("helm", "lint", "--strict", CHART, REQUIRED, EVERYTHING)
+
+
+def test_scaling_changes_the_members_but_no_pod() -> None:
+    grown = ("--set=replicas=7", "--is-upgrade")
+    assert member(*grown) == member()
+    host = "statehouse-6.statehouse.shop.svc.cluster.local"
+    members = render(*grown)["ConfigMap/statehouse-members"]["data"]["members"].splitlines()
+    assert members[6:] == [f"statehouse-6={host}:50061/{host}:50051"]
+
+
+def test_offline_rendering_founds_only_until_an_explicit_time() -> None:
+    assert not [name for name in render() if "bootstrap" in name]
+    [job] = [one for name, one in render(EVERYTHING).items() if "bootstrap" in name]
+    assert job["spec"]["template"]["spec"]["containers"][0]["args"] == ["bootstrap", "--until", "2030-01-31T12:00:00Z"]
+
+
+def test_pods_get_only_the_hash_of_the_admin_token() -> None:
+    assert str(pods()).count("first-token") == 1
+    assert settings()["auth.admin.sha256"] == {"secretKeyRef": {"name": "first-token", "key": "sha256"}}
+
+
+def test_every_pod_is_restricted_and_follows_the_scheduling_options() -> None:
+    for spec in (pod["spec"] for pod in pods()):
+        [container] = spec["containers"]
+        assert spec["securityContext"]["runAsNonRoot"]
+        assert spec["securityContext"]["seccompProfile"] == {"type": "RuntimeDefault"}
+        assert "runAsUser" not in spec["securityContext"]
+        assert container["securityContext"]["capabilities"] == {"drop": ["ALL"]}
+        assert container["securityContext"]["allowPrivilegeEscalation"] is False
+        assert container["image"] == "localhost:5000/statehouse:edge"
+        assert (spec["nodeSelector"], spec["imagePullSecrets"]) == ({"pool": "state"}, [{"name": "registry"}])
+        assert {one["name"] for one in container["volumeMounts"]} - {"data"} == {one["name"] for one in spec["volumes"]}
+
+
+def test_services_and_budget_select_only_members() -> None:
+    resources = render(EVERYTHING)
+    selector = resources["PodDisruptionBudget/statehouse"]["spec"]["selector"]["matchLabels"]
+    assert selector == resources["Service/statehouse-api"]["spec"]["selector"]
+    selected = [pod for pod in pods() if selector.items() <= pod.get("metadata", {}).get("labels", {}).items()]
+    assert selected == [member(EVERYTHING)]
+
+
+def test_two_releases_share_no_resource() -> None:
+    assert not render(EVERYTHING).keys() & render(EVERYTHING, release="second").keys()
+
+
+def test_every_variable_is_a_documented_setting() -> None:
+    documented = re.findall(r"(?m)^\| `([\w.]+)` \|", (ROOT / "docs/configuration.md").read_text())
+    assert settings(EVERYTHING).keys() - documented == set()
+
+
+@pytest.mark.parametrize(
+    ("key", "value"),
+    [
+        ("archive.url", "s3://acme/prod"),
+        ("archive.key.file", "/etc/statehouse/archive/keys"),
+        ("oidc.client.id", "123"),
+        ("oidc.grants", "support=approver(refund,cancel):shop; sre=operator:*"),
+        ("oidc.client.secret", {"secretKeyRef": {"name": "oidc", "key": "client-secret"}}),
+        ("snapshot.interval", "10000000"),
+        ("http.dashboard", "false"),
+        ("agent.snapshot.events", "0"),
+    ],
+)
+def test_option_becomes_a_setting(key: str, value: object) -> None:
+    assert settings(EVERYTHING)[key] == value
+    assert key not in settings()
+
+
+def test_ingresses_reach_their_ports_under_an_accepted_host() -> None:
+    resources = render(EVERYTHING)
+    ports = {port["name"]: port["port"] for port in resources["Service/statehouse-api"]["spec"]["ports"]}
+    for protocol, port in (("http", 3030), ("grpc", 50051)):
+        [path] = resources[f"Ingress/statehouse-{protocol}"]["spec"]["rules"][0]["http"]["paths"]
+        assert ports[path["backend"]["service"]["port"]["name"]] == port
+    assert {"ui.example.org", "state.example.org"} <= set(settings(EVERYTHING)["http.hosts"].split(","))
+
+
+def test_cert_manager_requests_the_names_of_the_trial_certificate(tmp_path: Path) -> None:
+    secret = yaml.safe_load(run(ROOT / "scripts/certs", "--dir", tmp_path, "kubernetes", "statehouse", "shop"))
+    pem = base64.b64decode(secret["data"]["tls.crt"]).decode()
+    names = re.findall(r"(?:DNS|URI):([^,\s]+)", run("openssl", "x509", "-noout", "-text", stdin=pem))
+    resources = render("--set=tls.certManager.enabled=true")
+    spec = resources["Certificate/statehouse"]["spec"]
+    assert {*spec["dnsNames"], *spec["uris"]} == set(names)
+    assert spec["secretName"] == secret["metadata"]["name"]
+    assert f"Issuer/{spec['issuerRef']['name']}" in resources
+
+
+def test_own_issuer_replaces_the_generated_ca() -> None:
+    resources = render("--set=tls.certManager.enabled=true,tls.certManager.issuerRef.name=vault")
+    assert resources["Certificate/statehouse"]["spec"]["issuerRef"] == {"name": "vault"}
+    assert not [name for name in resources if name.startswith("Issuer/")]
+
+
+def test_monitor_scrapes_each_pod_once_with_the_shipped_alerts() -> None:
+    resources = render(EVERYTHING)
+    spec = resources["ServiceMonitor/statehouse"]["spec"]
+    wanted = spec["selector"]["matchLabels"].items()
+    selected = [name for name, one in resources.items() if wanted <= one["metadata"].get("labels", {}).items()]
+    assert selected == ["Service/statehouse"]
+    assert spec["endpoints"][0]["tlsConfig"]["serverName"] in resources["Certificate/statehouse"]["spec"]["dnsNames"]
+    alerts = ROOT / "statehouse-node/src/dist/prometheus/alerts.yml"
+    assert resources["PrometheusRule/statehouse"]["spec"] == yaml.safe_load(alerts.read_text())
+
+
+@pytest.mark.parametrize(
+    ("values", "message"),
+    [
+        ("replicas=1", "replicas"),
+        ("replicas=4", "replicas"),
+        ("replicaCount=3", "replicaCount"),
+        ("image.repository=", "set image.repository"),
+        ("image.repository=statehouse:local", "repository"),
+        ("admin.existingSecret=", "another admin token"),
+        ("bootstrap.until=tomorrow", "until"),
+        ("resources.limits.memory=null", "memory"),
+        ("archive.keysSecret=keys", "keysSecret"),
+        ("signIn.issuer=https://id.example.org", "clientId"),
+        ("settings.auth=false", "controls the setting auth"),
+        ("settings.init=true", "controls the setting init"),
+        ("settings.tls\\.client\\.auth=true", "controls the setting tls.client.auth"),
+        ("monitoring.serviceMonitor=true", "monitoring.tokenSecret"),
+        ("ingress.http.host=a.example,ingress.grpc.host=a.example", "its own host"),
+    ],
+)
+def test_invalid_values_are_refused(values: str, message: str) -> None:
+    with pytest.raises(Failure, match=f"(?s)Error: .*{message}"):
+        render(f"--set={values}")

@@ -1,0 +1,49 @@
+{{- /*
+Founds the cluster. Nodes cannot tell a new cluster from one that lost every volume, so only this Job founds one, and only
+before a deadline. It is not a hook, because `helm install --wait` runs hooks after the pods are ready.
+*/ -}}
+{{- define "statehouse.bootstrapPod" -}}
+{{- $root := first . -}}
+{{ include "statehouse.pod" $root }}
+restartPolicy: Never
+containers:
+  - name: bootstrap
+    {{- include "statehouse.container" $root | nindent 4 }}
+    {{- include "statehouse.jobResources" $root | nindent 4 }}
+    args: [bootstrap, --until, {{ last . | quote }}]
+    env:
+      {{- include "statehouse.peerEnv" $root | nindent 6 }}
+    volumeMounts:
+      {{- include "statehouse.mounts" $root | nindent 6 }}
+volumes:
+  {{- include "statehouse.peerVolumes" $root | nindent 2 }}
+{{- end -}}
+
+{{- $until := "" }}
+{{- if .Values.bootstrap.until }}
+{{- $until = .Values.bootstrap.until }}
+{{- else if .Release.IsUpgrade }}
+{{- /* An upgrade that corrects a failed installation inherits its deadline. */}}
+{{- range (lookup "batch/v1" "Job" .Release.Namespace "").items }}
+{{- if and (hasPrefix (printf "%s-bootstrap-" (include "statehouse.name" $)) .metadata.name) (not .status.succeeded) }}
+{{- $until = dig "annotations" "statehouse.io/until" "" .metadata }}
+{{- end }}
+{{- end }}
+{{- else if and (include "statehouse.isLive" .) (not (include "statehouse.isAdopting" .)) }}
+{{- $until = dateInZone "2006-01-02T15:04:05Z" (now | dateModify "1h") "UTC" }}
+{{- end }}
+
+{{- if $until }}
+{{- $pod := include "statehouse.bootstrapPod" (list . $until) }}
+apiVersion: batch/v1
+kind: Job
+metadata:
+  # A Job's pod is immutable, so any change needs a new name.
+  {{- include "statehouse.metadata" (list . (printf "-bootstrap-%.8s" (print $pod .Values.replicas | sha256sum))) | nindent 2 }}
+  annotations:
+    statehouse.io/until: {{ quote $until }}
+spec:
+  template:
+    spec:
+      {{- $pod | nindent 6 }}
+{{- end }}
