@@ -91,7 +91,7 @@ final class LeaderTracker {
      * Chooses the endpoint to try after a leader hint. Members may advertise addresses that are unreachable from this
      * client, and trying a configured endpoint is cheaper than finding that out.
      *
-     * @param followers the endpoints that reported that they are not the leader
+     * @param followers the endpoints that reported that they are not the leader, or not ready
      * @return the hint if it is known to be reachable or no configured endpoint is left, and otherwise a configured
      *     endpoint
      */

@@ -210,6 +210,10 @@ final class RunningCall<Q, R> {
                 failOver(verdict);
             }
             case NOT_READY, OVERLOADED -> {
+                if (verdict.kind() == AttemptFailure.Kind.NOT_READY) {
+                    // Otherwise every hint at an unlisted leader would lead back to this endpoint.
+                    followers.add(endpoint);
+                }
                 failover.leader().forgetLeader(endpoint);
                 failOver(verdict);
             }

@@ -32,6 +32,20 @@ class ClientFailoverTest {
     private static final Json VALUE = Json.of(Map.of("n", 1));
 
     @Test
+    void nodeThatIsNotReadyDoesNotHideAnUnlistedLeader() {
+        try (var cluster = new FakeCluster(3);
+                var client = cluster.connect(options ->
+                        options.endpoints(options.endpoints().subList(0, 2)).memberDiscovery(false))) {
+            cluster.lead(cluster.node(2));
+            cluster.node(0).deed = FakeNode.Deed.NOT_READY;
+
+            client.put("ada", "task", VALUE);
+
+            assertThat(cluster.node(2).commitIds).hasSize(1);
+        }
+    }
+
+    @Test
     void aHintIsFollowedAndTheLeaderRemembered() {
         try (var cluster = new FakeCluster(3);
                 var client = cluster.connect()) {

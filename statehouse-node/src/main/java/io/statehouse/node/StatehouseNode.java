@@ -47,6 +47,7 @@ import io.statehouse.node.security.ConfiguredAdmin;
 import io.statehouse.node.security.TokenPolicy;
 import io.statehouse.node.service.AdvertisedAddresses;
 import io.statehouse.node.service.NodeHealth;
+import io.statehouse.node.service.Redirects;
 import io.statehouse.node.service.StateService;
 import io.statehouse.node.service.ValueStarts;
 import io.statehouse.node.staging.TransactionService;
@@ -172,10 +173,17 @@ public final class StatehouseNode implements AutoCloseable {
                 config.agents().isStrict());
         expiry = new IdleExpiry(log, engine::newTxnId, metrics::conversationsExpired);
         Services services = services(state, core, engine);
-        var dependencies =
-                new CallDependencies(log, guard, metrics, policy, shares, tracing, threads.calls(), threads.feeds());
+        var dependencies = new CallDependencies(
+                log, redirects(core), guard, metrics, policy, shares, tracing, threads.calls(), threads.feeds());
         grpc = new GrpcServer(grpcSetup(config, tls, build), services, peers, dependencies);
         http = new HttpServer(config, tls, services, dependencies, grpc.served());
+    }
+
+    private Redirects redirects(StateService.Node core) {
+        var others = config.members().stream()
+                .filter(member -> !member.id().equals(config.self().id()))
+                .toList();
+        return new Redirects(log, others, core.advertised());
     }
 
     private static @Nullable Path diskOf(NodeConfig config) {

@@ -5,6 +5,7 @@ import io.statehouse.node.limit.FairExecutor;
 import io.statehouse.node.limit.LimitGuard;
 import io.statehouse.node.limit.NodeLimiters;
 import io.statehouse.node.metrics.NodeMetrics;
+import io.statehouse.node.service.Redirects;
 import io.statehouse.node.tracing.Tracing;
 import io.statehouse.raft.ReplicatedLog;
 
@@ -16,6 +17,7 @@ import io.statehouse.raft.ReplicatedLog;
  */
 public record CallDependencies(
         ReplicatedLog log,
+        Redirects redirects,
         LimitGuard guard,
         NodeMetrics metrics,
         AccessPolicy policy,

@@ -28,6 +28,7 @@ import io.statehouse.node.metrics.NodeMetrics;
 import io.statehouse.node.security.PendingRefusal;
 import io.statehouse.node.security.ProtoAccessRules;
 import io.statehouse.node.service.NodeHealth;
+import io.statehouse.node.service.Redirects;
 import io.statehouse.node.tracing.Tracing;
 import io.statehouse.proto.v1.GetStateAtVersionResponse;
 import io.statehouse.proto.v1.GetStateResponse;
@@ -90,6 +91,7 @@ public final class Calls implements ServerInterceptor {
     private static final int PYTHON_MESSAGES_DEEP_MAX = 100;
 
     private final ReplicatedLog log;
+    private final Redirects redirects;
     private final NodeLimits limits;
     private final NodeMetrics metrics;
     private final AccessPolicy policy;
@@ -104,6 +106,7 @@ public final class Calls implements ServerInterceptor {
 
     public Calls(NodeLimits limits, CallDependencies dependencies) {
         this.log = dependencies.log();
+        this.redirects = dependencies.redirects();
         this.limits = limits;
         this.policy = dependencies.policy();
         this.metrics = dependencies.metrics();
@@ -160,7 +163,7 @@ public final class Calls implements ServerInterceptor {
             var unused = pending.error().thenAccept(served::close);
             return new ServerCall.Listener<>() {};
         } catch (RuntimeException e) {
-            served.close(e);
+            served.close("1".equals(headers.get(NO_FORWARD)) ? redirects.insteadOf(e) : e);
             return new ServerCall.Listener<>() {};
         }
         CallContext caller = admitted;

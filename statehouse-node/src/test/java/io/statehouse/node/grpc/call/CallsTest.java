@@ -14,6 +14,8 @@ import io.statehouse.node.limit.FairExecutor;
 import io.statehouse.node.limit.LimitGuard;
 import io.statehouse.node.limit.NodeLimiters;
 import io.statehouse.node.metrics.NodeMetrics;
+import io.statehouse.node.service.AdvertisedAddresses;
+import io.statehouse.node.service.Redirects;
 import io.statehouse.node.tracing.Tracing;
 import io.statehouse.proto.v1.CommitResponse;
 import io.statehouse.proto.v1.CommitStreamServiceGrpc;
@@ -27,6 +29,7 @@ import java.time.Clock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -103,6 +106,7 @@ class CallsTest {
                 NodeLimits.DEFAULT,
                 new CallDependencies(
                         log,
+                        new Redirects(log, List.of(), new AdvertisedAddresses(Map.of())),
                         new LimitGuard(Limits.DEFAULT),
                         new NodeMetrics(),
                         AccessPolicy.OPEN,
