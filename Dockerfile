@@ -28,10 +28,9 @@ RUN ln -s /opt/statehouse/bin/statehoused /opt/statehouse/bin/statehousectl /usr
  && chown 10001:10001 /var/lib/statehouse
 # A numeric id, so that an orchestrator can verify that the user is not root.
 USER 10001:10001
-# Leaves half of the container's memory to RocksDB and the page cache. JAVA_TOOL_OPTIONS, which every JVM reads, stays
-# free for your own flags.
+# The node sizes itself from the container's memory limit. Without one, STATEHOUSE_DEDICATED gives the heap half of the machine.
 ENV STATEHOUSE_DATA_DIR=/var/lib/statehouse \
-    STATEHOUSE_JVM_OPTS=-XX:MaxRAMPercentage=50 \
+    STATEHOUSE_DEDICATED=1 \
     LC_ALL=C.UTF-8
 VOLUME /var/lib/statehouse
 EXPOSE 50051 50061 3030

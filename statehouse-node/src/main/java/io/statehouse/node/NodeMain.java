@@ -2,6 +2,7 @@ package io.statehouse.node;
 
 import io.statehouse.node.config.ConfigException;
 import io.statehouse.node.config.Flags;
+import io.statehouse.node.config.MemoryCheck;
 import io.statehouse.node.config.NodeConfig;
 import io.statehouse.node.config.OfflineCommand;
 import io.statehouse.node.config.Setting;
@@ -153,6 +154,9 @@ public final class NodeMain {
         NodeConfig config;
         try {
             config = NodeConfig.from(settings);
+            if (!config.isInMemory()) {
+                MemoryCheck.require(System.getProperties());
+            }
         } catch (ConfigException e) {
             printError(e.getMessage());
             return ExitCode.BAD_CONFIGURATION;

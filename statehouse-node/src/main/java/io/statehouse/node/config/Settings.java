@@ -44,6 +44,7 @@ public final class Settings {
             "STATEHOUSE_CONFIG",
             "STATEHOUSE_HOME",
             "STATEHOUSE_JVM_OPTS",
+            "STATEHOUSE_DEDICATED",
             "STATEHOUSE_DIST",
             "STATEHOUSE_CLUSTER_DIR",
             "STATEHOUSE_API_PORT",

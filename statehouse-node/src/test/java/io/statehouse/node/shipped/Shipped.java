@@ -33,7 +33,7 @@ final class Shipped {
         var config = NodeConfig.from(((Flags.Action.Run) wish).settings());
         var known = config.shown().keySet();
         assertThat(environment.keySet())
-                .filteredOn(name -> !name.equals("STATEHOUSE_JVM_OPTS"))
+                .filteredOn(name -> !name.equals("STATEHOUSE_JVM_OPTS") && !name.equals("STATEHOUSE_DEDICATED"))
                 .allMatch(name -> known.contains(name.substring("STATEHOUSE_".length())
                         .toLowerCase(java.util.Locale.ROOT)
                         .replace('_', '.')));

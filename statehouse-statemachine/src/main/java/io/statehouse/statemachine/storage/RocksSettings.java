@@ -26,8 +26,8 @@ import org.rocksdb.TableFileCreationInfo;
 final class RocksSettings implements AutoCloseable {
     private static final long WRITE_BUFFER_BYTES = 32L << 20;
     private static final int WRITE_BUFFERS_MAX = 4;
-    /** The total for all tables. */
-    private static final long WRITE_BUFFERS_BYTES_MAX = 256L << 20;
+    /** The total for all tables. Under a memory limit, the launcher sets this and the size of the cache. */
+    private static final long WRITE_BUFFERS_BYTES_MAX = Long.getLong("statehouse.rocksdb.memtables.mib", 256) << 20;
     // Merging twice as many files at once halves the rewrites of a table whose keys arrive in random order.
     private static final int NEW_FILES_MERGED = 8;
 
@@ -37,7 +37,7 @@ final class RocksSettings implements AutoCloseable {
      */
     static final long JOURNAL_STEP_BYTES = 128L << 20;
 
-    private static final long BLOCK_CACHE_BYTES = 128L << 20;
+    private static final long BLOCK_CACHE_BYTES = Long.getLong("statehouse.rocksdb.cache.mib", 128) << 20;
     // The cache share for indexes, filters and blocks that were hit before. The Java binding defaults to 0.
     private static final double HIGH_PRIORITY_SHARE = 0.5;
     private static final int SHARDS_BY_SIZE = -1;
