@@ -1,11 +1,10 @@
 package io.statehouse.cli;
 
-import io.statehouse.proto.proxy.ProxyPassword;
 import java.util.Arrays;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/** Configures libraries before they load, mainly to start quickly and to keep their logging off stderr. */
+/** Disables features that benefit only long-running processes, and logging that would clutter stderr. */
 final class Startup {
     /** The prefix of the network library's settings inside gRPC's shaded copy. */
     private static final String NETTY = "io.grpc.netty.shaded.io.netty.";
@@ -13,7 +12,6 @@ final class Startup {
     private Startup() {}
 
     static void prepare(boolean isDebugging, String... args) {
-        ProxyPassword.allowForTunnels();
         if (!isDebugging) {
             // A command reports its failure in one line; the network library's log is only useful for debugging.
             Logger.getLogger("").setLevel(Level.OFF);

@@ -8,7 +8,7 @@ import io.statehouse.node.config.OfflineCommand;
 import io.statehouse.node.config.Setting;
 import io.statehouse.node.config.Settings;
 import io.statehouse.node.local.ClassPreloader;
-import io.statehouse.proto.proxy.ProxyPassword;
+import io.statehouse.node.proxy.ProxyPassword;
 import io.statehouse.proto.text.Printable;
 import io.statehouse.proto.text.TypedText;
 import io.statehouse.raft.ExitCode;

@@ -2,14 +2,9 @@ package io.statehouse.cluster.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.Headers;
-import io.statehouse.client.ClientOptions;
-import io.statehouse.client.Json;
-import io.statehouse.client.StatehouseClient;
 import io.statehouse.cluster.Certificates;
 import io.statehouse.cluster.Distribution;
 import io.statehouse.cluster.Ports;
-import io.statehouse.node.TestNode;
 import io.statehouse.node.oidc.MockIssuer;
 import io.statehouse.node.oidc.MockSignIn;
 import io.statehouse.proto.tls.Pem;
@@ -24,7 +19,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
@@ -36,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs statehoused and statehousectl behind a proxy. They resolve names from a file that lists only
- * {@code direct.test}, so they can reach {@code id.test} and {@code node.test} only through the proxy.
+ * {@code direct.test}, so they can reach {@code id.test} only through the proxy.
  */
 @Tag("cluster")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -56,11 +50,10 @@ class HttpsProxyCase {
     void start(@TempDir Path directory) throws Exception {
         home = directory;
         Files.writeString(home.resolve("hosts"), "127.0.0.1 localhost direct.test\n");
-        certificates =
-                Certificates.in(home.resolve("certs")).node("n1", "id.test", "node.test", "direct.test", "127.0.0.1");
+        certificates = Certificates.in(home.resolve("certs")).node("n1", "id.test", "direct.test", "127.0.0.1");
         issuer = new MockIssuer("id.test", providerTls());
         provider = new MockSignIn(issuer);
-        proxy = new TunnelProxy(Set.of(URI.create(issuer.issuer()).getAuthority(), "node.test:" + port));
+        proxy = new TunnelProxy(Set.of(URI.create(issuer.issuer()).getAuthority()));
         ProcessBuilder daemon = program(
                 "statehoused",
                 certificates.api("n1"),
@@ -75,7 +68,7 @@ class HttpsProxyCase {
                 "--oidc-grants=support=reader:*",
                 "--oidc-ca=" + certificates.authority());
         node = daemon.start();
-        assertThat(ctl("127.0.0.1", Map.of(), "get", "ada", "plan"))
+        assertThat(ctl("get", "ada", "plan"))
                 .as(Files.readString(home.resolve("statehoused.log")))
                 .contains("UNAUTHENTICATED");
     }
@@ -88,59 +81,16 @@ class HttpsProxyCase {
     }
 
     @Test
-    void loginReachesTheNodeAndTheProviderThroughTheProxy() throws IOException {
-        assertThat(ctl("node.test", Map.of(), "login")).contains("Signed in as " + MockSignIn.EMAIL);
-        assertThat(ctl("node.test", Map.of(), "logout")).contains("Signed out");
+    void onlyTheNodesRequestsToTheProviderUseTheProxy() throws IOException {
+        assertThat(ctl("login")).contains("Signed in as " + MockSignIn.EMAIL);
+        assertThat(ctl("logout")).contains("Signed out");
         assertThat(provider.refreshTokens).isEmpty();
+        assertThat(proxy.targets).containsOnly(URI.create(issuer.issuer()).getAuthority());
     }
 
-    @Test
-    void exemptHostsAndCommandsBesideANodeConnectDirectly() throws IOException {
-        for (var variables :
-                List.of(Map.of("NO_PROXY", "other.test,direct.test"), Map.of("STATEHOUSE_NODE_ID", "n1"))) {
-            assertThat(ctl("direct.test", variables, "token", "show")).contains("UNAUTHENTICATED");
-        }
-        assertThat(proxy.targets).doesNotContain("direct.test:" + port, "127.0.0.1:" + port);
-    }
-
-    @Test
-    void failuresNameTheProxyButNotItsPassword() throws IOException {
-        assertThat(ctl(
-                        "node.test",
-                        Map.of("HTTPS_PROXY", "ada:mistyped@" + proxy.address(), "STATEHOUSE_TIMEOUT", "2"),
-                        "login"))
-                .contains("the proxy " + proxy.address(), "add node.test to NO_PROXY")
-                .doesNotContain("mistyped");
-        assertThat(ctl("node.test", Map.of("HTTPS_PROXY", "socks5://" + proxy.address()), "login"))
-                .contains("HTTPS_PROXY is not the URL of an HTTP proxy");
-    }
-
-    @Test
-    void webhookUsesTheProxyWhilePlaintextStaysDirect() throws IOException {
-        List<Headers> posts = new CopyOnWriteArrayList<>();
-        issuer.handle("/hook", exchange -> {
-            posts.add(exchange.getRequestHeaders());
-            MockIssuer.respond(exchange, 200, "{}");
-        });
-        try (var plain = TestNode.start();
-                var client = StatehouseClient.connect(
-                        ClientOptions.of(plain.address()).callTimeout(TIMEOUT))) {
-            client.agentLayer()
-                    .approvals("support")
-                    .request("a1", "refund", Json.of(Map.of()), "", Duration.ofHours(1));
-            var address = Map.of("STATEHOUSE_ADDRESS", plain.address().replaceFirst(".*:", "direct.test:"));
-
-            String output =
-                    run(program("statehousectl", address, "notify", "--once", "--webhook", issuer.issuer() + "/hook"));
-
-            assertThat(posts).as(output).hasSize(1);
-            assertThat(posts.getFirst().getFirst("Proxy-Authorization")).isNull();
-        }
-    }
-
-    private String ctl(String host, Map<String, String> variables, String... arguments) throws IOException {
-        ProcessBuilder command = program("statehousectl", variables, arguments);
-        command.command().addAll(List.of("--address=" + host + ":" + port, "--tls-ca=" + certificates.authority()));
+    private String ctl(String... arguments) throws IOException {
+        ProcessBuilder command = program("statehousectl", Map.of(), arguments);
+        command.command().addAll(List.of("--address=direct.test:" + port, "--tls-ca=" + certificates.authority()));
         command.environment().putIfAbsent("STATEHOUSE_TIMEOUT", "90");
         return run(command);
     }
@@ -161,25 +111,18 @@ class HttpsProxyCase {
         environment.keySet().removeIf(key -> key.toUpperCase(Locale.ROOT).endsWith("_PROXY"));
         environment.put("HTTPS_PROXY", proxy.url());
         environment.put("XDG_CONFIG_HOME", home.toString());
-        environment.put(
-                "JAVA_TOOL_OPTIONS",
-                "-Djdk.net.hosts.file=" + home.resolve("hosts") + " -Djavax.net.ssl.trustStore="
-                        + home.resolve("store.p12") + " -Djavax.net.ssl.trustStorePassword=" + PASSWORD);
+        environment.put("JAVA_TOOL_OPTIONS", "-Djdk.net.hosts.file=" + home.resolve("hosts"));
         environment.putAll(variables);
         return command.redirectErrorStream(true)
                 .redirectOutput(home.resolve(name + ".log").toFile());
     }
 
-    /** Also saves the key store, which the programs use as their trust store. */
     private SSLContext providerTls() throws Exception {
         Pem.Identity identity = Pem.identity(certificates.certificate("n1"), certificates.key("n1"));
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
         store.setKeyEntry(
                 "id", identity.key(), PASSWORD.toCharArray(), identity.chain().toArray(Certificate[]::new));
-        try (var file = Files.newOutputStream(home.resolve("store.p12"))) {
-            store.store(file, PASSWORD.toCharArray());
-        }
         var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         keys.init(store, PASSWORD.toCharArray());
         SSLContext tls = SSLContext.getInstance("TLS");

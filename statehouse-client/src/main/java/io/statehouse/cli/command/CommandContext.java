@@ -11,7 +11,6 @@ import io.statehouse.client.Read;
 import io.statehouse.client.StatehouseClient;
 import io.statehouse.client.Timeline;
 import io.statehouse.proto.file.FileProblem;
-import io.statehouse.proto.proxy.HttpsProxy;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,7 +34,6 @@ public final class CommandContext implements AutoCloseable {
 
     private @Nullable Credentials credentials;
     private @Nullable Path savedToken;
-    private String proxyHint = "";
     private boolean isLongRunning;
     private @Nullable Output output;
 
@@ -85,25 +83,8 @@ public final class CommandContext implements AutoCloseable {
             } catch (IllegalArgumentException e) {
                 throw new UsageError(String.valueOf(e.getMessage()), e);
             }
-            if (clientOptions.access().tls() != null && !isBesideNode()) {
-                proxyHint = ClusterProxy.install(proxy(), endpoints());
-            }
         }
         return clientOptions;
-    }
-
-    /** A node's proxy is meant for its archive and identity provider, and must not affect its health checks. */
-    private boolean isBesideNode() {
-        return isFromListenAddress() || process.environment().containsKey("STATEHOUSE_NODE_ID");
-    }
-
-    public HttpsProxy proxy() {
-        return new HttpsProxy(process.environment());
-    }
-
-    /** Returns a hint for error messages if nodes are reached through a proxy. */
-    String proxyHint() {
-        return proxyHint;
     }
 
     public BrowserLauncher browser() {

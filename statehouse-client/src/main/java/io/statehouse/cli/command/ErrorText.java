@@ -73,12 +73,11 @@ public final class ErrorText {
         }
         var unavailable = (Unavailable) failure;
         if (unavailable.isMisconnected() || unavailable.hasNodeResponded()) {
-            return "UNAVAILABLE: " + unavailable.getMessage()
-                    + (unavailable.hasNodeResponded() ? "" : session.proxyHint());
+            return "UNAVAILABLE: " + unavailable.getMessage();
         }
         return "UNAVAILABLE: " + unavailable.getMessage() + "; is a node running at "
                 + String.join(", ", session.endpoints())
-                + "? See --address and --timeout" + session.whereTheAddressIsFrom() + session.proxyHint();
+                + "? See --address and --timeout" + session.whereTheAddressIsFrom();
     }
 
     private static String nextAfter(Refused refused, CommandContext session) {

@@ -82,7 +82,7 @@ public final class NotifyCommand extends CliCommand {
         PayloadFormat payload = payloadFormat();
         String links = dashboardUrl();
         URI url = webhookUrl();
-        Webhook receiver = new Webhook(url, signer(payload), session.proxy());
+        Webhook receiver = new Webhook(url, signer(payload));
         Notifier.Delivery delivery = notification -> {
             receiver.post(notification.id(), payload.render(notification, session.namespace(), links));
             session.output()

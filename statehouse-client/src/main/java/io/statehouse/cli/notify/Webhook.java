@@ -2,11 +2,9 @@ package io.statehouse.cli.notify;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.statehouse.proto.proxy.HttpsProxy;
 import io.statehouse.proto.text.Printable;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -31,15 +29,13 @@ final class Webhook {
 
     private final URI url;
     private final @Nullable WebhookSigner signer;
-    private final HttpsProxy proxy;
-    private final HttpClient http;
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     /** @param signer null to send unsigned requests */
-    Webhook(URI url, @Nullable WebhookSigner signer, HttpsProxy proxy) {
+    Webhook(URI url, @Nullable WebhookSigner signer) {
         this.url = url;
         this.signer = signer;
-        this.proxy = proxy;
-        this.http = proxy.newClient().version(HttpClient.Version.HTTP_1_1).build();
     }
 
     /**
@@ -59,10 +55,7 @@ final class Webhook {
             request.header("webhook-signature", signer.sign(id, now, body));
         }
         var start = new ByteArrayOutputStream();
-        HttpResponse<Void> response = send(proxy.authorize(request), start);
-        if (response.statusCode() == HttpURLConnection.HTTP_PROXY_AUTH) {
-            throw new IOException("the proxy requires a valid user and password" + proxy.hint(url));
-        }
+        HttpResponse<Void> response = send(request.build(), start);
         if (response.statusCode() / 100 != 2) {
             String retryAfter = response.headers().firstValue("retry-after").orElse("");
             throw new WebhookRejectedException(response.statusCode(), reason(start.toString(UTF_8)), retryAfter);
@@ -90,11 +83,9 @@ final class Webhook {
         try {
             return response.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
-            throw new IOException(
-                    "cannot reach the webhook at " + url.getHost() + " (" + e.getCause() + ")" + proxy.hint(url), e);
+            throw new IOException("cannot reach the webhook at " + url.getHost() + " (" + e.getCause() + ")", e);
         } catch (TimeoutException e) {
-            throw new IOException(
-                    "the webhook did not respond within " + TIMEOUT.toSeconds() + " s" + proxy.hint(url), e);
+            throw new IOException("the webhook did not respond within " + TIMEOUT.toSeconds() + " s", e);
         } finally {
             response.cancel(true);
         }

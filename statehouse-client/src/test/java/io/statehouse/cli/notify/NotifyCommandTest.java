@@ -16,7 +16,6 @@ import io.statehouse.client.Json;
 import io.statehouse.client.Spend;
 import io.statehouse.client.Spender;
 import io.statehouse.client.StatehouseClient;
-import io.statehouse.proto.proxy.HttpsProxy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -200,7 +199,7 @@ class NotifyCommandTest {
 
     @Test
     void retryAfterIsReadAsSecondsOrADateAndBounded() {
-        var webhook = new Webhook(URI.create(url().replace("path", "token")), null, new HttpsProxy(Map.of()));
+        var webhook = new Webhook(URI.create(url().replace("path", "token")), null);
         status = 429;
         Map.of("30", 30, "1.5", 2, "9".repeat(30), 3_600, "Fri, 01 Jan 2100 00:00:00 GMT", 3_600, "soon", 0)
                 .forEach((header, seconds) -> assertThatIOException()

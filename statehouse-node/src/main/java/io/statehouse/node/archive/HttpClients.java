@@ -1,7 +1,7 @@
 package io.statehouse.node.archive;
 
-import io.statehouse.proto.proxy.ProxyPassword;
-import io.statehouse.proto.proxy.ProxyRules;
+import io.statehouse.node.proxy.ProxyPassword;
+import io.statehouse.node.proxy.ProxyRules;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Authenticator;

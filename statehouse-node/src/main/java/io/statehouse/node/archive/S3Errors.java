@@ -1,7 +1,7 @@
 package io.statehouse.node.archive;
 
 import io.statehouse.node.config.ArchiveLocation.Bucket;
-import io.statehouse.proto.proxy.ProxyRules;
+import io.statehouse.node.proxy.ProxyRules;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.net.URI;

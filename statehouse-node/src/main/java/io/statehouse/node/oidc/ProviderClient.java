@@ -3,7 +3,7 @@ package io.statehouse.node.oidc;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import io.statehouse.node.config.NodeOidc;
-import io.statehouse.proto.proxy.HttpsProxy;
+import io.statehouse.node.proxy.HttpsProxy;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.ConnectException;

@@ -1,4 +1,4 @@
-package io.statehouse.proto.proxy;
+package io.statehouse.node.proxy;
 
 import io.statehouse.proto.address.HostPort;
 import java.io.IOException;

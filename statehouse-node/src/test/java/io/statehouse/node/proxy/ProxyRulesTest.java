@@ -1,4 +1,4 @@
-package io.statehouse.proto.proxy;
+package io.statehouse.node.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;

@@ -1,5 +1,5 @@
 /** The HTTP proxy that environment variables select for outgoing connections. */
 @NullMarked
-package io.statehouse.proto.proxy;
+package io.statehouse.node.proxy;
 
 import org.jspecify.annotations.NullMarked;

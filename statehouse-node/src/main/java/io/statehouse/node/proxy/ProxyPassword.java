@@ -1,4 +1,4 @@
-package io.statehouse.proto.proxy;
+package io.statehouse.node.proxy;
 
 import java.net.Authenticator;
 import java.net.PasswordAuthentication;
