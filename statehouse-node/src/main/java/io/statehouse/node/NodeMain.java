@@ -2,11 +2,13 @@ package io.statehouse.node;
 
 import io.statehouse.node.config.ConfigException;
 import io.statehouse.node.config.Flags;
+import io.statehouse.node.config.MemoryCheck;
 import io.statehouse.node.config.NodeConfig;
 import io.statehouse.node.config.OfflineCommand;
 import io.statehouse.node.config.Setting;
 import io.statehouse.node.config.Settings;
 import io.statehouse.node.local.ClassPreloader;
+import io.statehouse.node.proxy.ProxyPassword;
 import io.statehouse.proto.text.Printable;
 import io.statehouse.proto.text.TypedText;
 import io.statehouse.raft.ExitCode;
@@ -53,6 +55,7 @@ public final class NodeMain {
     }
 
     public static void main(String[] arguments) {
+        ProxyPassword.allowForTunnels();
         ClassPreloader.start();
         HostNames.resolveAgainSoon();
         exitWithStdinIfRequested();
@@ -139,7 +142,8 @@ public final class NodeMain {
     private ExitCode workOffline(OfflineCommand command) {
         NodeLogging.start(NodeConfig.LogFormat.TEXT);
         try {
-            return written(new OfflineWork(out, new ArchiveWork(out, err, Clock.systemUTC())).run(command));
+            Clock clock = Clock.systemUTC();
+            return written(new OfflineWork(out, new ArchiveWork(out, err, clock), clock).run(command));
         } catch (StartRefusedException e) {
             printError(e.getMessage());
             return e.exitCode();
@@ -150,6 +154,9 @@ public final class NodeMain {
         NodeConfig config;
         try {
             config = NodeConfig.from(settings);
+            if (!config.isInMemory()) {
+                MemoryCheck.require(System.getProperties());
+            }
         } catch (ConfigException e) {
             printError(e.getMessage());
             return ExitCode.BAD_CONFIGURATION;

@@ -43,9 +43,11 @@ import io.statehouse.node.metrics.NodeMetrics;
 import io.statehouse.node.oidc.OidcProvider;
 import io.statehouse.node.oidc.SignInService;
 import io.statehouse.node.security.ApiTls;
+import io.statehouse.node.security.ConfiguredAdmin;
 import io.statehouse.node.security.TokenPolicy;
 import io.statehouse.node.service.AdvertisedAddresses;
 import io.statehouse.node.service.NodeHealth;
+import io.statehouse.node.service.Redirects;
 import io.statehouse.node.service.StateService;
 import io.statehouse.node.service.ValueStarts;
 import io.statehouse.node.staging.TransactionService;
@@ -117,6 +119,7 @@ public final class StatehouseNode implements AutoCloseable {
     private final Reducers reducers;
     private final GrpcServer grpc;
     private final HttpServer http;
+    private final AtomicBoolean isStopRequested = new AtomicBoolean();
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
     /** Assembles a node and takes ownership of the log, which must not have been started. */
@@ -170,10 +173,17 @@ public final class StatehouseNode implements AutoCloseable {
                 config.agents().isStrict());
         expiry = new IdleExpiry(log, engine::newTxnId, metrics::conversationsExpired);
         Services services = services(state, core, engine);
-        var dependencies =
-                new CallDependencies(log, guard, metrics, policy, shares, tracing, threads.calls(), threads.feeds());
+        var dependencies = new CallDependencies(
+                log, redirects(core), guard, metrics, policy, shares, tracing, threads.calls(), threads.feeds());
         grpc = new GrpcServer(grpcSetup(config, tls, build), services, peers, dependencies);
         http = new HttpServer(config, tls, services, dependencies, grpc.served());
+    }
+
+    private Redirects redirects(StateService.Node core) {
+        var others = config.members().stream()
+                .filter(member -> !member.id().equals(config.self().id()))
+                .toList();
+        return new Redirects(log, others, core.advertised());
     }
 
     private static @Nullable Path diskOf(NodeConfig config) {
@@ -240,7 +250,9 @@ public final class StatehouseNode implements AutoCloseable {
                 : new TokenPolicy(
                         log,
                         tokens.bootstrap(),
-                        tokens.owner(),
+                        tokens.owner().isEmpty()
+                                ? ConfiguredAdmin.ofHash(tokens.adminSha256())
+                                : ConfiguredAdmin.ofOwner(tokens.owner()),
                         tokens.separatesDuties(),
                         Clock.systemUTC(),
                         config.audit(),
@@ -301,7 +313,8 @@ public final class StatehouseNode implements AutoCloseable {
                 options.limits(),
                 options.retention(),
                 config.security().memberTls(),
-                config.featureLevelMax());
+                config.featureLevelMax(),
+                config.desiredMembers());
     }
 
     /** Starts the node and returns once it accepts requests, possibly before a leader is elected. */
@@ -385,9 +398,11 @@ public final class StatehouseNode implements AutoCloseable {
      * @param warnings is told if the archive lacks commits afterward
      */
     void close(Duration archiveWait, Consumer<String> warnings) {
-        if (!isClosed.compareAndSet(false, true)) {
+        if (!isStopRequested.compareAndSet(false, true)) {
             return;
         }
+        step("majority", () -> log.prepareStop(config.limits().shutdownWait()));
+        isClosed.set(true);
         LOG.info("node stopping node={}", config.self().id());
         health.stopping();
         grpc.stopping();

@@ -1,5 +1,6 @@
 package io.statehouse.cli.command;
 
+import io.statehouse.cli.credentials.BrowserLauncher;
 import io.statehouse.cli.credentials.Credentials;
 import io.statehouse.cli.input.Moment;
 import io.statehouse.cli.input.OptionValues;
@@ -84,6 +85,10 @@ public final class CommandContext implements AutoCloseable {
             }
         }
         return clientOptions;
+    }
+
+    public BrowserLauncher browser() {
+        return new BrowserLauncher(process.environment(), process.isTerminal().getAsBoolean());
     }
 
     /** Returns the client options with the saved sign-in, unless the command was given a token. */

@@ -15,6 +15,7 @@ public final class LocalSettings {
     private static final Set<Setting> FIXED = EnumSet.of(
             Setting.NODE_ID,
             Setting.MEMBERS,
+            Setting.MEMBERS_FILE,
             Setting.INIT,
             Setting.JOIN,
             Setting.DATA_DIR,
@@ -33,6 +34,7 @@ public final class LocalSettings {
             Setting.RAFT_TLS_CA,
             Setting.AUTH,
             Setting.AUTH_BOOTSTRAP,
+            Setting.AUTH_ADMIN_SHA256,
             Setting.AUTH_SEPARATE_DUTIES,
             Setting.ELECTION_TIMEOUT_MIN_MS,
             Setting.SHUTDOWN_GRACE_MS);

@@ -25,6 +25,12 @@ public enum Setting {
             "",
             "All members, this node included: n1=RAFT_HOST:PORT/API_HOST:PORT,n2=... Empty = a"
                     + " cluster of this node alone."),
+    MEMBERS_FILE(
+            "members.file",
+            Kind.TEXT,
+            "",
+            "File that lists the desired members, one per line, in place of members, init and join. Listed nodes are"
+                    + " admitted without an operator, and unlisted ones are removed once they stop."),
     INIT("init", Kind.SWITCH, "false", "Bootstrap a new cluster if the data directory is empty, unless join is on."),
     JOIN(
             "join",
@@ -184,6 +190,11 @@ public enum Setting {
             "A watch, backup or verification ends when its client reads nothing for this long."),
     SHUTDOWN_GRACE_MS(
             "shutdown.grace.ms", Kind.NUMBER, "10s", "Time for in-flight calls to finish when the node stops."),
+    SHUTDOWN_WAIT_MS(
+            "shutdown.wait.ms",
+            Kind.NUMBER,
+            "0",
+            "How long a stopping member keeps serving while the others are not a caught-up majority; 0 stops at once."),
     ELECTION_TIMEOUT_MIN_MS(
             "election.timeout.min.ms",
             Kind.NUMBER,
@@ -261,6 +272,11 @@ public enum Setting {
             "",
             "Bootstrap secret of at least 32 characters. It can create and revoke tokens; use it to"
                     + " create the first one."),
+    AUTH_ADMIN_SHA256(
+            "auth.admin.sha256",
+            Kind.SECRET,
+            "",
+            "SHA-256, in hex, of a random token that is admin of all namespaces (with auth)."),
     AUTH_SEPARATE_DUTIES(
             "auth.separate.duties",
             Kind.SWITCH,

@@ -11,7 +11,6 @@ import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.oidc.OidcProvider;
 import io.statehouse.proto.address.HostPort;
 import io.statehouse.raft.LogException;
-import io.statehouse.raft.NotReady;
 import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.statemachine.AccessToken;
 import io.statehouse.statemachine.Grant;
@@ -23,7 +22,6 @@ import java.security.MessageDigest;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -40,14 +38,12 @@ import org.jspecify.annotations.Nullable;
 public final class TokenPolicy implements AccessPolicy {
     private static final String BOOTSTRAP = "bootstrap";
     private static final String BOOTSTRAP_CALLS = "statehouse.v1.AccessService/";
-    private static final String OWNER = "local";
     private static final String NO_SECRET = "";
-    private static final Set<NotReady.Reason> BEHIND =
-            Set.of(NotReady.Reason.NO_LEADER, NotReady.Reason.NO_MAJORITY, NotReady.Reason.CATCHING_UP);
 
     private final ReplicatedLog log;
+    private final UnknownTokens unknownTokens;
     private final String bootstrapSha256;
-    private final AccessToken owner;
+    private final AccessToken admin;
     private final boolean separatesDuties;
     private final InstantSource clock;
     private final @Nullable AuditPlace place;
@@ -59,7 +55,7 @@ public final class TokenPolicy implements AccessPolicy {
      * Creates a policy that uses the tokens in the log's state.
      *
      * @param bootstrap a secret that may create and revoke tokens; empty if there is none
-     * @param ownerSecret the admin token of a node in local mode; empty if there is none
+     * @param admin an admin whose token is not stored
      * @param separatesDuties whether callers are barred from deciding their own requests
      * @param clock provides the timestamps of audit lines
      * @param place the location of the audit files; null to audit only to the process log
@@ -68,19 +64,19 @@ public final class TokenPolicy implements AccessPolicy {
     public TokenPolicy(
             ReplicatedLog log,
             String bootstrap,
-            String ownerSecret,
+            ConfiguredAdmin admin,
             boolean separatesDuties,
             InstantSource clock,
             @Nullable AuditPlace place,
             @Nullable OidcProvider provider) {
         this.persons = provider == null ? null : new Persons(provider, audit);
         this.log = log;
+        this.unknownTokens = new UnknownTokens(log);
         this.separatesDuties = separatesDuties;
         this.clock = clock;
         this.place = place;
         this.bootstrapSha256 = bootstrap.isEmpty() ? NO_SECRET : TokenText.sha256(bootstrap);
-        String ownerSha256 = ownerSecret.isEmpty() ? NO_SECRET : TokenText.sha256(ownerSecret);
-        this.owner = new AccessToken(OWNER, ownerSha256, List.of(new Grant(Role.ADMIN, Grant.EVERYWHERE)), OWNER, 0, 0);
+        this.admin = admin.token();
     }
 
     @Override
@@ -100,8 +96,10 @@ public final class TokenPolicy implements AccessPolicy {
         }
         if (authority == null) {
             audit.denied("", arrival, "no known token", About.NOTHING);
-            requireCurrentTokens(arrival);
-            throw Refusals.unauthenticated();
+            TokenText shown = TokenText.parse(arrival.authorization());
+            throw shown == null || shown.name().isEmpty()
+                    ? Refusals.unauthenticated()
+                    : unknownTokens.refusal(() -> authenticate(arrival) != null);
         }
         String where = rule.scope() == ProtoAccessRules.Scope.EVERYWHERE ? Grant.EVERYWHERE : null;
         var caller = new CallContext(authority, CallContext.Hop.FREE, Long.MAX_VALUE);
@@ -110,18 +108,6 @@ public final class TokenPolicy implements AccessPolicy {
             throw denial(authority, role, where, About.NOTHING);
         }
         return authority;
-    }
-
-    /**
-     * Makes the rejection of a stored token retryable while this node may not have applied its creation: after a
-     * restart, it replays its log only once a leader is elected.
-     */
-    private void requireCurrentTokens(Arrival arrival) {
-        TokenText shown = TokenText.parse(arrival.authorization());
-        NotReady state = shown == null || shown.name().isEmpty() ? null : log.notReady();
-        if (state != null && BEHIND.contains(state.reason())) {
-            throw new LogException.Unavailable("this node cannot check the token yet: " + state, null);
-        }
     }
 
     /** Returns the token's account. Calls without a valid token share their host's account across all connections. */
@@ -139,8 +125,8 @@ public final class TokenPolicy implements AccessPolicy {
         if (shown == null) {
             return null;
         }
-        if (shown.name().isEmpty() && isSame(owner.secretSha256(), shown.secretSha256())) {
-            return new Authority(OWNER, shown.secretSha256(), shown.text(), arrival);
+        if (shown.name().isEmpty() && isSame(admin.secretSha256(), shown.secretSha256())) {
+            return new Authority(admin.name(), shown.secretSha256(), shown.text(), arrival);
         }
         if (shown.name().isEmpty()) {
             return isSame(bootstrapSha256, shown.secretSha256())
@@ -288,8 +274,8 @@ public final class TokenPolicy implements AccessPolicy {
         if (person != null) {
             return new AccessToken(authority.name(), NO_SECRET, person.grants(), "", person.expiresMillis(), 0);
         }
-        if (authority.name().equals(OWNER) && isSame(owner.secretSha256(), authority.secretSha256())) {
-            return owner;
+        if (authority.name().equals(admin.name()) && isSame(admin.secretSha256(), authority.secretSha256())) {
+            return admin;
         }
         // The name may have been reused by another token since authentication.
         return log.query(machine -> Optional.ofNullable(machine.token(authority.name())))

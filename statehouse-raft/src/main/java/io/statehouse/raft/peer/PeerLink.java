@@ -7,6 +7,7 @@ import io.statehouse.raft.settings.RaftSettings;
 import io.statehouse.raft.snapshot.FrameTimeout;
 import io.statehouse.raft.tls.MemberTls;
 import io.statehouse.statemachine.FeatureLevel;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -88,6 +89,15 @@ public final class PeerLink implements AutoCloseable {
                 .thenApply(result -> result == 1);
     }
 
+    /** Asks a member to admit a peer, and returns the status, which is empty unless that member is the leader. */
+    public CompletableFuture<String> requestAdmission(Member member, String peerId) {
+        return call(
+                member,
+                PeerMethods.ADMIT,
+                PeerMethods.request(clusterId, peerId),
+                status -> new String(status, StandardCharsets.UTF_8));
+    }
+
     /** Requests a member's last applied log index. Fails if the member runs an earlier release. */
     public CompletableFuture<Long> readApplied(Member member) {
         return send(member, PeerMethods.READ_APPLIED);
@@ -107,6 +117,14 @@ public final class PeerLink implements AutoCloseable {
         return send(member, PeerMethods.READ_FORWARDING_KEY)
                 .exceptionallyCompose(failure -> Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
                         ? CompletableFuture.completedFuture(0L)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    /** Requests a member's encoded stop status, which is empty if the member runs an earlier release. */
+    public CompletableFuture<byte[]> readStopStatus(Member member) {
+        return call(member, PeerMethods.READ_STOP_STATUS, PeerMethods.request(clusterId), response -> response)
+                .exceptionallyCompose(failure -> Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
+                        ? CompletableFuture.completedFuture(new byte[0])
                         : CompletableFuture.failedFuture(failure));
     }
 

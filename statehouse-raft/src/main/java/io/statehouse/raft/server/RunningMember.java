@@ -1,5 +1,6 @@
 package io.statehouse.raft.server;
 
+import io.statehouse.raft.DesiredMembers;
 import io.statehouse.raft.Halt;
 import io.statehouse.raft.LogException;
 import io.statehouse.raft.Member;
@@ -20,10 +21,12 @@ import io.statehouse.raft.clock.ClockRounds;
 import io.statehouse.raft.clock.MemberTime;
 import io.statehouse.raft.disk.DiskGuard;
 import io.statehouse.raft.disk.SnapshotDirectory;
+import io.statehouse.raft.membership.AdmissionRequests;
 import io.statehouse.raft.membership.ClusterViewReader;
 import io.statehouse.raft.membership.FeatureLevels;
 import io.statehouse.raft.membership.LeadershipTransfer;
 import io.statehouse.raft.membership.MemberConnections;
+import io.statehouse.raft.membership.MemberReconciler;
 import io.statehouse.raft.membership.Membership;
 import io.statehouse.raft.membership.RemovalDetector;
 import io.statehouse.raft.peer.PeerLink;
@@ -32,12 +35,16 @@ import io.statehouse.raft.propose.GroupCommit;
 import io.statehouse.raft.propose.LeaderStamp;
 import io.statehouse.raft.propose.PendingCommand;
 import io.statehouse.raft.read.AppenderRegistry;
+import io.statehouse.raft.read.LagProbe;
 import io.statehouse.raft.read.ReadBarrier;
 import io.statehouse.raft.read.ReadRoute;
 import io.statehouse.raft.settings.RaftEnvironment;
 import io.statehouse.raft.settings.RaftOptions;
 import io.statehouse.raft.snapshot.SnapshotInstall;
 import io.statehouse.raft.snapshot.SnapshotSender;
+import io.statehouse.raft.stop.StopGuard;
+import io.statehouse.raft.stop.StopStatus;
+import io.statehouse.raft.stop.Surveyor;
 import io.statehouse.statemachine.StoreFailedException;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.command.Command;
@@ -78,6 +85,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
     final StateFlusher flusher;
     final Membership membership;
     final Readiness readiness;
+    final StopGuard stopGuard;
     final RemovalDetector removal;
     final LeadershipTransfer transfer;
     final PeerLink link;
@@ -101,8 +109,11 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
     private final TimedCommands timedCommands;
     private final FeatureLevels features;
     private final MemberConnections connections;
+    private final MemberReconciler reconciler;
+    private final @Nullable AdmissionRequests admission;
     private final Watchdog watchdog;
     private final Scrubber scrubber;
+    private final LagProbe lag;
     private volatile boolean isClosing;
 
     RunningMember(RaftOptions options, RaftEnvironment environment, DiskGuard guard, @Nullable ArchiveOptions archive)
@@ -158,8 +169,16 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
         this.clockRounds = new ClockRounds(id, time.clock(), link, () -> Members.otherVoters(division()));
         this.features = new FeatureLevels(options, link, this, view, this::proposeInternal);
         this.membership = new Membership(options.tls(), features, division, registry);
+        this.reconciler = new MemberReconciler(options, division, registry, membership);
+        DesiredMembers desired = options.desired();
+        this.admission = desired == null ? null : new AdmissionRequests(desired, link, guard);
         this.connections = new MemberConnections(options, link, division, registry, membership);
-        this.readiness = new Readiness(division, registry, time.clock(), proposals, link);
+        this.lag = new LagProbe(division, link, () -> replica.entries().reached());
+        this.readiness = new Readiness(division, registry, time.clock(), proposals, link, lag, admission);
+        this.stopGuard = new StopGuard(
+                new Surveyor(division, link, reads, this::stopStatus)::survey,
+                options.electionTimeoutMax(),
+                environment.random());
         this.transfer = new LeadershipTransfer(division, registry, proposals, link, options.electionTimeoutMax());
         this.removal = new RemovalDetector(options, division, link, guard, halt);
         this.scrubber = new Scrubber(id, replica, directory, flusher, time::now, archiver);
@@ -178,17 +197,27 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
                 time.clock()::agreedMillis,
                 peer -> Members.isMember(division(), peer),
                 announcement -> connections.isKnown(announcement),
+                peer -> reconciler.admit(peer),
                 () -> division().getRaftLog().getFlushIndex(),
                 () -> replica.entries().reached(),
                 () -> division().getInfo().getCurrentTerm(),
                 request -> scrubber.respond(request),
+                () -> stopStatus().encode(),
                 options.featureLevelMax(),
                 forwardingKey);
     }
 
+    private StopStatus stopStatus() {
+        return new StopStatus(
+                division.getId().toString(),
+                stopGuard.intent(),
+                readiness.isCaughtUp(),
+                replica.entries().reached());
+    }
+
     void start() throws IOException {
         server.start();
-        readiness.start();
+        lag.start();
         connections.start();
         clockRounds.start();
         proposals.start();
@@ -197,6 +226,10 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
         watchdog.start();
         removal.start();
         features.start();
+        if (admission != null) {
+            reconciler.start();
+            admission.start();
+        }
         cleanup.start();
         if (archiver != null) {
             archiver.start();
@@ -357,6 +390,11 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
         if (archiver != null) {
             archiver.close();
         }
+        if (admission != null) {
+            admission.close();
+        }
+        reconciler.close();
+        lag.close();
         removal.close();
         cleanup.close();
         scrubber.close();

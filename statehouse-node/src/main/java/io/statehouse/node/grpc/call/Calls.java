@@ -25,7 +25,10 @@ import io.statehouse.node.limit.FairExecutor;
 import io.statehouse.node.limit.FairShareLimiter;
 import io.statehouse.node.limit.NodeLimiters;
 import io.statehouse.node.metrics.NodeMetrics;
+import io.statehouse.node.security.PendingRefusal;
 import io.statehouse.node.security.ProtoAccessRules;
+import io.statehouse.node.service.NodeHealth;
+import io.statehouse.node.service.Redirects;
 import io.statehouse.node.tracing.Tracing;
 import io.statehouse.proto.v1.GetStateAtVersionResponse;
 import io.statehouse.proto.v1.GetStateResponse;
@@ -88,6 +91,7 @@ public final class Calls implements ServerInterceptor {
     private static final int PYTHON_MESSAGES_DEEP_MAX = 100;
 
     private final ReplicatedLog log;
+    private final Redirects redirects;
     private final NodeLimits limits;
     private final NodeMetrics metrics;
     private final AccessPolicy policy;
@@ -102,6 +106,7 @@ public final class Calls implements ServerInterceptor {
 
     public Calls(NodeLimits limits, CallDependencies dependencies) {
         this.log = dependencies.log();
+        this.redirects = dependencies.redirects();
         this.limits = limits;
         this.policy = dependencies.policy();
         this.metrics = dependencies.metrics();
@@ -151,8 +156,14 @@ public final class Calls implements ServerInterceptor {
         CallContext admitted;
         try {
             admitted = caller(policy.admit(turns.arrival(call, headers, span.trace())), method, headers, arrived);
+            if (!CallExecutors.isAdmin(method)) {
+                NodeHealth.requireNotBehind(log);
+            }
+        } catch (PendingRefusal pending) {
+            var unused = pending.error().thenAccept(served::close);
+            return new ServerCall.Listener<>() {};
         } catch (RuntimeException e) {
-            served.close(e);
+            served.close("1".equals(headers.get(NO_FORWARD)) ? redirects.insteadOf(e) : e);
             return new ServerCall.Listener<>() {};
         }
         CallContext caller = admitted;
