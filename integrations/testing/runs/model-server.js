@@ -14,7 +14,8 @@ function completion({ calls, text: content = "done", finish, usage: more, head: 
     return { index, id: `call_${number}_${index}`, type: "function", function: call };
   });
   const head = { id: `chat_${number}`, created: 1, model: MODEL, ...given };
-  const usage = { prompt_tokens: 10_000, completion_tokens: 1000, total_tokens: 11_000, ...more };
+  const counts = { prompt_tokens: 10_000, completion_tokens: 1000, ...more };
+  const usage = { total_tokens: counts.prompt_tokens + counts.completion_tokens, ...counts };
   const end = { index: 0, finish_reason: finish ?? (calls ? "tool_calls" : "stop") };
   const message = { role: "assistant", content: calls ? null : content, tool_calls: planned };
   const deltas = planned?.map((call) => ({ tool_calls: [call] })) ?? [
