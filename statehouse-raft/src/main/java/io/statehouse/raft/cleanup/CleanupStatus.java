@@ -18,7 +18,8 @@ record CleanupStatus(CleanMark mark, Phase phase) {
         COPIES(4, "a backup or snapshot transfer to end"),
         NEXT_ENTRY(5, "the next log entry"),
         FOLLOWERS(6, "followers to catch up"),
-        ARCHIVE(7, "the archive to catch up");
+        ARCHIVE(7, "the archive to catch up"),
+        REMOVED_DATA(8, "the deletion of its data from before a removal");
 
         private final byte code;
         private final String waitingFor;

@@ -7,6 +7,7 @@ import io.statehouse.raft.apply.StateFlusher;
 import io.statehouse.raft.archive.Archiver;
 import io.statehouse.raft.cleanup.CleanupStatus.Phase;
 import io.statehouse.raft.disk.CleanMark;
+import io.statehouse.raft.disk.DiskGuard;
 import io.statehouse.raft.disk.SnapshotDirectory;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.apply.StateMachine;
@@ -39,6 +40,7 @@ public final class Scrubber implements AutoCloseable {
     private final String memberId;
     private final Replica replica;
     private final SnapshotDirectory directory;
+    private final DiskGuard guard;
     private final StateFlusher flusher;
     private final InstantSource clock;
     private final @Nullable Archiver archiver;
@@ -52,12 +54,14 @@ public final class Scrubber implements AutoCloseable {
             String memberId,
             Replica replica,
             SnapshotDirectory directory,
+            DiskGuard guard,
             StateFlusher flusher,
             InstantSource clock,
             @Nullable Archiver archiver) {
         this.memberId = memberId;
         this.replica = replica;
         this.directory = directory;
+        this.guard = guard;
         this.flusher = flusher;
         this.clock = clock;
         this.archiver = archiver;
@@ -72,6 +76,9 @@ public final class Scrubber implements AutoCloseable {
      * requested commit. Commit 0 requests only the status.
      */
     public byte[] respond(byte[] request) {
+        if (guard.hasRemovedData()) {
+            return new CleanupStatus(CleanMark.NONE, Phase.REMOVED_DATA).encode();
+        }
         CommitTs target = new CommitTs(ByteBuffer.wrap(request).getLong());
         CleanMark mark = directory.cleanMark();
         if (target.isAfter(mark.through()) && !isClosed && phase.compareAndSet(Phase.IDLE, Phase.COMPACTION)) {

@@ -382,6 +382,11 @@ public final class DiskGuard implements AutoCloseable {
         return identity.isFounder() || Files.exists(directory.resolve(ADMITTED));
     }
 
+    /** Returns whether the data from before a removal is still on this disk. */
+    public boolean hasRemovedData() {
+        return RemovedData.exists(directory);
+    }
+
     /** Deletes the data from before a removal, if any. Call it only once this incarnation {@link #wasAdmitted}. */
     public void deleteRemovedData() throws IOException {
         RemovedData.delete(directory);

@@ -40,10 +40,15 @@ final class RemovedData {
         return NodeIdentity.joining(removed.nodeId(), IdentityCheck.newIncarnation(), removed);
     }
 
+    static boolean exists(Path directory) {
+        return Files.exists(directory.resolve(NAME));
+    }
+
     static void delete(Path directory) throws IOException {
         Path aside = directory.resolve(NAME);
         if (Files.exists(aside)) {
             SnapshotDirectory.remove(aside);
+            DurableFile.fsyncDirectory(directory);
             LOG.info("deleted the data from before this member's removal path={}", aside);
         }
     }

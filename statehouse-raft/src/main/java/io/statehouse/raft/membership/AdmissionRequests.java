@@ -6,7 +6,6 @@ import io.statehouse.raft.PeriodicTask;
 import io.statehouse.raft.disk.DiskGuard;
 import io.statehouse.raft.disk.NodeIdentity;
 import io.statehouse.raft.peer.PeerLink;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -48,8 +47,6 @@ public final class AdmissionRequests extends PeriodicTask {
         try {
             if (guard.wasAdmitted()) {
                 status = null;
-                // This node now holds everything that was committed, and erasures would not reach the old copy.
-                guard.deleteRemovedData();
                 close();
                 return;
             }
@@ -61,8 +58,8 @@ public final class AdmissionRequests extends PeriodicTask {
                         response,
                         guard.identity().nodeId());
             }
-        } catch (IOException | RuntimeException e) {
-            LOG.warn("a step of this node's admission failed; it will be retried", e);
+        } catch (RuntimeException e) {
+            LOG.warn("the request for admission failed; it will be retried", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

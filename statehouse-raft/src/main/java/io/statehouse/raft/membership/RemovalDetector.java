@@ -1,5 +1,6 @@
 package io.statehouse.raft.membership;
 
+import io.statehouse.proto.file.FileProblem;
 import io.statehouse.raft.ConditionWait;
 import io.statehouse.raft.ExitCode;
 import io.statehouse.raft.Halt;
@@ -9,6 +10,7 @@ import io.statehouse.raft.PeriodicTask;
 import io.statehouse.raft.disk.DiskGuard;
 import io.statehouse.raft.peer.PeerLink;
 import io.statehouse.raft.settings.RaftOptions;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -42,6 +44,8 @@ public final class RemovalDetector extends PeriodicTask {
     /** The additional time for which to retry, since Ratis can close a replica before its removal is committed. */
     private static final Duration COMMIT_WAIT = Duration.ofSeconds(5);
 
+    private static final Duration LAST_ATTEMPT_TIMEOUT = Duration.ofSeconds(20);
+
     private final RaftOptions options;
     private final RaftServer.Division division;
     private final PeerLink link;
@@ -73,9 +77,16 @@ public final class RemovalDetector extends PeriodicTask {
                 isAdmitted = true;
             }
             boolean isDoubtful = !isMember || division.getInfo().getLeaderId() == null;
-            if (isAdmitted && isDoubtful && send().contains(false)) {
+            if (isAdmitted && isDoubtful && send(link).contains(false)) {
                 reportRemoved();
+            } else if (isAdmitted && !isDoubtful) {
+                // This incarnation holds everything that was committed before its admission.
+                guard.deleteRemovedData();
             }
+        } catch (IOException e) {
+            LOG.warn(
+                    "cannot delete the data from before this member's removal; it will be retried: {}",
+                    FileProblem.of(e));
         } catch (RuntimeException e) {
             LOG.warn(
                     "cannot determine whether this node is still a member member={}",
@@ -132,18 +143,30 @@ public final class RemovalDetector extends PeriodicTask {
                         .multipliedBy(ELECTION_TIMEOUTS_MAX)
                         .plus(COMMIT_WAIT)
                         .toNanos();
-        Set<Boolean> responses = send();
+        Set<Boolean> responses = send(link);
         while (!responses.contains(false) && System.nanoTime() - deadline < 0 && ConditionWait.isOver(PAUSE)) {
-            responses = send();
+            responses = send(link);
         }
-        return responses.contains(false);
+        return responses.contains(false)
+                || (responses.isEmpty() && options.desired() != null && isRemovedOnLastAttempt());
+    }
+
+    /**
+     * Asks once more with a long timeout. With a list of members, starting a removed one is routine, and a JVM that has
+     * just started may need longer for a TLS handshake than the usual timeout, which discards the connection.
+     */
+    private boolean isRemovedOnLastAttempt() {
+        try (var slow =
+                new PeerLink(division.getMemberId().getGroupId().getUuid(), options.tls(), LAST_ATTEMPT_TIMEOUT)) {
+            return send(slow).contains(false);
+        }
     }
 
     /** Asks all possible leaders whether this peer is a member, and returns the responses. */
-    private Set<Boolean> send() {
+    private Set<Boolean> send(PeerLink via) {
         String peerId = guard.identity().peerId();
         var questions = others().stream()
-                .map(member -> link.readMembership(member, peerId))
+                .map(member -> via.readMembership(member, peerId))
                 .toList();
         Set<Boolean> responses = new HashSet<>();
         for (var question : questions) {

@@ -181,7 +181,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
                 environment.random());
         this.transfer = new LeadershipTransfer(division, registry, proposals, link, options.electionTimeoutMax());
         this.removal = new RemovalDetector(options, division, link, guard, halt);
-        this.scrubber = new Scrubber(id, replica, directory, flusher, time::now, archiver);
+        this.scrubber = new Scrubber(id, replica, directory, guard, flusher, time::now, archiver);
         var scrubbers = new RaftScrubbers(division, view, link, scrubber);
         this.cleanup = new CleanupCoordinator(
                 id, this, scrubbers, time::now, command -> propose(PendingCommand.of("", command)));

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,11 +58,15 @@ class SelfAdmissionTest {
             assertThat(root.resolve("n5/removed/" + before.incarnation() + "/state"))
                     .isNotEmptyDirectory();
             assertThat(cluster.identity("n5").peerId()).isNotEqualTo(before.peerId());
+            assertThat(cleanupStatus(nodes, "n5"))
+                    .as("a disk with removed data holds up erasures")
+                    .isNotEqualTo(cleanupStatus(nodes, "n2"));
 
             cluster.list(5);
             cluster.awaitVoters(5);
             nodes.awaitEqual();
             await().atMost(LocalCluster.SOON).until(() -> Files.notExists(root.resolve("n5/removed")));
+            assertThat(cleanupStatus(nodes, "n5")).isEqualTo(cleanupStatus(nodes, "n2"));
             assertThat(nodes.halts()).hasSize(2);
         }
     }
@@ -108,6 +113,16 @@ class SelfAdmissionTest {
             assertThat(LocalCluster.read(nodes.log("n3"), "key")).isEqualTo("1");
             assertThat(nodes.halts()).isEmpty();
         }
+    }
+
+    private static byte[] cleanupStatus(LocalCluster nodes, String id) {
+        PeerLink link = nodes.log("n1").running().link;
+        return await().atMost(LocalCluster.SOON)
+                .ignoreExceptionsMatching(LocalCluster::isTransient)
+                .until(
+                        () -> link.cleanUp(nodes.member(id), new byte[Long.BYTES])
+                                .join(),
+                        Objects::nonNull);
     }
 
     private static void requestAsN3(ListedCluster cluster, UUID clusterId, MemberTls tls) {
