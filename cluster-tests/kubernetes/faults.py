@@ -31,15 +31,15 @@ def lost_volume(release: Release, load: Load) -> None:
 
 
 def scale(release: Release, load: Load) -> None:
-    """Grows and shrinks twice. The second time, the new pods start on the volumes of removed members."""
     before = release.running()
-    for replicas in (5, 3, 5, 3):
+    for replicas in (5, 3):
         release.upgrade(f"--set=replicas={replicas}", *WAIT)
         await_voters(release, load, replicas)
     require(before == release.running(), "scaling restarted a pod")
 
 
 def shrink_member_down(release: Release, load: Load) -> None:
+    """After `scale`, this also grows onto the volumes of removed members."""
     release.upgrade("--set=replicas=5", *WAIT)
     await_voters(release, load, 5)
     _take_down(release)
@@ -78,8 +78,13 @@ def restart_member_down(release: Release, load: Load) -> None:
 
 
 def rollback(release: Release, load: Load) -> None:
-    """A bad setting stops the rollout at its first pod, and the check must not prevent the way back."""
+    """The check must not prevent the way back from growth that has no room, or from a rollout with a bad setting."""
     before = release.running()
+    release.kubectl("create", "quota", "three-members", "--hard=limits.memory=3900Mi")
+    release.upgrade("--set=replicas=5")
+    release.helm("rollback", *WAIT)
+    release.kubectl("delete", "quota", "three-members")
+
     release.upgrade("--set=settings.archive\\.keep=nonsense")
     release.await_log("statehouse-2", "nonsense")
     release.helm("rollback", *WAIT)

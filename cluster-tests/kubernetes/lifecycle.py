@@ -66,12 +66,35 @@ def reinstall(release: Release) -> str:
     wait_for("all pods to stop", lambda: not release.pods())
     release.install(*WAIT, "--wait-for-jobs")
     require("4711" in _ctl(release, "get", "ada", "plan"), "the data did not survive")
+    _ctl(release, "backup", "/tmp/backup")
+    backup = release.kubectl("exec", PODS[0], "--", "bash", "-c", "tar -cz -C /tmp backup | base64 -w 0")
 
     lose_volumes(release, *PODS)
-    refused(lambda: release.upgrade("--wait", "--timeout=90s"), "UPGRADE FAILED")
+    refused(lambda: release.upgrade("--wait", "--timeout=60s"), "UPGRADE FAILED")
     require(not release.running(), "an empty cluster was founded")
     require(all(pod["status"]["containerStatuses"][0]["started"] for pod in release.pods().values()), "a pod exited")
-    return "data kept; no empty cluster after the loss of all volumes"
+
+    _restore(release, backup)
+    require("4711" in _ctl(release, "get", "ada", "plan"), "the data was not restored")
+    return "data kept; after the loss of all volumes, no cluster until a restore"
+
+
+def _restore(release: Release, backup: str) -> None:
+    """Follows the manual's procedure, with a backup that is packed and encoded in base64."""
+    release.kubectl("scale", "statefulset/statehouse", "--replicas=0")
+    wait_for("all pods to stop", lambda: not release.pods())
+    for name in PODS:
+        pod = yaml.safe_load(_block("yaml", "kind: Pod").replace(PODS[0], name))
+        pod["spec"]["containers"][0]["image"] = IMAGE
+        release.apply(pod)
+    helpers = [f"pod/restore-{name}" for name in PODS]
+    release.kubectl("wait", "--for=condition=Ready", "--timeout=5m", *helpers)
+    for helper, name in zip(helpers, PODS, strict=True):
+        release.kubectl("exec", "-i", helper, "--", "bash", "-c", "base64 -d | tar -xz -C /tmp", stdin=backup)
+        release.kubectl("exec", helper, "--", "bash", "-ec", _block("sh", "statehoused restore").replace(PODS[0], name))
+    release.kubectl("delete", *helpers)
+    release.kubectl("scale", "statefulset/statehouse", "--replicas=3")
+    release.await_ready(3)
 
 
 def _install_manifest(release: Release) -> None:

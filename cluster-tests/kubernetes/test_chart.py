@@ -82,6 +82,7 @@ def test_services_and_budget_select_only_members() -> None:
     assert selector == resources["Service/statehouse-api"]["spec"]["selector"]
     selected = [pod for pod in pods() if selector.items() <= pod.get("metadata", {}).get("labels", {}).items()]
     assert selected == [member(EVERYTHING)]
+    assert selected[0]["spec"]["topologySpreadConstraints"][0]["labelSelector"] == {"matchLabels": selector}
 
 
 def test_two_releases_share_no_resource() -> None:

@@ -118,6 +118,7 @@ settings:
 
 # Requires a Kubernetes node for each member, so that one machine's failure cannot cost the majority.
 spreadAcrossNodes: true
+# A constraint without a labelSelector selects the members.
 topologySpreadConstraints: []
 nodeSelector: {}
 tolerations: []

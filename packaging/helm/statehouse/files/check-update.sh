@@ -23,5 +23,15 @@ fi
 stopping=("${ids[-1]}")
 if [ "${#ids[@]}" -gt "$replicas" ]; then stopping=("${ids[@]:replicas}"); fi
 
-# Exit code 2 means that the majority is already lost; the update may be the repair.
-statehousectl --address "$addresses" cluster may-stop "${stopping[@]}" --wait "$3s" || [ $? = 2 ]
+while [ "${#stopping[@]}" -gt 0 ]; do
+  status=0
+  verdict="$(statehousectl --address "$addresses" cluster may-stop "${stopping[@]}" --wait "$3s" 2>&1)" || status=$?
+  if ! [[ "$verdict" =~ "no voter is named "([a-z0-9-]+) ]]; then
+    echo "$verdict"
+    # Exit code 2 means that the majority is already lost; the update may be the repair.
+    exit $((status == 2 ? 0 : status))
+  fi
+  # Growth can leave a listed pod unscheduled, and must then be reversible.
+  echo "${BASH_REMATCH[1]} is not a voter, so it may stop."
+  mapfile -t stopping < <(printf '%s\n' "${stopping[@]}" | grep -vx "${BASH_REMATCH[1]}")
+done

@@ -37,7 +37,10 @@ spec:
       {{- end }}
       {{- with .Values.topologySpreadConstraints }}
       topologySpreadConstraints:
-        {{- toYaml . | nindent 8 }}
+        {{- $members := dict "labelSelector" (dict "matchLabels" (include "statehouse.selector" $ | fromYaml)) }}
+        {{- range . }}
+        - {{ ternary . (merge (dict) . $members) (hasKey . "labelSelector") | toJson }}
+        {{- end }}
       {{- end }}
       containers:
         - name: statehoused
