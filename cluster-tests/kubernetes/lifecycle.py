@@ -56,10 +56,12 @@ def from_manifest(release: Release) -> str:
 
 
 def reinstall(release: Release) -> str:
-    """An upgrade completes a failed installation, data survives uninstalling, and lost data is not replaced silently."""
+    """A failed installation can be repeated, data survives uninstalling, and lost data is not replaced silently."""
     release.create_certificate()
     release.install("--set=image.tag=missing")
-    release.upgrade("--set=image.tag=", *WAIT)
+    refused(lambda: release.upgrade("--set=image.tag="), "run helm uninstall")
+    release.helm("uninstall")
+    release.install(*WAIT)
     _ctl(release, "put", "ada", "plan", "4711")
 
     release.helm("uninstall")

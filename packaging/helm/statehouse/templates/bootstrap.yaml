@@ -23,10 +23,12 @@ volumes:
 {{- if .Values.bootstrap.until }}
 {{- $until = .Values.bootstrap.until }}
 {{- else if .Release.IsUpgrade }}
-{{- /* An upgrade that corrects a failed installation inherits its deadline. */}}
+{{- /* A rolling update would wait forever for its first pod, which cannot become ready without the others. */}}
+{{- $name := include "statehouse.name" . }}
+{{- $ready := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "status" "readyReplicas" 0 }}
 {{- range (lookup "batch/v1" "Job" .Release.Namespace "").items }}
-{{- if and (hasPrefix (printf "%s-bootstrap-" (include "statehouse.name" $)) .metadata.name) (not .status.succeeded) }}
-{{- $until = dig "annotations" "statehouse.io/until" "" .metadata }}
+{{- if and (hasPrefix (print $name "-bootstrap-") .metadata.name) (not .status.succeeded) (not $ready) }}
+{{- fail "the installation has not finished, and an upgrade cannot repair it; run helm uninstall, which keeps the volumes, and install again" }}
 {{- end }}
 {{- end }}
 {{- else if and (include "statehouse.isLive" .) (not (include "statehouse.isAdopting" .)) }}
@@ -40,8 +42,6 @@ kind: Job
 metadata:
   # A Job's pod is immutable, so any change needs a new name.
   {{- include "statehouse.metadata" (list . (printf "-bootstrap-%.8s" (print $pod .Values.replicas | sha256sum))) | nindent 2 }}
-  annotations:
-    statehouse.io/until: {{ quote $until }}
 spec:
   template:
     spec:
