@@ -24,7 +24,7 @@ SHARED = {
     "restart-member-down": faults.restart_member_down,
     "rollback": faults.rollback,
 }
-SEPARATE = {"from-manifest": lifecycle.from_manifest, "reinstall": lifecycle.reinstall, "manual": lifecycle.manual}
+SEPARATE = {"manual": lifecycle.manual, "from-manifest": lifecycle.from_manifest, "reinstall": lifecycle.reinstall}
 
 
 def main(arguments: list[str]) -> int:

@@ -1,6 +1,7 @@
 """A release of the chart in a namespace of its own."""
 
 import json
+from contextlib import suppress
 from typing import Any
 
 import yaml
@@ -79,11 +80,10 @@ class Release:
         folder.mkdir(parents=True, exist_ok=True)
         (folder / "resources.log").write_text(self.kubectl("get", "all,pvc,events", "--output=wide"))
         for pod in self.kubectl("get", "pods", "--output=name").split():
-            try:
-                log = self.kubectl("logs", pod)
-            except Failure as failure:
-                log = str(failure)
-            (folder / f"{pod.removeprefix('pod/')}.log").write_text(log)
+            for suffix, flags in ((".log", ()), (".previous.log", ("--previous",))):
+                # The container may not have started, or never have restarted.
+                with suppress(Failure):
+                    (folder / (pod.removeprefix("pod/") + suffix)).write_text(self.kubectl("logs", pod, *flags))
 
     def discard(self) -> None:
         """Stops everything in the namespace, whatever its state."""

@@ -35,7 +35,7 @@ storage:
   size: 20Gi
   className: ""
 
-# A node sizes its heap and caches from the memory limit.
+# A node sizes its heap and caches from the memory limit, and refuses less than 1Gi.
 resources:
   requests:
     cpu: 500m
