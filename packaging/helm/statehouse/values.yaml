@@ -35,7 +35,7 @@ storage:
   size: 20Gi
   className: ""
 
-# A node sizes its heap and caches from the memory limit.
+# A node sizes its heap and caches from the memory limit, and refuses less than 1Gi.
 resources:
   requests:
     cpu: 500m
@@ -118,6 +118,7 @@ settings:
 
 # Requires a Kubernetes node for each member, so that one machine's failure cannot cost the majority.
 spreadAcrossNodes: true
+# A constraint without a labelSelector selects the members.
 topologySpreadConstraints: []
 nodeSelector: {}
 tolerations: []
