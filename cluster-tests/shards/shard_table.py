@@ -85,7 +85,7 @@ SHARDS = (
         ),
         tools=("git",),
     ),
-    Shard("security", ("*/src/test/java/*/security/*", "proto/*/{proxy,tls}/*")),
+    Shard("security", ("*/src/test/java/*/security/*", "proto/*/tls/*")),
     Shard("node", ("statehouse-{agent,node}/*",), tools=("promtool",)),
     Shard("java-client", ("statehouse-client/*", "integrations/*.java")),
     Shard("sign-in", ("cluster-tests/*/browser/Keycloak*",), tools=("chromium",)),
