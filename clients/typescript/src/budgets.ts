@@ -64,6 +64,7 @@ export class Budgets {
     budget: string,
     limits: Spending & { period?: "total" | "day" | "month" | undefined } & RepeatableOptions,
   ): Promise<void> {
+    checkLimits(limits);
     await this.calls.write("budget.set", { budget, period: limits.period ?? "total", ...amounts(limits) }, limits);
   }
 
@@ -123,6 +124,23 @@ export class Budgets {
   /** Releases a reservation without charging anything. */
   async release(reservation: Reservation, o: RepeatableOptions = {}): Promise<void> {
     await this.calls.write("budget.release", { id: reservation.id }, o);
+  }
+}
+
+/** Other members are tolerated unless they may be a misspelled limit or period, without which the budget would be wrong. */
+function checkLimits({
+  tokens,
+  money,
+  calls,
+  period,
+  id: _id,
+  signal: _signal,
+  ...others
+}: Parameters<Budgets["set"]>[1]): void {
+  const isUnlimited = (tokens ?? money ?? calls) === undefined;
+  const unknown = Object.keys(others).filter((name) => isUnlimited || (name === "per" && period === undefined));
+  if (unknown.length > 0) {
+    throw new TypeError(`unknown option ${unknown.join(", ")}; the options are tokens, money, calls and period`);
   }
 }
 

@@ -388,6 +388,8 @@ test("an approval is requested, decided and used once", async () => {
 test("a budget is spent exactly and never passed", async () => {
   const db = await client();
   await db.budgets.set("agent:buyer", { money: "1.00" });
+  await assert.rejects(db.budgets.set("agent:buyer", { usd: "2" } as never), /unknown option usd/);
+  await assert.rejects(db.budgets.set("agent:buyer", { money: "2", per: "day" } as never), /unknown option per/);
   const spend = async (): Promise<number> => {
     try {
       await db.budgets.settle(await db.budgets.reserve({ agent: "buyer", money: "0.1", model: "large" }));
