@@ -96,7 +96,9 @@ export class Effect {
   /** Returns the answer of the guard's `reconcile`. */
   async lookUp(key: string, args: unknown = this.args.real): Promise<unknown> {
     try {
-      return (await this.guard.reconcile?.(args)) ?? UNKNOWN;
+      const found: unknown = await this.guard.reconcile?.(args);
+      // A search without a match returns these, which must not pass for the result of a payment.
+      return found === false || (Array.isArray(found) && found.length === 0) ? UNKNOWN : (found ?? UNKNOWN);
     } catch (error) {
       warn(`reconcile failed for ${key}: ${this.settings.masked<string>(errorText(error))}`);
       return UNKNOWN;

@@ -474,7 +474,9 @@ class ToolCall:
                 "reconcile failed for %s: %s", blocking["key"] if blocking else effect.key, self._text(found.error)
             )
             return Outcome(UNKNOWN)
-        return Outcome(UNKNOWN) if found.error is None and found.value is None else found
+        # A search without a match returns these, which must not pass for the result of a payment.
+        is_empty = found.value is None or (isinstance(found.value, bool | list | tuple) and not found.value)
+        return Outcome(UNKNOWN) if found.error is None and is_empty else found
 
     def _reuse(self, content: Any) -> ToolResult:
         """Prefers the event of a worker that ran this same call, since it has the framework's whole result."""
