@@ -88,10 +88,20 @@ test("guard: outside a run, a call runs once per key and only with approval", as
   assert.deepEqual(paid, ["A", "B"]);
 });
 
+test("guard: a lookup that finds nothing is not taken for the result", async () => {
+  const { house } = await office();
+  for (const [at, nothing] of [false, []].entries()) {
+    const send = house.guard({ key, name: `send${at}`, reconcile: () => nothing }, (_: Bill) =>
+      Promise.reject(new Error("timeout")),
+    );
+    await assert.rejects(send(SMALL), RunPaused);
+  }
+});
+
 test("guard: a function that could evade its guard is refused", async () => {
   const { house, pay, paid } = await office();
   assert.throws(() => house.guard({ name: "pay" } as never, () => 1), /has no key/);
-  assert.throws(() => house.guard({ key }, (_: Bill) => 1), /give the function a name/);
+  assert.throws(() => house.guard({ key } as never, function minified() {}), /set the option name/);
   assert.throws(() => house.guard({ key, name: "pay" }, function* (_: Bill) {}), /is a generator/);
   await assert.rejects(Reflect.apply(pay, undefined, [SMALL, 900]), /in one object/);
   await assert.rejects(house.guard({ key: oncePerRun, name: "once" }, () => 1)({}), /called outside one/);
@@ -325,7 +335,7 @@ test("guard: a method keeps its receiver, and its arguments are those at the tim
   function send(this: { name: string }, _: Bill): string {
     return this.name;
   }
-  assert.equal(await { name: "north", send: house.guard({ key }, send) }.send(SMALL), "north");
+  assert.equal(await { name: "north", send: house.guard({ key, name: "send" }, send) }.send(SMALL), "north");
   const bill = { ...SMALL };
   await assert.rejects(Promise.all([pay(bill), Object.assign(bill, { invoice: "Z" })]), /were changed during its call/);
   assert.deepEqual(paid, []);

@@ -56,7 +56,7 @@ export function protect(name: string, tool: Tool): void {
     return executing(options?.toolCallId, isStreaming(tool), task);
   }
   if (!Reflect.set(tool, "execute", replacing(name, tool, execute))) {
-    reportFailedPatch(!isRerun(), `the tool ${name} is frozen`, "guard its function with house.guard({ key }, execute)");
+    reportFailedPatch(!isRerun(), `the tool ${name} is frozen`, "guard its function with house.guard({ name, key }, execute)");
   }
 }
 

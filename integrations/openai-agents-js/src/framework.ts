@@ -37,7 +37,7 @@ export const ONE_COPY =
 
 /** Throws `GuardError` if the agents that tools run would miss the recorder's guards or budgets. */
 export async function checkPatches(recorder: Recorder): Promise<void> {
-  const remedy = "remove the code that replaces it, or guard the function itself with runner.guard({ key }, execute)";
+  const remedy = "remove the code that replaces it, or guard the function itself with runner.guard({ name, key }, execute)";
   if (!(await isPatched(Agent.prototype, "getAllTools"))) {
     reportFailedPatch(dependsOnPatches(recorder), "Agent.getAllTools no longer reaches Statehouse", remedy);
   }

@@ -44,7 +44,7 @@ export async function checkPatches(recorder: Recorder, model: object | undefined
   for (const tool of tools.filter((one) => "invoke" in Object(one) && "call" in Object(one)) as object[]) {
     protectTools(tool);
     if (!(await isProtected(tool))) {
-      const remedy = `${RESTORE}, or guard the function itself with house.guard({ key }, run)`;
+      const remedy = `${RESTORE}, or guard the function itself with house.guard({ name, key }, run)`;
       reportFailedPatch(hasGuards || isRerun(), "StructuredTool.call no longer reaches Statehouse", remedy);
     }
   }

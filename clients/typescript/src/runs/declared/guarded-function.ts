@@ -33,12 +33,14 @@ interface Call {
   readonly rest: readonly unknown[];
 }
 
+export const NAME_REMEDY = "set the option name, since a bundler may change that of the function";
+
 /** The guard of a function. */
 export interface FunctionGuard<Arguments> extends Guard<Arguments> {
   /** Returns the business key, as in `Guard`, or is `oncePerRun`. */
   readonly key: NonNullable<Guard<Arguments>["key"]>;
-  /** The tool's name in keys, approvals and holds. Default: the function's name. */
-  readonly name?: string | undefined;
+  /** The tool's name in keys, approvals and holds. Under another name, a used key would run again. */
+  readonly name: string;
   /** The labels of a call outside a run, or a function that returns them. */
   readonly labels?: Labels | ((args: Arguments) => Labels) | undefined;
   /** Whether `serve` executes an approved call that was made outside a run. The function then gets only its first argument. */
@@ -64,8 +66,8 @@ export class GuardedFunction {
     private readonly options: FunctionGuard<unknown> & Partial<PendingGuard<unknown>>,
     private readonly target: Target,
   ) {
-    const { name = target?.name, labels = {}, executeApproved, pending, waitMs, dashboard, ...guard } = options;
-    checkFunction(name, target, "give the function a name, or set the option name");
+    const { name, labels = {}, executeApproved, pending, waitMs, dashboard, ...guard } = options;
+    checkFunction(name, target, NAME_REMEDY);
     checkGuard(name, guard);
     checkLabels(typeof labels === "function" ? {} : labels);
     if (guard.key === undefined) {

@@ -9,7 +9,7 @@ import type { Settings } from "../core/settings.js";
 import { CallRefused, ErrorResult, GuardError, type Pause, ResultUnavailable } from "../guards/guard.js";
 import { keyOf, oncePerRun } from "../guards/keys.js";
 import { checkFunction } from "./entry-function.js";
-import { type FunctionGuard, GuardedFunction } from "./guarded-function.js";
+import { type FunctionGuard, GuardedFunction, NAME_REMEDY } from "./guarded-function.js";
 import { type CallerOptions, callerOf, type McpContext, shielded } from "./mcp-context.js";
 import { CALL_AGAIN, Pending, type PendingOptions } from "./pending.js";
 
@@ -39,8 +39,8 @@ export class McpTool {
     private readonly options: McpGuard<unknown>,
     target: (args: unknown, context?: McpContext) => unknown,
   ) {
-    const { name = target?.name, caller, anonymous, sharedKey, ...guard } = options;
-    checkFunction(name, target, "give the function a name, or set the option name");
+    const { name, caller, anonymous, sharedKey, ...guard } = options;
+    checkFunction(name, target, NAME_REMEDY);
     if (typeof guard.key !== "function" || guard.key === oncePerRun) {
       throw new GuardError(`the guard for ${name} has no business key; it must be a function of the arguments`);
     }

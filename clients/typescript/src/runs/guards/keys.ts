@@ -22,6 +22,12 @@ export function keyOf({ key }: Guard, tool: string, args: unknown, run: RunInfo)
   }
   // A function with an optional second parameter must not receive the run in its place.
   const value: unknown = key.length > 1 ? key(args, run) : key(args);
+  if (value instanceof Promise) {
+    value.catch(() => undefined);
+    throw new GuardError(
+      `the key of ${tool} is a promise; await the lookup before the call, and pass its result as an argument`,
+    );
+  }
   if (!((typeof value === "string" && value !== "") || typeof value === "bigint" || Number.isSafeInteger(value))) {
     throw new GuardError(`the key of ${tool} is '${String(value)}'; it must be a non-empty string or an integer`);
   }
