@@ -23,15 +23,22 @@ fi
 stopping=("${ids[-1]}")
 if [ "${#ids[@]}" -gt "$replicas" ]; then stopping=("${ids[@]:replicas}"); fi
 
-while [ "${#stopping[@]}" -gt 0 ]; do
+ask() {
   status=0
-  verdict="$(statehousectl --address "$addresses" cluster may-stop "${stopping[@]}" --wait "$3s" 2>&1)" || status=$?
-  if ! [[ "$verdict" =~ "no voter is named "([a-z0-9-]+) ]]; then
-    echo "$verdict"
-    # Exit code 2 means that the majority is already lost; the update may be the repair.
-    exit $((status == 2 ? 0 : status))
+  verdict="$(statehousectl --address "$addresses" cluster may-stop "${stopping[@]}" --wait "$1s" 2>&1)" || status=$?
+}
+ask "$3"
+
+# Growth can leave a listed pod unscheduled, and must then be reversible.
+if [[ "$verdict" =~ "must name voters, which are "([a-z0-9, -]+) ]]; then
+  mapfile -t stopping < <(printf '%s\n' "${stopping[@]}" | grep -Ex "${BASH_REMATCH[1]//, /|}")
+  if [ "${#stopping[@]}" = 0 ]; then
+    echo "The first pods to stop are not voters."
+    exit 0
   fi
-  # Growth can leave a listed pod unscheduled, and must then be reversible.
-  echo "${BASH_REMATCH[1]} is not a voter, so it may stop."
-  mapfile -t stopping < <(printf '%s\n' "${stopping[@]}" | grep -vx "${BASH_REMATCH[1]}")
-done
+  ask "$3"
+fi
+
+echo "$verdict"
+# Exit code 2 means that the majority is already lost; the update may be the repair.
+exit $((status == 2 ? 0 : status))
