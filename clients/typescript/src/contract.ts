@@ -3,32 +3,12 @@
 // biome-ignore-all lint: generated
 import type { Json, JsonText } from "./json.js";
 
-export const APPROVALS = "@approvals";
-export const BUDGETS = "@budgets";
-export const CHECKPOINT_PREFIX = "checkpoint/";
-export const DECISIONS = "@decisions";
-export const GLOBAL_DOCUMENT = "@global";
-export const GRANT = "grant/";
-export const GUILD = "@guild:";
-export const HOLDS = "@holds";
 export const LEASES = "@leases";
 export const LEASE_HELD = "held/";
-export const LEASE_QUEUE = "queue/";
 export const LEASE_TOKEN = "token/";
-export const PAUSES = "@pauses";
 export const RESULT_NOT_STORED = "result not stored: ";
 export const RESULT_REFERENCE = "@result";
-export const RUNS = "@runs";
-export const RUN_REVIEW = "@run-review";
-export const SESSION = "@events:";
-export const SESSION_CATALOG = "@event-sessions";
-export const SESSION_EVENTS = "events";
-export const SPENDING = "@spending";
-export const TIMELINE_MARKS = "@timeline";
-export const TOOLS = "@tools";
-export const TOOL_CLAIMS = "@tool-claims";
 export const TOOL_RESULTS = "tool-results";
-export const WORKERS = "@workers";
 
 /** Names an approval together with the action and the arguments that it must be for. */
 export type UseApproval = {

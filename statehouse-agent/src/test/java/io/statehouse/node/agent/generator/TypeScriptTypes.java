@@ -2,16 +2,22 @@ package io.statehouse.node.agent.generator;
 
 import io.statehouse.proto.agent.RecordShape;
 import io.statehouse.proto.agent.Shape;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Writes the contract as TypeScript interfaces, maps of methods and reserved keys. */
 public record TypeScriptTypes(Contract contract) {
+    /** The reserved keys that the client uses. Unlike types, constants add to what a page loads. */
+    private static final Set<String> USED_KEYS =
+            Set.of("LEASES", "LEASE_HELD", "LEASE_TOKEN", "RESULT_NOT_STORED", "RESULT_REFERENCE", "TOOL_RESULTS");
+
     public String text() {
         StringBuilder out = new StringBuilder("// " + Contract.NOTICE + "\n");
         out.append("// biome-ignore-all format: generated\n// biome-ignore-all lint: generated\n");
         out.append("import type { Json, JsonText } from \"./json.js\";\n\n");
-        contract.reservedKeys()
-                .forEach((name, value) -> out.append("export const %s = \"%s\";\n".formatted(name, value)));
+        contract.reservedKeys().entrySet().stream()
+                .filter(key -> USED_KEYS.contains(key.getKey()))
+                .forEach(key -> out.append("export const %s = \"%s\";\n".formatted(key.getKey(), key.getValue())));
         contract.types()
                 .forEach((type, shape) -> out.append(
                         "\n/** %s */\n%s".formatted(contract.comment(type), declaration(type.getSimpleName(), shape))));
