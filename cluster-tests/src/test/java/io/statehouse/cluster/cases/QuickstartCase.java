@@ -122,7 +122,8 @@ class QuickstartCase {
                 .as("another node may listen there now")
                 .doesNotExist();
         int port = Integer.parseInt(place.getOrDefault("STATEHOUSE_API_PORT", ""));
-        try (var other = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+        // The backlog must hold all of the probes, since nothing accepts them.
+        try (var other = new ServerSocket(port, 100, InetAddress.getLoopbackAddress())) {
             assertThat(run("cluster", "restart", "1").output())
                     .contains("port " + other.getLocalPort() + " is taken by another program");
         }
