@@ -5,7 +5,7 @@ import { tools, transfer } from "./office.js";
 
 export const house = new Recorder(new Statehouse(), "payables", { reserve: "0.05", leaseMs: 3000 });
 const client = house.wrap(new OpenAI());
-const pay = house.guard({ name: "transfer", key: (a) => a.invoice, approval: (a) => a.amount > 500 }, transfer);
+const pay = house.guard({ name: "transfer", key: (a) => a.invoice, approval: (a) => !(a.amount <= 500) }, transfer);
 
 export const answer = house.entry("answer", async (text: string) => {
   const messages: OpenAI.ChatCompletionMessageParam[] = [{ role: "user", content: text }];
