@@ -21,7 +21,7 @@ _LANGUAGES = {
 """Maps the files of each client language to the text with which other code can run that language's test helpers."""
 _CLIENTS = ("{clients,examples,integrations,packaging}/*", "cluster-tests/{soak,src/test/python}/*")
 _DEVELOPER_SCRIPTS = "scripts/{bank,bench,chaos,compose-test,dev,mutants,nightly,package,set-version,simulate,soak}"
-_KUBERNETES = ("cluster-tests/{,*/}kubernetes/*", "scripts/kubernetes")
+_KUBERNETES = ("cluster-tests/{,*/}kubernetes/*", "scripts/kubernetes", "packaging/helm/*")
 _NEVER_READ = ("{.ci,.github,cluster-tests/shards}/*", "scripts/test")
 """They select and start tests. The fingerprint covers the resulting commands instead."""
 
