@@ -89,9 +89,28 @@ def test_two_releases_share_no_resource() -> None:
     assert not render(EVERYTHING).keys() & render(EVERYTHING, release="second").keys()
 
 
-def test_every_variable_is_a_documented_setting() -> None:
-    documented = re.findall(r"(?m)^\| `([\w.]+)` \|", (ROOT / "docs/configuration.md").read_text())
-    assert settings(EVERYTHING).keys() - documented == set()
+def test_chart_knows_exactly_the_documented_settings() -> None:
+    manual = (ROOT / "docs/configuration.md").read_text().partition("\n## Limits")[0]
+    known = set((CHART / "files/settings.txt").read_text().split())
+    assert known == set(re.findall(r"(?m)^\| `([\w.]+)` \|", manual))
+    assert settings(EVERYTHING).keys() <= known
+
+
+@pytest.mark.parametrize(
+    "limit",
+    [
+        "1Gi",
+        "1024Mi",
+        "1.5G",
+        "1Ti",
+        "2147483648",
+        "512Mi,extraEnv[0].name=STATEHOUSE_JVM_OPTS,extraEnv[0].value=-Xmx128m",
+        "512Mi,extraEnv[0].name=JAVA_TOOL_OPTIONS,extraEnv[0].valueFrom.configMapKeyRef.name=jvm",
+    ],
+)
+def test_memory_limit_with_which_a_node_can_start_is_accepted(limit: str) -> None:
+    [container] = member(f"--set=resources.limits.memory={limit}")["spec"]["containers"]
+    assert str(container["resources"]["limits"]["memory"]) == limit.partition(",")[0]
 
 
 @pytest.mark.parametrize(
@@ -160,6 +179,11 @@ def test_monitor_scrapes_each_pod_once_with_the_shipped_alerts() -> None:
         ("admin.existingSecret=", "another admin token"),
         ("bootstrap.until=tomorrow", "until"),
         ("resources.limits.memory=null", "memory"),
+        ("resources.limits.memory=512Mi", "at least 1Gi"),
+        ("resources.limits.memory=1G", "at least 1Gi"),
+        ("resources.limits.memory=2048m", "at least 1Gi"),
+        ("settings.archive\\.kep=30d", "archive.kep is not a setting"),
+        ("settings.archive.keep=30d", "escape its dots"),
         ("archive.keysSecret=keys", "keysSecret"),
         ("signIn.issuer=https://id.example.org", "clientId"),
         ("settings.auth=false", "controls the setting auth"),

@@ -1,3 +1,5 @@
+{{- include "statehouse.checkSettings" . -}}
+{{- include "statehouse.checkMemory" . -}}
 {{- $secrets := dict "archive" .Values.archive.keysSecret "oidc" .Values.signIn.caSecret -}}
 apiVersion: apps/v1
 kind: StatefulSet
