@@ -1,5 +1,6 @@
 """Scenarios that install a cluster of their own. Each returns a summary."""
 
+import os
 import re
 import secrets
 import shlex
@@ -23,15 +24,18 @@ def manual(release: Release) -> str:
     """Runs the manual's first commands as written, except for the image build."""
     build, *commands = _block("sh", "docker build").replace("\\\n", "").splitlines()
     require(len([build, *commands]) <= 5, "the manual needs more than five commands")
+    commands.append(_block("sh", "token create"))
+    commands.append("env -u STATEHOUSE_TOKEN STATEHOUSE_TOKEN_FILE=payables.token python pay.py")
     with tempfile.TemporaryDirectory(dir=WORK) as folder:
         for name in ("scripts", "packaging"):
             Path(folder, name).symlink_to(ROOT / name)
         Path(folder, "pay.py").write_text(_block("python", "def pay"))
         python = shlex.quote(str(Path(sys.executable).parent))
         setup = [f"cd {shlex.quote(folder)}", f'PATH={python}:"$PATH" REGISTRY=localhost', "trap 'kill %%' EXIT"]
+        setup += [f"export {name}={shlex.quote(os.environ[name])}" for name in ("JAVA_HOME", "STATEHOUSE_DIST")]
         output = release.platform.run("bash", "-eo", "pipefail", "-c", "\n".join([*setup, *commands]))
-    require(output.count("The bank pays") == 1 and output.count("paid A-100") == 2, f"unexpected output:\n{output}")
-    return "one payment for two calls"
+    require(output.count("The bank pays") == 1 and output.count("paid A-100") == 4, f"unexpected output:\n{output}")
+    return "one payment for four calls"
 
 
 def from_manifest(release: Release) -> str:
