@@ -36,6 +36,7 @@ final class Failover implements AutoCloseable {
     private final LeaderTracker leader;
     private final RetryPolicy retry;
     private final Duration connectTimeout;
+    private final Outages outages = new Outages(System::nanoTime);
     private final @Nullable MemberDiscovery members;
     private final CallObserver observer;
     private final ScheduledThreadPoolExecutor timer;
@@ -76,6 +77,10 @@ final class Failover implements AutoCloseable {
         var running = new RunningCall<>(this, call, timeout, tryTimeout);
         running.start();
         return running.result();
+    }
+
+    Outages outages() {
+        return outages;
     }
 
     Connections connections() {
@@ -120,6 +125,7 @@ final class Failover implements AutoCloseable {
 
     /** Records that an endpoint responded. */
     void onResponse(NodeAddress endpoint) {
+        outages.onResponse(endpoint);
         leader.onResponse(endpoint);
         if (members != null) {
             members.onResponse(endpoint);

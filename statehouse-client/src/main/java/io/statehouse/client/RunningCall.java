@@ -184,7 +184,7 @@ final class RunningCall<Q, R> {
         result.complete(response);
     }
 
-    private void failed(NodeAddress endpoint, AttemptFailure verdict) {
+    private void failed(NodeAddress endpoint, long sinceNanos, AttemptFailure verdict) {
         if (result.isDone()) {
             // The caller canceled the call, so do not count this as a failure of the node.
             return;
@@ -202,6 +202,11 @@ final class RunningCall<Q, R> {
         hasReachedANode |= verdict.hasReachedANode();
         hasNodeResponded |= verdict.isFromNode();
         timedOutConnecting |= !verdict.hasReachedANode() && verdict.status() == Status.Code.DEADLINE_EXCEEDED;
+        if (verdict.isFromNode()) {
+            failover.outages().onResponse(endpoint);
+        } else {
+            failover.outages().onNoResponse(endpoint, sinceNanos);
+        }
         switch (verdict.kind()) {
             case DECIDED -> end(verdict.refusal());
             case REFUSED -> refuse(verdict);
@@ -273,6 +278,10 @@ final class RunningCall<Q, R> {
     private void follow(NodeAddress endpoint, @Nullable NodeAddress hint) {
         if (hint == null || hint.equals(endpoint)) {
             failover.leader().forgetLeader(endpoint);
+        } else if (failover.outages().isLasting(hint)) {
+            // This member still reaches the leader, so it can forward the request.
+            failover.leader().forgetLeader(endpoint);
+            hintFailed = true;
         } else {
             followers.add(endpoint);
             failover.leader().leads(failover.leader().nearest(hint, followers));
@@ -397,7 +406,7 @@ final class RunningCall<Q, R> {
         @Override
         public void failed(AttemptFailure verdict) {
             report(verdict.outcome(), verdict.status());
-            RunningCall.this.failed(endpoint, verdict);
+            RunningCall.this.failed(endpoint, sinceNanos, verdict);
         }
 
         @Override

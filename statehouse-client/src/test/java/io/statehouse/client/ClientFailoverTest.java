@@ -110,6 +110,28 @@ class ClientFailoverTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void writesAreForwardedToALeaderThatThisClientNoLongerReaches(boolean isSilent) {
+        try (var cluster = new FakeCluster(2);
+                var client =
+                        cluster.connect(o -> o.endpoints(List.of(cluster.node(0).address())))) {
+            cluster.lead(cluster.node(1));
+            client.put("ada", "task", VALUE);
+            if (isSilent) {
+                cluster.node(1).deed = FakeNode.Deed.BE_SILENT;
+            } else {
+                cluster.node(1).die();
+            }
+
+            client.put("ada", "task", VALUE);
+            CommitResult later = client.put("ada", "task", VALUE);
+
+            assertThat(cluster.state().applied()).hasSize(3);
+            assertThat(cluster.node(1).commitIds).doesNotContain(later.transactionId());
+        }
+    }
+
     @Test
     void unavailableTellsWhetherANodeResponded() {
         try (var cluster = new FakeCluster(1);
