@@ -57,6 +57,9 @@ public final class MemberConnections extends PeriodicTask {
     /** Members, by id, that did not respond at the address that they last announced. */
     private final Map<String, Member> missed = new ConcurrentHashMap<>();
 
+    /** The last term in which this member was seen to lead. */
+    private long ledTerm;
+
     public MemberConnections(
             RaftOptions options,
             PeerLink link,
@@ -87,10 +90,14 @@ public final class MemberConnections extends PeriodicTask {
             if (configured != null) {
                 announce(Members.member(configured));
             }
-            stale.check(division.getRaftConf().getCurrentPeers().stream()
+            List<RaftPeerId> others = division.getRaftConf().getCurrentPeers().stream()
                     .map(RaftPeer::getId)
                     .filter(peer -> !peer.equals(division.getId()))
-                    .toList());
+                    .toList();
+            stale.check(others);
+            if (division.getInfo().isLeader()) {
+                resolveAgain(others);
+            }
             if (division.getInfo().isLeaderReady()) {
                 membership.updateAddresses(addresses::current);
             }
@@ -98,6 +105,21 @@ public final class MemberConnections extends PeriodicTask {
             // An uncaught exception would cancel all further polls.
             LOG.warn("the comparison of member addresses failed; it will be retried", e);
         }
+    }
+
+    /**
+     * Resolves the names of all followers at the start of a term, and later of those that respond only to other RPCs.
+     *
+     * <p>An idle connection keeps the address of a container that has since been replaced, where a connection attempt
+     * may hang. The election timer resolves names again too, but a leadership transfer bypasses it.
+     */
+    private void resolveAgain(List<RaftPeerId> followers) {
+        long term = division.getInfo().getCurrentTerm();
+        List<RaftPeerId> doubted = followers.stream()
+                .filter(peer -> term != ledTerm || (!registry.isResponsive(peer) && link.isReached(Members.name(peer))))
+                .toList();
+        ServerConnections.tryAgain(division.getRaftServer().getServerRpc(), doubted);
+        ledTerm = term;
     }
 
     /** Returns whether Raft traffic with the peer works. On a follower or candidate, knowing a leader is enough. */

@@ -10,8 +10,11 @@ import io.statehouse.raft.LogCommands;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.Members;
 import io.statehouse.raft.TestNames;
+import io.statehouse.raft.peer.StaleConnections;
 import io.statehouse.statemachine.command.Reply;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -119,13 +122,7 @@ class HostNamesTest {
             cluster.commit(LogCommands.put("before", "before", "1"));
             String follower = cluster.anyFollower();
             cluster.stop(follower);
-            String moved = "127.0.0.2" + follower.substring(1);
-            resolve(follower, moved);
-            // A new process remembers no names. This one does, and the member would listen at its old address.
-            HostPort own = HostPort.parse(member(follower).raftAddress());
-            await().atMost(RESOLVED_AGAIN)
-                    .until(() -> own.resolve().getAddress().getHostAddress(), moved::equals);
-            cluster.start(follower);
+            startAtAnotherAddress(cluster, follower);
             cluster.commit(LogCommands.put("after", "after", "1"));
 
             // By the leader's log, and as a leader itself: all connections lead to the new address.
@@ -140,6 +137,44 @@ class HostNamesTest {
                                         .equals("1"));
                     });
         }
+    }
+
+    @Test
+    void successorDoesNotWaitAtTheFormerAddressOfAFollower() throws IOException {
+        try (LocalCluster cluster = LocalCluster.at(root, members);
+                var silent = new ServerSocket()) {
+            cluster.startAll();
+            // Leaves n2 with an idle connection to n3.
+            cluster.makeLeader("n2");
+            cluster.makeLeader("n1");
+            InetSocketAddress former =
+                    HostPort.parse(member("n3").raftAddress()).resolve();
+            cluster.stop("n3");
+            startAtAnotherAddress(cluster, "n3");
+            await().atMost(RESOLVED_AGAIN).until(() -> hasLeaderOf(cluster, "n3", "n1"));
+            silent.bind(former);
+
+            cluster.makeLeader("n2");
+
+            // After this time, the fallback for stalled connections would find it.
+            await().atMost(StaleConnections.SILENT_MAX.minusSeconds(1)).until(() -> hasLeaderOf(cluster, "n3", "n2"));
+        }
+    }
+
+    private static boolean hasLeaderOf(LocalCluster cluster, String id, String other) {
+        RaftPeerId leader = cluster.log(id).running().division().getInfo().getLeaderId();
+        return leader != null
+                && leader.equals(
+                        cluster.log(other).running().division().getInfo().getLeaderId());
+    }
+
+    private void startAtAnotherAddress(LocalCluster cluster, String id) {
+        String moved = "127.0.0.2" + id.substring(1);
+        resolve(id, moved);
+        // A new process remembers no names. This one does, and the member would listen at its old address.
+        HostPort own = HostPort.parse(member(id).raftAddress());
+        await().atMost(RESOLVED_AGAIN).until(() -> own.resolve().getAddress().getHostAddress(), moved::equals);
+        cluster.start(id);
     }
 
     @Test

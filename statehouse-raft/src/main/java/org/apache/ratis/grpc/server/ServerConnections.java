@@ -22,7 +22,7 @@ public final class ServerConnections {
 
     private ServerConnections() {}
 
-    /** Retries failed connections immediately, without waiting for the result. */
+    /** Resolves names again and retries failed connections immediately, without waiting for the result. */
     public static void tryAgain(RaftServerRpc rpc, Collection<RaftPeerId> members) {
         tryAgain(of(rpc), members);
     }
