@@ -11,6 +11,9 @@ from .payments import CONFIRMATION, Bank
 from .scenario import Order
 from .store import Store
 
+_TOOL_HOLD_PERIODS_MAX = 5
+"""A tool's hold is extended until it has stopped a run, because one period may pass without a call of that tool."""
+
 
 class Staff:
     """Each method logs a decision before it sends it, so the log is ahead of any payment that the decision allows."""
@@ -65,8 +68,10 @@ class Staff:
         """Holds a scope for a time, and logs the commits between which it was certainly held."""
         db = self._store.db
         placed = await db.execute("holds.set", {"scope": scope})
-        await asyncio.sleep(seconds)
-        held = (await db.query("runs.attention", {}))["counts"]["held"]
+        for _ in range(_TOOL_HOLD_PERIODS_MAX if scope.startswith("tool:") else 1):
+            await asyncio.sleep(seconds)
+            if held := (await db.query("runs.attention", {}))["counts"]["held"]:
+                break
         last = (await db.get("operator", "clock")).read_ts
         self._log.add("stop", scope=scope, first=placed["commit_ts"], last=last, held_runs=held)
         await db.execute("holds.lift", {"scope": scope})
