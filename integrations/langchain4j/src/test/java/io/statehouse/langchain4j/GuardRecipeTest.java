@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** The recipe of docs/recipes.md, with a scripted model. */
 @StatehouseTest
+@SuppressWarnings("NullAway") // The recipe returns the message of a refusal, which always has one.
 class GuardRecipeTest {
     private final List<Payment> paid = new ArrayList<>();
 
