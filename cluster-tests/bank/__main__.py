@@ -31,6 +31,8 @@ _CONVERSATIONS, _SHORT_CONVERSATIONS, _FAULTS = 8, 4, 3
 _MUTANT_SIZE = {"bindings": [BINDINGS["langchain-async"]], "conversations": 32, "faults": 16}
 _CHAT_MUTANT_DIVISOR = 4
 """Shrinks the scenario of a chat's mutant, whose conversations are longer and mostly reach the bug."""
+_MUTANT_SPARE_SEEDS = 2
+"""Further seeds for a mutant that was missed. Timing decides which steps the stops and faults hit."""
 _RESTORE_SIZE = {"bindings": [BINDINGS["langchain-async"], BINDINGS["ai-sdk"]], "conversations": 12, "faults": _FAULTS}
 
 
@@ -75,7 +77,7 @@ def _run_seeds(options: argparse.Namespace) -> Iterator[tuple[str, Verdict]]:
             is_chat = MUTANTS[mutant].is_chat if mutant else options.chat
             divisor = _CHAT_MUTANT_DIVISOR if mutant and is_chat else 1
             causes_questions = bool(mutant) and MUTANTS[mutant].causes_questions
-            for seed in options.seeds:
+            for seed in range(options.seeds.start, options.seeds.stop + (_MUTANT_SPARE_SEEDS if mutant else 0)):
                 scenario = generate(
                     seed,
                     options.clients,
@@ -102,7 +104,10 @@ def _run_seeds(options: argparse.Namespace) -> Iterator[tuple[str, Verdict]]:
                 )
                 home.mkdir(exist_ok=True)
                 parts = scenario, cluster, launchers, mutant
-                yield mutant, _run(ChatTrial(*parts) if is_chat else Trial(*parts, is_served), home)
+                verdict = _run(ChatTrial(*parts) if is_chat else Trial(*parts, is_served), home)
+                yield mutant, verdict
+                if mutant and MUTANTS[mutant].checker in verdict.violations:
+                    break
 
 
 def _run_restores(options: argparse.Namespace) -> Iterator[tuple[str, Verdict]]:

@@ -34,7 +34,7 @@ JOBS = (
     Job("bank-unkeyed", "./scripts/bank --unkeyed --no-replay --seed {seed} --dir {logs}"),
     Job("bank-restore", "./scripts/bank --restore --seeds {seeds} --dir {logs}"),
     Job("bank-mixed", "./scripts/bank --clients mixed --seed {seed} --dir {logs}"),
-    # The default seed is known to reach every injected bug; a fresh one may not.
+    # The default seeds are known to reach every injected bug; fresh ones may not.
     Job("bank-mutants", "./scripts/bank --mutant all --dir {logs}"),
     Job("simulation", "./scripts/simulate --seed {seed}"),
     *(
