@@ -186,7 +186,7 @@ def _was_released_unused(logs: Logs, turn: _Turn, claim: Record) -> bool:
         one["job"] in jobs and (one["arguments"]["order"], one["outcome"]) == (claim["order"], "paid")
         for one in logs.bank.of("payment")
     )
-    return str(claim.get("error")).startswith(("RunStopped:", "RunPaused:")) and not is_paid
+    return str(claim.get("error")).startswith(("RunStopped:", "RunPaused:", "PauseSignal:")) and not is_paid
 
 
 def _turns(logs: Logs) -> dict[tuple[str, int], _Turn]:

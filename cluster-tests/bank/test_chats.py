@@ -97,7 +97,7 @@ def test_changed_record(log: str, type: str, index: int, change: Record, expecte
     assert violated(logs) == expected
 
 
-@pytest.mark.parametrize("error", ["RunStopped: run 1", "RunPaused: session s"])
+@pytest.mark.parametrize("error", ["RunStopped: run 1", "RunPaused: session s", "PauseSignal: Pause()"])
 def test_claim_that_was_released_needs_no_result_unless_it_was_paid(error: str) -> None:
     logs = history()
     logs.store.of("claim")[0]["error"] = error
