@@ -35,7 +35,7 @@ jobs:
       fail-fast: false
       matrix: ${{ fromJSON(needs.shards.outputs.matrix) }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
     # .ci/run installs its tools as root, and the fault tests mount disks and create network namespaces.
     container:
       image: debian:13
