@@ -84,6 +84,9 @@ class Store:
                 log.add("event", **event)
             log.add("approval", **approval | {"session": _conversation(approval), "is_outside_runs": is_outside})
         for call in await self.calls():
+            # A call outside any run has its events in a session of its own.
+            if call["key"] not in orders and call.get("session"):
+                orders |= await self.orders_by_ledger_key(call["session"])
             log.add("call", order=orders.get(call["key"]), **call)
         for claim in await self._claims():
             log.add("claim", order=orders.get(claim["key"]), **claim)
