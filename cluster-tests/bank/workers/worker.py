@@ -89,7 +89,8 @@ class _Worker:
 
     async def _shut_down(self) -> None:
         await asyncio.sleep(_GRACE_SECONDS)
-        for task in self._tasks:
+        # A job may start its run after `serve` has returned. Canceling it would fail that run, as a disconnect does.
+        for task in () if self._settings["is_served"] else self._tasks:
             task.cancel()
         await asyncio.sleep(_GRACE_SECONDS)
         with suppress(StatehouseError):
