@@ -260,7 +260,7 @@ def test_short_run_is_archived_relative_to_the_directory_of_the_call(tmp_path, m
 
     restore = [ROOT / "scripts/statehoused", "restore", tmp_path / relative, "--data-dir", tmp_path / "new"]
     assert "up to commit_ts 2 " in subprocess.check_output([*restore, "--node-id", "n1"], text=True)
-    assert not caplog.text
+    assert [one.getMessage() for one in caplog.records if one.name == "statehouse"] == []
 
 
 @pytest.mark.long
