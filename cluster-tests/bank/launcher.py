@@ -28,6 +28,8 @@ _OFFLINE = {
     "DO_NOT_TRACK": "1",
 }
 _FOREIGN_PREFIXES = ("STATEHOUSE_", "OPENAI_", "LANGSMITH_", "LANGCHAIN_")
+_LOW_PRIORITY = ("nice", "-n", "10")
+"""At equal priority, dozens of busy workers leave a restarted node too little CPU time to catch up with the leader."""
 
 
 class Launcher:
@@ -56,7 +58,7 @@ class Launcher:
         path = [HOME.parent, *(sources / package / "src" for package in _PYTHON_PACKAGES)]
         modules = sorted({binding.module for binding in bindings if binding.language == "python"})
         self._fork_server = subprocess.Popen(
-            [sys.executable, "-m", "bank.workers.fork_server", *modules],
+            [*_LOW_PRIORITY, sys.executable, "-m", "bank.workers.fork_server", *modules],
             env=self._environment | {"PYTHONPATH": os.pathsep.join(map(str, path))},
             stdin=subprocess.PIPE,
             stdout=self._output,
@@ -73,7 +75,8 @@ class Launcher:
             return
         self._children = [child for child in self._children if child.poll() is None]
         packaging = settings["programs"][0]["packaging"]
-        command = ["node", str(self._bundles / f"{binding.module}.{packaging}.mjs"), json.dumps(settings)]
+        bundle = self._bundles / f"{binding.module}.{packaging}.mjs"
+        command = [*_LOW_PRIORITY, "node", str(bundle), json.dumps(settings)]
         self._children.append(
             subprocess.Popen(
                 command, env=self._environment, stdin=subprocess.DEVNULL, stdout=self._output, stderr=self._output
