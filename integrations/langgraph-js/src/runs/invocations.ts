@@ -34,6 +34,7 @@ import {
   type Pause,
   patch,
   type Recorder,
+  RunLost,
   type RunOptions,
   RunPaused,
   RunScope,
@@ -155,6 +156,10 @@ class Invocation {
   /** Calls `drain` in the caller's context. */
   private readonly resume: (input: unknown) => Promise<void>;
   private hasRun = false;
+  /** Whether the invocation is recorded and has ended with an error, such as an abort. Its nodes may still be running. */
+  private hasFailed = false;
+  /** Whether a node of a failed invocation begins this one, which would then lack that invocation's guards and budgets. */
+  private readonly isOrphan: boolean;
   /** The interrupts that the stream has delivered. */
   private reported: Interrupt[] | undefined;
   /** The results that were read before the consumer asked for them. */
@@ -204,6 +209,8 @@ class Invocation {
     });
     this.shown = recordersOf(graph);
     this.recorders = this.attachment ? [this.attachment.recorder, ...this.shown] : this.shown;
+    const isInNode = configurable().__pregel_read !== undefined && toolSession() === undefined;
+    this.isOrphan = root?.hasFailed === true && isInNode && !(this.isDetached && this.recorders.length > 0);
     for (const recorder of this.recorders) {
       recorder.guardScope(this.scope);
     }
@@ -261,6 +268,13 @@ class Invocation {
   /** Aborts the graph if the error is one of Statehouse's own. */
   stopIfRefused(error: unknown): void {
     if (error instanceof StatehouseError) {
+      this.stop.abort(error);
+    }
+  }
+
+  /** Aborts a graph that has outlived its failed run, or it would checkpoint the refusal of a step as a tool's result. */
+  stopIfLost(error: unknown): void {
+    if (error instanceof RunLost && this.root.hasFailed) {
       this.stop.abort(error);
     }
   }
@@ -329,8 +343,13 @@ class Invocation {
         ending = { isInterrupted: true };
       }
       this.scope.dialog.result = this.listener.result;
-      await this.scope.end(isLeft && !ending.isInterrupted && (await this.hasFinalAnswer()) ? {} : ending);
+      await this.end(isLeft && !ending.isInterrupted && (await this.hasFinalAnswer()) ? {} : ending);
     }
+  }
+
+  private end(ending: Ending): Promise<void> {
+    this.hasFailed = "error" in ending && (this.hasRun || this.recorders.length > 0);
+    return this.scope.end(ending);
   }
 
   /** After a recorded stop, a rerun continues with its next turn. */
@@ -383,6 +402,9 @@ class Invocation {
 
   private async start(isOutermost: boolean): Promise<Start> {
     const { graph, input, config, scope, declared, recorders, attachment } = this;
+    if (this.isOrphan) {
+      throw new RunLost("the enclosing run has failed or was aborted, so its nodes can start no further graph", "FENCED");
+    }
     await attachment?.check();
     const id = attachment ? this.session || noSession() : this.session;
     if (!isOutermost || !id || isInsideRun()) {

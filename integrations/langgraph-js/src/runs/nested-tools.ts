@@ -15,7 +15,7 @@ type Entry = (this: Tool, input: unknown, config?: { toolCall?: ToolCall }, ...r
 /** Wraps the method through which all tools of this one's base class run. Outside recorded runs they behave as before. */
 export function protectTools(tool: object): void {
   const [owner, method] = entryOf(tool);
-  patch(owner, method, guarding);
+  patch<Entry>(owner, method, (original) => stoppingIfLost(guarding(original)));
 }
 
 /** Returns whether the tools of this one's base class reach that wrapper. */
@@ -28,6 +28,16 @@ export function isProtected(tool: object): Promise<boolean> {
 function entryOf(tool: object): [owner: object, method: string] {
   const owning = (name: string): object[] => prototypes(tool).filter((one) => Object.hasOwn(one, name));
   return "call" in tool ? [owning("call").at(-1) ?? tool, "call"] : [owning("invoke")[0] ?? tool, "invoke"];
+}
+
+/** A graph that a resumed node invokes without its config gets no abort signal, so it can outlive its run. */
+function stoppingIfLost(entry: Entry): Entry {
+  return function (...args) {
+    return entry.apply(this, args).catch((error: unknown) => {
+      currentInvocation.getStore()?.stopIfLost(error);
+      throw error;
+    });
+  };
 }
 
 function guarding(original: Entry): Entry {
