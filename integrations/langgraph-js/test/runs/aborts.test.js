@@ -1,4 +1,5 @@
-// In the first superstep of a resumption, LangGraph does not pass an abort on to a graph that a node invokes without its config.
+// Work that outlives its run. In the first superstep of a resumption, LangGraph does not pass an abort on to a graph that a
+// node invokes without its config.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -89,5 +90,19 @@ for (const [what, invoke] of [
 
     const [{ reason }] = await Promise.allSettled([nested]);
     assert.deepEqual([reason?.name, paid], ["RunLost", []]);
+  });
+
+  test(`a task that invokes ${what} after its run has completed does not evade the guard`, async () => {
+    const { house, paid } = await office(StatehouseMiddleware, { guards: { pay: guard } });
+    let nested;
+    const support = () => {
+      nested = completed.then(() => invoke(({ order }) => `paid ${paid.push(order) && order}`));
+      return {};
+    };
+    const completed = house.attach(graphOf(support)).invoke(input, { configurable: { thread_id: "s" } });
+    await completed;
+
+    assert.match(await nested.then(outcome, String), /pay is guarded, but was called after its run had ended/);
+    assert.deepEqual(paid, []);
   });
 }
