@@ -13,6 +13,7 @@ from langchain.agents.middleware import HumanInTheLoopMiddleware, wrap_model_cal
 from langchain_core.language_models import GenericFakeChatModel
 from langchain_core.messages import AIMessage, HumanMessage, SystemMessage
 from langchain_core.runnables import RunnableConfig
+from langchain_core.tools import tool
 from langgraph.checkpoint.memory import InMemorySaver
 from langgraph.func import entrypoint, task
 from langgraph.graph import END, START, MessagesState, StateGraph
@@ -294,6 +295,38 @@ def test_a_background_job_is_a_run_of_its_own(shop, is_late):
     assert [(run.session_id, run.labels) for run in house.runs()] == [("job", {"user": "b"})]
     shop.decide("A")
     assert (serve_one(house, graph), statuses(house)) == ("Done: sent 5", ["completed"])
+
+
+@pytest.mark.parametrize("starter", ["node", "entry"])
+@pytest.mark.parametrize("callee", ["tool", "plain", "recorded"])
+def test_a_task_that_outlives_its_run_does_not_evade_the_guard(shop, starter, callee):
+    async def pay(state):
+        await refund.ainvoke({"order": "A", "amount": 5})
+
+    async def job():
+        await answered.wait()
+        other = [clerk] if callee == "recorded" else []
+        await (chain(pay, saver=False) if callee == "tool" else agent(shop, *other)).ainvoke(said("pay A 5"))
+
+    async def start(state):
+        jobs.append(asyncio.create_task(job()))
+
+    async def main():
+        if starter == "node":
+            await house.attach(chain(start)).ainvoke(said("hi"), config("s", statehouse={"labels": {"user": "ada"}}))
+        else:
+            await house.entry(start).with_options(session_id="s", labels={"user": "ada"})("hi")
+        answered.set()
+        return await asyncio.gather(*jobs, return_exceptions=True)
+
+    house, jobs, answered = recorder(shop, approval=True), [], asyncio.Event()
+    clerk, refund = StatehouseMiddleware(shop.db, "clerk"), tool(shop.tools()[1])
+    (end,) = asyncio.run(main())
+    assert shop.payments == []
+    if callee == "tool":
+        assert isinstance(end, GuardError)
+    else:
+        assert [(run.status, run.labels) for run in house.runs() + clerk.runs()] == [("paused", {"user": "ada"})]
 
 
 def test_a_subagent_that_outlives_its_run_keeps_the_user_and_is_not_resumed_in_its_place(shop):

@@ -132,3 +132,24 @@ async def test_a_rerun_does_not_execute_the_tool_of_an_agent_without_a_recorder(
     ):
         await answer.with_options(session_id=run.id)()
     assert paid == [7, 7]
+
+
+async def test_a_plain_agent_that_outlives_an_entry_function_needs_the_approval(statehouse_client):
+    house = StatehouseRunner(statehouse_client, "support", guards={"refund": Guard(approval=True)})
+    paid, jobs, answered = [], [], asyncio.Event()
+
+    def refund(order: int) -> None:
+        paid.append(order)
+
+    async def job():
+        await answered.wait()
+        await Runner.run(Agent("clerk", model=Clerk(), tools=[function_tool(refund)]), "refund")
+
+    @house.entry
+    async def start():
+        jobs.append(asyncio.create_task(job()))
+
+    await start.with_options(session_id="s", labels={"user": "ada"})()
+    answered.set()
+    await asyncio.gather(*jobs, return_exceptions=True)
+    assert (paid, [(run.status, run.labels) for run in house.runs()]) == ([], [("paused", {"user": "ada"})])

@@ -194,3 +194,24 @@ async def test_an_agent_inside_an_entry_function_is_part_of_its_run(statehouse_c
     assert [(run.session_id, run.labels) for run in house.runs()] == [("s", {"user": "u"})]
     approve(statehouse_client)
     assert (await served(house), paid) == ("north refunded A", ["north"])
+
+
+async def test_a_plain_agent_that_outlives_an_entry_function_needs_the_approval(statehouse_client):
+    house = StatehouseCapability(statehouse_client, "support", guards={"refund": Guard(approval=True)})
+    paid, jobs, answered = [], [], asyncio.Event()
+
+    def refund(order: str) -> None:
+        paid.append(order)
+
+    async def job():
+        await answered.wait()
+        await Agent(FunctionModel(script), tools=[refund]).run("refund A")
+
+    @house.entry
+    async def start():
+        jobs.append(asyncio.create_task(job()))
+
+    await start.with_options(session_id="s", labels={"user": "ada"})()
+    answered.set()
+    await asyncio.gather(*jobs, return_exceptions=True)
+    assert (paid, [(run.status, run.labels) for run in house.runs()]) == ([], [("paused", {"user": "ada"})])

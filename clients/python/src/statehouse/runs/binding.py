@@ -46,6 +46,7 @@ from ._core.scope import (
     refuse_in_rerun,
     require_live,
     resuming,
+    starting_scope,
 )
 from ._core.served import EntryPoint, Resume, ServedRun
 from ._core.steps import NotStarted
@@ -148,7 +149,7 @@ def enclosing_session() -> str | None:
 
 def guarded_session() -> str | None:
     """Returns the session for an agent without a recorder. Its caller's guards apply even after the caller's run has ended."""
-    step, scope = starting_tool(), current_scope()
+    step, scope = starting_tool(), current_scope() or starting_scope()
     return step.info.session_id if step else scope.session_id if scope else None
 
 

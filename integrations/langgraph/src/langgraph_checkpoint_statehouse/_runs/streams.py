@@ -18,7 +18,15 @@ from langgraph.checkpoint.base import BaseCheckpointSaver
 from langgraph.pregel import Pregel
 
 from statehouse.runs import current_run
-from statehouse.runs.binding import Json, RunScope, current_rerun, current_scope, enclosing_session, lost_context_check
+from statehouse.runs.binding import (
+    Json,
+    RunScope,
+    current_rerun,
+    current_scope,
+    enclosing_session,
+    guarded_session,
+    lost_context_check,
+)
 
 from .context import running_task
 from .discovery import entry_of
@@ -186,7 +194,7 @@ def _joined(own: AttachedCall | None, task: Mapping[str, int], enter_caller: Ent
             scope.adopt(own.recorder)
         token = FRAME.set(Frame(outer.invocation, own or (outer.attached if scope else None), {**outer.tasks, **task}))
         try:
-            with backstop() if own or scope or current_rerun() else nullcontext():
+            with backstop() if own or guarded_session() or current_rerun() else nullcontext():
                 yield
         finally:
             FRAME.reset(token)

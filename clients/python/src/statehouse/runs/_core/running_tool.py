@@ -6,7 +6,6 @@ from ..._ambient import STEP, Reads
 from .._common.info import RunOptions
 from .._events.log import Lane, Track
 from .._guards.guard import CallInfo
-from .enclosing_tool import outward
 from .run import Run
 from .settings import Settings, StepRecorder
 from .shared_call import SharedCall
@@ -57,12 +56,6 @@ def starting_tool() -> RunningTool | None:
     """Returns the tool from which the calling code was started, even if it has ended. Its guards still apply."""
     step = STEP.get()
     return step if isinstance(step, RunningTool) else None
-
-
-def outlived_run(session_id: str) -> Run | None:
-    """Returns the completed run of a session whose tool has started the calling code."""
-    runs = (tool.run for tool in outward(starting_tool()) if tool.info.session_id == session_id)
-    return next((run for run in runs if run and run.end == "completed"), None)
 
 
 def inheriting(outlived: Run | None, settings: Settings, options: RunOptions) -> RunOptions:

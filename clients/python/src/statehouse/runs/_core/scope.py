@@ -24,7 +24,7 @@ from .dialog import Dialog
 from .enclosing_tool import outward
 from .loop_plans import LoopPlans
 from .run import End, Mode, Run, is_idle
-from .running_tool import inheriting, outlived_run, running_tool, starting_tool
+from .running_tool import inheriting, running_tool, starting_tool
 from .served import SERVED, ServedRun
 from .settings import Settings, StepRecorder
 
@@ -81,7 +81,7 @@ class RunScope:
         self._plans = LoopPlans()
         self._mode: Mode | None = "resume" if _RESUMING.get() and mode != "new" else mode
         self._declared, self._began = declared, time.monotonic()
-        tool, self._outlived = starting_tool(), outlived_run(session_id)
+        tool, self._outlived = starting_tool(), _outlived_run(session_id)
         self._is_detached = bool(self.is_outermost and tool and tool.run and (is_detached or tool.run.end))
         """Whether a tool's background task begins this run, which is not part of the tool's."""
         self._guardians = {id(one.recorder): one.recorder for one in outward(tool if self._is_detached else None)}
@@ -351,7 +351,7 @@ class Membership:
         inherited = _tool_run(session_id)
         self._inherited = inherited if inherited and inherited.settings.namespace == self._settings.namespace else None
         self._run: Run | None = None
-        self._outer, self._outlived = running_tool(), outlived_run(session_id)
+        self._outer, self._outlived = running_tool(), _outlived_run(session_id)
 
     @property
     def has_scope(self) -> bool:
@@ -437,13 +437,24 @@ def _expire(run: Run) -> bool:
         return is_expired
 
 
-def _scopes() -> Iterator[RunScope]:
-    """Yields the ambient scopes. A background task may outlive the run that started it, and is then on its own."""
+def _starting_scopes() -> Iterator[RunScope]:
+    """Yields the scopes in which the calling code was started, innermost first, even if their runs have completed."""
     scope = _SCOPE.get()
     while scope:
-        if scope._end != "completed":
-            yield scope
+        yield scope
         scope = scope._outer
+
+
+def _scopes() -> Iterator[RunScope]:
+    """Yields the ambient scopes. A background task may outlive the run that started it, and is then not part of it."""
+    return (scope for scope in _starting_scopes() if scope._end != "completed")
+
+
+def _outlived_run(session_id: str) -> Run | None:
+    """Returns the completed run of a session that has started the calling code, from a tool or from elsewhere."""
+    runs = [tool.run for tool in outward(starting_tool()) if tool.info.session_id == session_id]
+    runs += (run for one in _starting_scopes() if one.session_id == session_id for run in one._runs.copy().values())
+    return next((run for run in runs if run and run.end == "completed"), None)
 
 
 def _scope_of(session_id: str) -> RunScope | None:
@@ -512,15 +523,22 @@ def enclosing_recorder() -> tuple[StepRecorder, str] | None:
 
 
 def guarding_recorders(tool: str) -> list[StepRecorder]:
-    """Returns the ambient recorders that guard a tool, nearest first, except those that an enclosing call has passed."""
+    """Returns the ambient recorders that guard a tool, nearest first, except those that an enclosing call has passed.
+
+    The guard of a completed run still applies to the tasks that it started, unless a run in progress guards the tool.
+    """
     found: list[StepRecorder] = []
     for running in outward(starting_tool()):
         if running.is_guarded and running.info.tool == tool and not running.is_over:
             break
         found.append(running.recorder)
     else:
-        found += (one for scope in _scopes() for one in (scope._recorders | scope._guardians).values())
+        found += _guarding(_scopes(), tool) or _guarding(_starting_scopes(), tool)
     return list({id(one): one for one in found if tool in one.guards}.values())
+
+
+def _guarding(scopes: Iterator[RunScope], tool: str) -> list[StepRecorder]:
+    return [one for scope in scopes for one in (scope._recorders | scope._guardians).values() if tool in one.guards]
 
 
 def bypassed_recorder(tool: str) -> StepRecorder | None:
