@@ -233,6 +233,22 @@ test("entry: a task that outlives its run is not part of it", async () => {
   assert.match(String(await job), /^statehouse-call\/pay\//);
 });
 
+test("entry: a task that outlives its run keeps its guards and its labels", async () => {
+  for (const place of [(step: () => unknown) => step(), (step: () => unknown) => new RunScope().run(step)]) {
+    const { db, house, paid, decide } = await office({}, { guards: { wire: { approval: true } } });
+    const step = () => asTool(new Recorder(db, "clerk"), "wire", SMALL, () => paid.push("A"));
+    let job: Promise<unknown> | undefined;
+    const start = house.entry("start", () => {
+      job = first.then(() => place(step));
+    });
+    const first: Promise<unknown> = start.withOptions({ sessionId: "s", labels: { user: "ada" } })();
+    await first;
+    await job;
+    const users = (await new Recorder(db, "clerk").runs()).map(({ labels }) => labels.user);
+    assert.deepEqual([paid, users, await decide()], [[], ["ada"], 1]);
+  }
+});
+
 test("a subagent that outlives its run continues in a background run of the same user", async () => {
   const { house } = await office();
   const step = () => asTool(house, "look", SMALL, () => "seen");

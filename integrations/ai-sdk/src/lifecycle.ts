@@ -4,6 +4,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { registerTelemetry, type Telemetry, type ToolSet } from "ai";
 import {
   type Ending,
+  hasEnclosingGuard,
   isInsideRun,
   isRerun,
   type Reply,
@@ -25,7 +26,7 @@ const CALLS_MAX = 10_000;
 /** The id of the SDK call whose model or tool is running. */
 const callId = new AsyncLocalStorage<string | undefined>();
 const invocations = new Map<string, Invocation>();
-/** The tools of the calls that began inside a recorded run. */
+/** The tools of the calls that began inside a recorded run, or under the guards of a completed one. */
 const nestedTools = new Map<string, ToolSet | undefined>();
 /** The option `activeTools` of the calls that have it. */
 const activeTools = new Map<string, unknown>();
@@ -42,7 +43,7 @@ export const statehouseTelemetry: Telemetry = {
     if (given.length > 0) {
       remember(replies, event.callId, given);
     }
-    if ("tools" in event && (isInsideRun() || isRerun())) {
+    if ("tools" in event && (isInsideRun() || isRerun() || Object.keys(event.tools ?? {}).some(hasEnclosingGuard))) {
       remember(nestedTools, event.callId, event.tools);
     }
     if ("activeTools" in event && event.activeTools !== undefined) {
@@ -57,7 +58,7 @@ export const statehouseTelemetry: Telemetry = {
     const invocation = invocations.get(id);
     const tools = nestedTools.get(id);
     // With `recordInputs: false`, the SDK does not list the tools of a call.
-    const isKnown = tools !== undefined || (nestedTools.has(id) && invocation === undefined);
+    const isKnown = tools !== undefined || invocation === undefined;
     if (isKnown && toolCall !== undefined && !isIntercepted(toolCall.toolName, tools?.[toolCall.toolName])) {
       refuseIfGuarded(toolCall.toolName, "pass this agent's model and tools through wrap");
       refuseInRerun(toolCall.toolName);

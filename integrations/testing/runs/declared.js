@@ -75,6 +75,24 @@ export function testDeclared(label, { Recorder, attach, plain, unpatch, textOf, 
     assert.deepEqual(paid, []);
   });
 
+  for (const starter of ["a tool", "an entry function"]) {
+    test(`${label}: a plain agent that outlives ${starter} does not evade a guard by name`, async () => {
+      const { house, paid } = await office(Recorder, { guards: { send: { approval: true } } });
+      const send = ({ order }) => `sent ${paid.push(order)}`;
+      let job;
+      const start = () => {
+        job = completed.then(() => plain({ answer, tools: { send } }, "send A"));
+        return "started";
+      };
+      const say = attach(house, { answer, tools: { start, send } });
+      const completed = starter === "a tool" ? say("s", "start A") : house.entry("start", start)();
+      assert.equal(await completed, "started");
+      await Promise.allSettled([job]);
+      await plain({ answer, tools: { send } }, "send unrelated");
+      assert.deepEqual(paid, ["unrelated"]);
+    });
+  }
+
   test(`${label}: a run waits for a guarded call that has lost its context`, async () => {
     const { house, pay, paid, decide } = await office(Recorder);
     const say = attach(house, { answer, tools: { pay: (args) => queued(() => pay(args)) } });

@@ -139,8 +139,6 @@ class Invocation {
   starter: Starter | undefined;
   /** The attempt number of each node or task inside which the graph runs. */
   readonly tasks: ModelRequest["tasks"];
-  /** The recorders of this invocation and of those that started it, even if they have ended. */
-  readonly guardians: readonly Recorder[];
   private readonly scope: RunScope;
   private readonly session: string | undefined;
   private readonly config: RunnableConfig;
@@ -211,7 +209,6 @@ class Invocation {
     });
     this.shown = recordersOf(graph);
     this.recorders = this.attachment ? [this.attachment.recorder, ...this.shown] : this.shown;
-    this.guardians = [...new Set([...(outer?.guardians ?? []), ...(this.session ? this.recorders : [])])];
     const isInNode = configurable().__pregel_read !== undefined && toolSession() === undefined;
     this.isOrphan = root?.hasFailed === true && isInNode && !(this.isDetached && this.recorders.length > 0);
     for (const recorder of this.recorders) {

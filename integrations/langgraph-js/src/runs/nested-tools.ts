@@ -4,15 +4,7 @@ import type { ToolCall } from "@langchain/core/messages";
 import { ToolMessage } from "@langchain/core/messages";
 import type { StructuredToolInterface } from "@langchain/core/tools";
 import { isCommand } from "@langchain/langgraph";
-import {
-  GuardError,
-  hasEnclosingGuard,
-  isError,
-  isPatched,
-  nestedToolCall,
-  patch,
-  type ToolResult,
-} from "statehouse-client/runs";
+import { isError, isPatched, nestedToolCall, patch, type ToolResult } from "statehouse-client/runs";
 import { outputOf, resultOf } from "./conversion.js";
 import { currentBranch, currentInvocation, pauseGraph, prototypes, session } from "./invocations.js";
 import { isControlFlow, underGuard, validated } from "./tool-calls.js";
@@ -48,14 +40,6 @@ function stoppingIfLost(entry: Entry): Entry {
   };
 }
 
-/** Throws `GuardError` if a task that a node has left running reaches a tool whose guard ended with the run. */
-function refuseAfterRun(name: string): void {
-  if (currentInvocation.getStore()?.guardians.some(({ guards }) => guards.has(name)) && !hasEnclosingGuard(name)) {
-    const remedy = "await the call in its node, or guard the function itself with house.guard({ name, key }, run)";
-    throw new GuardError(`${name} is guarded, but was called after its run had ended; ${remedy}`);
-  }
-}
-
 function guarding(original: Entry): Entry {
   return async function (input, config, ...rest) {
     const planned = (input as ToolCall | undefined)?.type === "tool_call" ? (input as ToolCall) : undefined;
@@ -68,9 +52,6 @@ function guarding(original: Entry): Entry {
         ? undefined
         : currentInvocation.getStore()?.attached?.toolCall(session(), { ...request, id, areErrorsShown: true });
     const call = planning ?? nestedToolCall(this, { ...request, id });
-    if (call?.guard === undefined) {
-      refuseAfterRun(name);
-    }
     if (call === undefined) {
       return original.call(this, input, config, ...rest);
     }

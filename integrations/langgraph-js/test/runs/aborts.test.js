@@ -93,7 +93,7 @@ for (const [what, invoke] of [
   });
 
   test(`a task that invokes ${what} after its run has completed does not evade the guard`, async () => {
-    const { house, paid } = await office(StatehouseMiddleware, { guards: { pay: guard } });
+    const { db, house, paid } = await office(StatehouseMiddleware, { guards: { pay: guard } });
     let nested;
     const support = () => {
       nested = completed.then(() => invoke(({ order }) => `paid ${paid.push(order) && order}`));
@@ -102,7 +102,7 @@ for (const [what, invoke] of [
     const completed = house.attach(graphOf(support)).invoke(input, { configurable: { thread_id: "s" } });
     await completed;
 
-    assert.match(await nested.then(outcome, String), /pay is guarded, but was called after its run had ended/);
-    assert.deepEqual(paid, []);
+    await Promise.allSettled([nested]);
+    assert.deepEqual([paid, (await db.approvals("").pending()).length], [[], 1]);
   });
 }

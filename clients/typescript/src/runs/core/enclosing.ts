@@ -4,7 +4,7 @@ import { APPROVAL_TTL_MS, KEEP_MS, SETTLE_AFTER_MS } from "../guards/effect.js";
 import { type Guard, GuardError } from "../guards/guard.js";
 import { currentRerun } from "./active-rerun.js";
 import { enclosingTools, startingTools } from "./frames.js";
-import { ambientRecorders, enclosingRuns } from "./scope.js";
+import { enclosingRuns, guardingRecorders } from "./scope.js";
 import { isSameStore, type Settings } from "./settings.js";
 
 /** A guard, with the recorder and the session to which it belongs. */
@@ -60,7 +60,7 @@ export function ambientGuards(name: string): EnclosingGuard[] {
   const callers = tools
     .slice(0, passed < 0 ? undefined : passed)
     .map(({ settings, run }) => ({ settings, sessionId: run.sessionId }));
-  return [...callers, ...(passed < 0 ? ambientRecorders() : [])].flatMap((recorder) => {
+  return [...callers, ...(passed < 0 ? guardingRecorders(name) : [])].flatMap((recorder) => {
     const guard = recorder.settings.guards.get(name);
     return guard === undefined ? [] : { ...recorder, guard };
   });

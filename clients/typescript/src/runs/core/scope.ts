@@ -64,6 +64,10 @@ export class RunScope {
   private hasEnded = false;
   /** @internal The recorders whose guards apply, although they may have made no step. */
   readonly guardians = new Set<Settings>();
+  /** @internal The recorders of the invocations that started this one, which need not be in its chain. */
+  readonly starters = starters();
+  /** @internal The completed runs that started this invocation. */
+  readonly outlived = outlivedRuns();
   /** @internal Whether the invocation is the call of an entry function. */
   isFunction = false;
 
@@ -176,18 +180,19 @@ export class RunScope {
 }
 
 /**
- * Adds the labels of the session's completed run whose tool has started the calling code, so that its user's budgets still
+ * Adds the labels of the session's completed run that has started the calling code, so that its user's budgets still
  * apply. An invocation that began as part of that run, inside one of `callers`, continues in a background run.
  */
 function inheriting(settings: Settings, session: string, options: ScopeOptions, callers: readonly Frame[]): ScopeOptions {
   const tool = startingTools().find(
     (one) => isLeft(one) && one.run.sessionId === session && isSameStore(one.settings, settings),
   );
-  if (tool === undefined) {
+  const outlived = tool?.run.ownership.info ?? outlivedRuns().find(({ sessionId }) => sessionId === session);
+  if (outlived === undefined) {
     return options;
   }
-  const labels = { ...tool.run.ownership.info.labels, ...options.labels };
-  return { ...options, labels, ...(callers.includes(tool) && { runId: undefined, isBackground: true }) };
+  const labels = { ...outlived.labels, ...options.labels };
+  return { ...options, labels, ...(tool && callers.includes(tool) && { runId: undefined, isBackground: true }) };
 }
 
 /** Returns whether an invocation that begins here is a resumption. One that a resumed tool makes is not. */
@@ -223,15 +228,47 @@ export function enclosingRuns(): Run[] {
   return runs.filter((run) => run.ended !== "completed");
 }
 
-/** Returns the recorders of the invocations that enclose the calling code, innermost first, each with its session. */
-export function ambientRecorders(): { readonly settings: Settings; readonly sessionId: string }[] {
-  const members = enclosingRuns().flatMap(({ members: all, sessionId }) =>
-    [...all].map((settings) => ({ settings, sessionId })),
-  );
-  const guardians = (activeScope()?.chain() ?? []).flatMap(({ guardians: all, options: { session: sessionId } }) =>
+/** A recorder of an invocation, with its session. */
+interface Member {
+  readonly settings: Settings;
+  readonly sessionId: string;
+}
+
+function membersOf(runs: readonly Run[], scope: RunScope | undefined): Member[] {
+  const members = runs.flatMap(({ members: all, sessionId }) => [...all].map((settings) => ({ settings, sessionId })));
+  const guardians = (scope?.chain() ?? []).flatMap(({ guardians: all, options: { session: sessionId } }) =>
     sessionId === undefined ? [] : [...all].map((settings) => ({ settings, sessionId })),
   );
   return [...members, ...guardians];
+}
+
+/** Returns the recorders of the invocations that started the calling code, even if they have ended. */
+function starters(): Member[] {
+  const scope = scopes.getStore();
+  const nearest = membersOf(scope?.runs() ?? [], scope);
+  // Dropping those whose guards have been replaced bounds the list when each turn starts the next.
+  const isNeeded = ({ settings }: Member): boolean => [...settings.guards.keys()].some((tool) => !nearest.some(guarding(tool)));
+  return [...nearest, ...(scope?.starters.filter(isNeeded) ?? [])];
+}
+
+/** Returns the nearest completed runs that started the calling code. */
+function outlivedRuns(): RunInfo[] {
+  const scope = scopes.getStore();
+  const runs = scope?.runs().filter(({ ended }) => ended === "completed") ?? [];
+  return runs.length > 0 ? runs.map(({ ownership }) => ownership.info) : (scope?.outlived ?? []);
+}
+
+function guarding(tool: string): (member: Member) => boolean {
+  return ({ settings }) => settings.guards.has(tool);
+}
+
+/**
+ * Returns the recorders of the enclosing invocations that guard a tool, innermost first. The guard of a completed run still
+ * applies to the tasks that it started, unless a run in progress guards the tool.
+ */
+export function guardingRecorders(tool: string): Member[] {
+  const open = membersOf(enclosingRuns(), activeScope()).filter(guarding(tool));
+  return open.length > 0 ? open : starters().filter(guarding(tool));
 }
 
 /** Returns the session in which a guarded function is called, or undefined outside the runs of its recorder's namespace. */
