@@ -51,15 +51,19 @@ def check_namespace_warning(
 ) -> Callable[..., None]:
     """Returns a check that an adapter warns once if its default namespace overrides one that the application has set."""
 
+    def warnings() -> list[str]:
+        """Leaves out what the lease threads of earlier tests log."""
+        return [one.getMessage() for one in caplog.records if one.name != "statehouse.runs"]
+
     def check(create: Callable[..., Any], default: str) -> None:
         monkeypatch.setenv("STATEHOUSE_NAMESPACE", f"{namespace}-variable")
         with Client(address, namespace=namespace) as db:
             create(client=db, namespace=default)
             for name in ("default", default):
                 create(client=db.with_options(namespace=name))
-            assert caplog.messages == []
+            assert warnings() == []
             assert {create(client=client)._db.options.namespace for client in (db, db, address)} == {default}
-        named = [re.findall(" '(.*?)'", message)[:2] for message in caplog.messages]
+        named = [re.findall(" '(.*?)'", message)[:2] for message in warnings()]
         assert named == [[namespace, default], [f"{namespace}-variable", default]]
 
     return check

@@ -83,8 +83,8 @@ def test_every_method_of_the_reference_implementations_exists(ours: type, refere
 def test_overriding_a_namespace_warns_once(address: str, namespace: str, caplog: Any, kind: Any, default: str) -> None:
     with Client(address, namespace=namespace) as db:
         kind(db, namespace=default).close()
-        assert caplog.messages == []
+        assert not [one for one in caplog.messages if namespace in one]
         kind(db).close()
         kind(client=db).close()
-    (warning,) = caplog.messages
+    (warning,) = (one for one in caplog.messages if namespace in one)
     assert f"is '{namespace}', but this adapter stores its data in '{default}'" in warning
