@@ -116,6 +116,7 @@ def _take_down(release: Release) -> None:
     """Stops the member that a rolling update reaches last, by giving its pod an image that does not exist."""
     count = len(release.running())
     release.kubectl("set", "image", "pod/statehouse-0", f"statehoused={REPOSITORY}:missing")
+    wait_for("the member to stop", lambda: len(release.running()) == count - 1)
     release.await_ready(count - 1)
 
 

@@ -77,7 +77,7 @@ def reinstall(release: Release) -> str:
 
     lose_volumes(release, *PODS)
     refused(lambda: release.upgrade("--wait", "--timeout=60s"), "UPGRADE FAILED")
-    require(not release.running(), "an empty cluster was founded")
+    require(release.ready_count() == 0, "an empty cluster was founded")
     require(all(pod["status"]["containerStatuses"][0]["started"] for pod in release.pods().values()), "a pod exited")
 
     _restore(release, backup)

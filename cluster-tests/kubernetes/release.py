@@ -61,16 +61,24 @@ class Release:
         return {pod["metadata"]["name"]: pod for pod in listed["items"]}
 
     def running(self) -> set[str]:
-        """Returns the container ids of the members that are ready and not terminating. A restart changes the id."""
-        return {
-            status["containerID"]
+        """Returns the container ids of the members that run, ready or not. A restart changes the id."""
+        return {status["containerID"] for status in self._containers() if "running" in status["state"]}
+
+    def ready_count(self) -> int:
+        """Returns the number of ready members, which a slow election can lower without any restart."""
+        return sum(1 for status in self._containers() if status["ready"])
+
+    def _containers(self) -> list[Any]:
+        """Returns the container statuses of the members that are not terminating."""
+        return [
+            status
             for pod in self.pods().values()
             for status in pod["status"].get("containerStatuses", [])
-            if status["ready"] and "deletionTimestamp" not in pod["metadata"]
-        }
+            if "deletionTimestamp" not in pod["metadata"]
+        ]
 
     def await_ready(self, count: int) -> None:
-        wait_for(f"{count} ready pods", lambda: len(self.running()) == count)
+        wait_for(f"{count} ready pods", lambda: self.ready_count() == count)
 
     def await_log(self, pod: str, text: str) -> None:
         wait_for(f"'{text}' in the log of {pod}", lambda: text in self.kubectl("logs", pod))
