@@ -22,6 +22,8 @@ _LANGUAGES = {
 _CLIENTS = ("{clients,examples,integrations,packaging}/*", "cluster-tests/{soak,src/test/python}/*")
 _DEVELOPER_SCRIPTS = "scripts/{bank,bench,chaos,compose-test,dev,mutants,nightly,package,set-version,simulate,soak}"
 _KUBERNETES = ("cluster-tests/{,*/}kubernetes/*", "scripts/kubernetes", "packaging/helm/*")
+_SITE = ("cluster-tests/src/test/python/manual/*", "scripts/site", "packaging/site/*")
+"""Only the shard `site` runs them, and it depends on every file."""
 _NEVER_READ = ("{.ci,.github,cluster-tests/shards}/*", "scripts/test")
 """They select and start tests. The fingerprint covers the resulting commands instead."""
 
@@ -57,7 +59,7 @@ class Inputs:
         used = self._closure(roots)
         text = "\n".join(self._code(file) for file in used)
 
-        excluded = self._optional | set(select(files, *_NEVER_READ, *_KUBERNETES))
+        excluded = self._optional | set(select(files, *_NEVER_READ, *_KUBERNETES, *_SITE))
         reads_manual = _READS_MANUAL.search(text) is not None
         # The manual's console blocks can run any client.
         reads_clients = runs_clients or reads_manual or _READS_CLIENTS.search(text) is not None

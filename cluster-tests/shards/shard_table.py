@@ -115,6 +115,12 @@ SHARDS = (
         tools=("git", "kubernetes", "shellcheck"),
         has_own_workflow=True,
     ),
+    Shard(
+        "site",
+        commands=("shellcheck --external-sources scripts/site", "./scripts/site --guides", "./scripts/site --test"),
+        tools=("chromium", "shellcheck"),
+        reads_everything=True,
+    ),
     Shard("lint", ("cluster-tests/*/architecture/*",), commands=("./scripts/test --lint",), reads_everything=True),
     Shard("faults", ("cluster-tests/*/{bench,check,fault}/*",)),
     Shard("api", ("cluster-tests/*/cluster/{cases/*,conformance/*,InProcess*,Mcp*,Session*}",)),

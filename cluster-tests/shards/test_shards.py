@@ -175,6 +175,7 @@ def test_inventory_follows_inherited_tags_and_omits_release_tests(root: Path) ->
         ("docs/concepts.md", "server"),
         ("docs/errors.md", ""),
         ("packaging/helm/statehouse/values.yaml", ""),
+        ("packaging/site/mkdocs.yml", ""),
         ("scripts/mutants", ""),
         ("cluster-tests/bank/fleet.py", ""),
         ("clients/typescript/src/client.ts", "python"),

@@ -1,0 +1,134 @@
+# Zensical's configuration. ./scripts/site copies it to target/site-work, and collects the pages there.
+site_name: Statehouse
+site_description: A self-hosted state store for AI agents. A payment runs once, only with approval, and within budget.
+docs_dir: pages
+site_dir: site
+
+theme:
+  # The site makes no request to another host.
+  font: false
+  icon:
+    logo: material/bank
+  features: [content.code.copy, navigation.footer, navigation.tabs, search.highlight]
+  palette:
+    - { media: "(prefers-color-scheme: light)", scheme: default }
+    - { media: "(prefers-color-scheme: dark)", scheme: slate }
+extra_css: [site.css]
+
+markdown_extensions:
+  - pymdownx.highlight
+  - pymdownx.superfences
+  - toc: { permalink: true, toc_depth: 3 }
+
+plugins:
+  - search
+  - mkdocstrings:
+      handlers:
+        python:
+          paths: [../../clients/python/src]
+          options:
+            filters: ["!^_", "^__init__$"]
+            inherited_members: true
+            merge_init_into_class: true
+            separate_signature: true
+            show_bases: false
+            show_if_no_docstring: true
+            show_root_toc_entry: false
+            show_signature_annotations: true
+            show_source: false
+            docstring_options: { warnings: false }
+
+# A path is relative to docs/, and that of a README to the repository.
+nav:
+  - Start:
+      - Home: index.md
+      - getting-started.md
+      - tutorial.md
+      - Overview and alternatives: overview.md
+      - Examples: examples/README.md
+  - Guides:
+      - guides/guard-a-payment.md
+      - guides/require-approval.md
+      - guides/recover-from-a-crash.md
+      - guides/protect-a-graph.md
+      - guides/protect-an-mcp-server.md
+      - guides/handle-a-conversation.md
+      - guides/set-a-budget.md
+      - guides/test-a-change.md
+      - guides/review-the-week.md
+      - guides/erase-a-user.md
+  - Frameworks:
+      - frameworks.md
+      - plain-loops.md
+      - MCP servers: mcp.md
+      - LangGraph and LangChain: integrations/langgraph/README.md
+      - LangGraph JS: integrations/langgraph-js/README.md
+      - OpenAI Agents: integrations/openai-agents/README.md
+      - OpenAI Agents JS: integrations/openai-agents-js/README.md
+      - Pydantic AI: integrations/pydantic-ai/README.md
+      - Vercel AI SDK: integrations/ai-sdk/README.md
+      - Spring AI: integrations/spring-ai/README.md
+      - recipes.md
+      - Storage adapters:
+          - Installation and versions: integrations/README.md
+          - Claude Agent SDK: integrations/claude-agent/README.md
+          - Google ADK: integrations/google-adk/README.md
+          - LangChain4j: integrations/langchain4j/README.md
+          - LangGraph4j: integrations/langgraph4j/README.md
+          - OpenClaw: integrations/openclaw/README.md
+          - Rustic AI: integrations/rustic-ai/README.md
+  - Concepts:
+      - guarantees.md
+      - concepts.md
+  - Operate:
+      - operations.md
+      - kubernetes.md
+      - members-file.md
+      - security.md
+      - monitoring.md
+      - disaster-recovery.md
+      - deleting-data.md
+      - releases.md
+  - Reference:
+      - Runs:
+          - runs.md
+          - guard-limits.md
+          - serving.md
+          - conversations.md
+          - costs.md
+          - reruns.md
+          - review.md
+      - Clients:
+          - clients.md
+          - Python: clients/python/README.md
+          - TypeScript: clients/typescript/README.md
+          - Java: statehouse-client/README.md
+          - JUnit: integrations/junit/README.md
+          - agents.md
+      - api/index.md
+      - cli.md
+      - configuration.md
+      - errors.md
+      - events.md
+      - agent-methods.md
+      - compatibility-api.md
+      - thread-markers.md
+      - benchmarks.md
+      - Example applications:
+          - examples/support-desk/README.md
+          - examples/mcp-payments/README.md
+  - Internals:
+      - architecture.md
+      - design/replication.md
+      - design/ratis.md
+      - design/membership.md
+      - design/disk.md
+      - design/state-machine.md
+      - design/storage.md
+      - design/api.md
+      - design/security.md
+      - design/agents.md
+      - design/runs.md
+      - design/review.md
+      - testing.md
+      - cluster-tests/bank/README.md
