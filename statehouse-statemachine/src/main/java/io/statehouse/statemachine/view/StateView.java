@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * Retention removes rows and raises the namespace's floor in the same write, so each read checks the floor afterward.
  * Below the floor, every read of keys throws a {@link CompactedException}.
  */
-public final class StateView {
+public sealed class StateView permits DraftView {
     /** A page ends after skipping this many names without a value, to bound the cost of a read. */
     static final int NAMES_SKIPPED_MAX = 10_000;
 
@@ -65,6 +65,15 @@ public final class StateView {
         this.hidden = hidden;
         this.at = at;
         this.wallTime = wallTime;
+    }
+
+    StateView(StateView same) {
+        this(same.store, same.hidden, same.at, same::wallMillis);
+    }
+
+    /** Returns whether the view includes operations that may never be committed. Nothing read from it may be cached. */
+    public boolean isDraft() {
+        return this instanceof DraftView;
     }
 
     public CommitTs at() {
