@@ -55,6 +55,7 @@ final class Laws {
             List.of("agent", "reducer", "decision", "reserved", "json", "caller", "error");
 
     private static final List<String> AGENT_LAYERS = List.of(
+            "compound",
             "guard",
             "review",
             "budget",

@@ -3,6 +3,8 @@ package io.statehouse.node.agent;
 import io.statehouse.node.agent.approval.ApprovalMethods;
 import io.statehouse.node.agent.budget.BudgetMethods;
 import io.statehouse.node.agent.budget.ReservationMethods;
+import io.statehouse.node.agent.compound.CompoundCall;
+import io.statehouse.node.agent.compound.CompoundRequest;
 import io.statehouse.node.agent.guard.GuardMethods;
 import io.statehouse.node.agent.lease.LeaseMethods;
 import io.statehouse.node.agent.method.IdempotencyKey;
@@ -242,6 +244,35 @@ public final class AgentEngine {
                     return () -> result;
                 },
                 waiters);
+    }
+
+    /**
+     * Starts a compound request. Every item is authorized first, and one that is forbidden or malformed fails the request.
+     *
+     * @param waiters runs the request, which blocks
+     */
+    public CompletableFuture<MethodResult> beginCompound(
+            CallContext caller, CompoundRequest request, Executor waiters) {
+        decisions.requireId("namespace", request.namespace());
+        decisions.policy().require(caller, Role.WRITER, request.namespace());
+        decisions.requireId("txn_id", request.txnId().value());
+        CompoundCall compound = new CompoundCall(decisions, caller, request);
+        for (CompoundRequest.Item item : request.items()) {
+            switch (item) {
+                case CompoundRequest.Transaction transaction -> compound.add(transaction.transaction());
+                case CompoundRequest.Invocation invocation -> {
+                    var call = new Call(
+                            TimelineId.MAIN,
+                            request.namespace(),
+                            invocation.method(),
+                            compound.nextId(),
+                            invocation.params());
+                    Admitted admitted = admit(caller, call, authorize(caller, call, true));
+                    compound.add(call.method(), admitted.method(), admitted.context(), admitted.params());
+                }
+            }
+        }
+        return CompletableFuture.supplyAsync(compound::run, waiters);
     }
 
     /** A call that passed authorization. */

@@ -16,9 +16,12 @@ import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.CommitOrigin;
+import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.command.RecordedRead;
+import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.state.LiveTimeline;
+import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.StateView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 public interface Decisions {
     /** The label under which a commit records the hash of its request's parameters. */
     String PARAMS_LABEL = "statehouse.params";
+
+    /** The label under which the commit of a compound request records how many operations each item has. */
+    String ITEMS_LABEL = "statehouse.items";
 
     /** Returns whether this node has begun to stop, and waits for its calls to end. */
     boolean isStopping();
@@ -81,6 +87,16 @@ public interface Decisions {
 
     /** Decides and commits, retrying on conflict. All failures are thrown as {@link ServiceException}. */
     <T> T commit(Request request, Decision<T> decision);
+
+    /** Like {@link #commit}, for a decision that combines those of these methods. */
+    <T> T commitCompound(Request request, Decision<T> decision, List<String> methods);
+
+    /**
+     * Throws unless the caller may commit a transaction of its own, within this node's limits.
+     *
+     * @return whether that commit would be audited
+     */
+    boolean authorize(CallContext caller, CommitTransaction transaction);
 
     /**
      * Commits without reading first, for changes that depend only on their conditions. A retry is recognized by its id
@@ -164,13 +180,23 @@ public interface Decisions {
          * A conditional commit. The response is derived from its first operation.
          *
          * @param readSet the reads that the decision was based on, recorded for provenance
+         * @param origin an actor in place of the caller, and labels that depend on the decision
          */
-        record Proposed<T>(List<KeyOperation> operations, List<CommitCondition> conditions, List<RecordedRead> readSet)
+        record Proposed<T>(
+                List<KeyOperation> operations,
+                List<CommitCondition> conditions,
+                List<RecordedRead> readSet,
+                CommitOrigin origin)
                 implements Step<T> {
             public Proposed {
                 operations = List.copyOf(operations);
                 conditions = List.copyOf(conditions);
                 readSet = List.copyOf(readSet);
+            }
+
+            public Proposed(
+                    List<KeyOperation> operations, List<CommitCondition> conditions, List<RecordedRead> readSet) {
+                this(operations, conditions, readSet, CommitOrigin.NONE);
             }
 
             public Proposed(List<KeyOperation> operations, List<CommitCondition> conditions) {
@@ -185,15 +211,32 @@ public interface Decisions {
      * @param versions the versions that the operations created
      * @param value the value that the first operation put, or null if it put none
      * @param erased the reason why the value is no longer available, or null if it is available
+     * @param recalled for a retry, the commit in the journal with the events of this call; otherwise null
      */
     public record Done(
             CommitTs commitTs,
             long wallMillis,
             List<Long> versions,
             @Nullable JsonBytes value,
-            @Nullable CompactedException erased) {
+            @Nullable CompactedException erased,
+            @Nullable CommittedTransaction recalled) {
         public Done {
             versions = List.copyOf(versions);
+        }
+
+        /** Returns the result of the operations that a commit has just applied. */
+        public static Done of(List<KeyOperation> operations, CommitTs commitTs, long wallMillis, List<Long> versions) {
+            JsonBytes value = operations.getFirst() instanceof KeyOperation.Put put ? put.value() : null;
+            return new Done(commitTs, wallMillis, versions, value, null, null);
+        }
+
+        /** Returns whether this call wrote a key's entry. The items of a compound request share their commit. */
+        public boolean wrote(Key key, @Nullable StoredEntry entry) {
+            return entry != null
+                    && entry.commitTs().equals(commitTs)
+                    && (recalled == null
+                            || recalled.events().stream()
+                                    .anyMatch(event -> event.key().equals(key)));
         }
 
         /** Returns the value that the first operation put, or null. Fails as compacted if it is no longer retained. */

@@ -17,6 +17,7 @@ import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.command.CommitCondition;
+import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.event.KeyEvent;
 import io.statehouse.statemachine.journal.JournalPage;
@@ -157,6 +158,18 @@ public final class AgentHost implements Decisions {
     @Override
     public <T> T commit(Request request, Decision<T> decision) {
         return loop.commit(request, decision);
+    }
+
+    @Override
+    public <T> T commitCompound(Request request, Decision<T> decision, List<String> methods) {
+        return loop.commit(request, decision, methods);
+    }
+
+    @Override
+    public boolean authorize(CallContext caller, CommitTransaction transaction) {
+        boolean isAudited = state.access().isAudited(caller, transaction);
+        guard.check(transaction);
+        return isAudited;
     }
 
     @Override

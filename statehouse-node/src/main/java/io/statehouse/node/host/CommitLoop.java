@@ -22,7 +22,6 @@ import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.command.CommitOrigin;
 import io.statehouse.statemachine.command.CommitTransaction;
-import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.event.KeyEvent;
@@ -30,6 +29,7 @@ import io.statehouse.statemachine.journal.JournalQuery;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,7 +62,12 @@ final class CommitLoop {
     }
 
     <T> T commit(Request request, Decision<T> decision) {
-        LeaderTerm term = WITHOUT_BARRIER.contains(request.contents().method()) ? state.leaderTerm() : null;
+        return commit(request, decision, List.of(request.contents().method()));
+    }
+
+    /** Commits a decision that combines those of these methods. */
+    <T> T commit(Request request, Decision<T> decision, List<String> methods) {
+        LeaderTerm term = WITHOUT_BARRIER.containsAll(methods) ? state.leaderTerm() : null;
         Step.Proposed<T> proposed = term == null ? null : unconfirmedProposal(request, decision, term);
         if (term == null || proposed == null) {
             return commitAfterBarrier(request, decision);
@@ -168,7 +173,10 @@ final class CommitLoop {
             return new Found.Decided<>(decision.decide().apply(past.present()));
         }
         if (fate instanceof Reply.Committed committed) {
-            KeyEvent first = firstOwn(past, request, committed);
+            // Read the unscoped journal: it has no retention floor, so old retries are still recognized.
+            CommittedTransaction whole =
+                    past.machine().journal().record(committed.commitTs()).commit();
+            KeyEvent first = firstOwn(request, whole);
             JsonBytes value = first instanceof KeyEvent.EntryPut put ? put.value() : null;
             boolean isErased = first instanceof KeyEvent.EntryErased
                     || (first instanceof KeyEvent.EntryDeleted deleted && deleted.isErasedPut());
@@ -178,24 +186,25 @@ final class CommitLoop {
                             past.floor(
                                     new JournalQuery.Scope.OfAgent(first.key().agent())))
                     : null;
-            Done done = new Done(committed.commitTs(), committed.wallMillis(), committed.versions(), value, erased);
+            Done done =
+                    new Done(committed.commitTs(), committed.wallMillis(), committed.versions(), value, erased, whole);
             return new Found.Known<>(decision.repeated().apply(done, past.present()));
         }
         return new Found.Conflicted<>(requireConflict(state.redact(request.caller(), id, Refusals.of(id, fate))));
     }
 
     /** Returns the commit's first event in the namespace. Fails if a different request committed under this id. */
-    private static KeyEvent firstOwn(PastViews past, Request request, Reply.Committed committed) {
-        // Read the unscoped journal: it has no retention floor, so old retries are still recognized.
-        CommittedTransaction whole =
-                past.machine().journal().record(committed.commitTs()).commit();
+    private static KeyEvent firstOwn(Request request, CommittedTransaction whole) {
+        // A compound request's own labels follow those of its request.
+        List<CommitOrigin.Label> labels = whole.origin().labels().stream()
+                .takeWhile(label -> !label.name().equals(Decisions.ITEMS_LABEL))
+                .toList();
         // An erasure removes the hash of the parameters and the session id.
         List<CommitOrigin.Label> afterErasure = request.labels().stream()
                 .filter(label -> !label.name().equals(Decisions.PARAMS_LABEL))
                 .filter(label -> !label.name().equals(RunContract.SESSION_LABEL))
                 .toList();
-        if (!whole.origin().labels().equals(request.labels())
-                && !whole.origin().labels().equals(afterErasure)) {
+        if (!labels.equals(request.labels()) && !labels.equals(afterErasure)) {
             throw TransactionRefusals.reused(request.txnId());
         }
         return whole.events().stream()
@@ -210,13 +219,17 @@ final class CommitLoop {
     }
 
     private static CommitTransaction transaction(Request request, TxnId id, Step.Proposed<?> proposed) {
-        CommitOrigin origin = new CommitOrigin(request.caller().authority().name(), "", request.labels());
+        String actor = proposed.origin().actor();
+        var origin = new CommitOrigin(
+                actor.isEmpty() ? request.caller().authority().name() : actor,
+                "",
+                Stream.concat(request.labels().stream(), proposed.origin().labels().stream())
+                        .toList());
         return new CommitTransaction(id, proposed.operations(), proposed.conditions(), proposed.readSet(), origin);
     }
 
     private static Done done(Step.Proposed<?> proposed, Reply.Committed committed) {
-        JsonBytes value = proposed.operations().get(0) instanceof KeyOperation.Put put ? put.value() : null;
-        return new Done(committed.commitTs(), committed.wallMillis(), committed.versions(), value, null);
+        return Done.of(proposed.operations(), committed.commitTs(), committed.wallMillis(), committed.versions());
     }
 
     /** Rethrows the error unless it is a conflict or a reused id, the only errors that are retried. */

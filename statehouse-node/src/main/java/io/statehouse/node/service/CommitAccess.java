@@ -88,6 +88,11 @@ public final class CommitAccess {
         return protectedKeys;
     }
 
+    /** Throws PERMISSION_DENIED unless the caller may commit a transaction of its own. Returns whether that is audited. */
+    public boolean isAudited(CallContext caller, CommitTransaction transaction) {
+        return !require(caller, transaction, CommitSource.CLIENT).isEmpty();
+    }
+
     /** Clients store a large result before they settle its call. */
     private boolean isResultOfApprover(CallContext caller, KeyOperation operation) {
         String namespace = operation.key().agent().namespace();

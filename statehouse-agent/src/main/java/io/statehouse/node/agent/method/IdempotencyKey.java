@@ -24,6 +24,11 @@ public final class IdempotencyKey {
         return HexFormat.of().formatHex(JsonWriter.sortedSha256(params), 0, HASH_DIGITS / 2);
     }
 
+    /** Like {@link #ofParams}, for a request that is not JSON. */
+    public static String ofBytes(byte[] request) {
+        return HexFormat.of().formatHex(Sha256.of(request), 0, HASH_DIGITS / 2);
+    }
+
     /** Returns a fixed-length hash of a key. */
     public static String hash(String key) {
         return HexFormat.of().formatHex(Sha256.of(key.getBytes(StandardCharsets.UTF_8)));

@@ -52,6 +52,7 @@ public final class MethodCall implements Keyspace {
     private static final long VARIANT_MASK = 0xC000_0000_0000_0000L;
 
     private final Decisions decisions;
+    private final Committer committer;
     private final Decisions.Request request;
     private final Clock clock;
     private final Supplier<TxnId> newIds;
@@ -66,7 +67,18 @@ public final class MethodCall implements Keyspace {
             Clock clock,
             Supplier<TxnId> newIds,
             long responseBytesMax) {
+        this(decisions, decisions::commit, request, clock, newIds, responseBytesMax);
+    }
+
+    private MethodCall(
+            Decisions decisions,
+            Committer committer,
+            Decisions.Request request,
+            Clock clock,
+            Supplier<TxnId> newIds,
+            long responseBytesMax) {
         this.decisions = decisions;
+        this.committer = committer;
         this.request = request;
         this.clock = clock;
         this.newIds = newIds;
@@ -217,7 +229,7 @@ public final class MethodCall implements Keyspace {
             Function<StateView, Decisions.Step<T>> decide,
             Function<Decisions.Done, T> result,
             BiFunction<Decisions.Done, StateView, T> repeated) {
-        return decisions.commit(request, new Decisions.Decision<>(reader(decide), result, repeated));
+        return committer.commit(request, new Decisions.Decision<>(reader(decide), result, repeated));
     }
 
     /** Commits without reading first. A retry must have the same operations and conditions. */
@@ -268,16 +280,26 @@ public final class MethodCall implements Keyspace {
 
     /** Returns this call for writing to an agent that the caller names, which must not reach the reserved agents. */
     public MethodCall asClient() {
-        return new MethodCall(decisions, request.asClient(), clock, newIds, responseBytesMax);
+        return new MethodCall(decisions, committer, request.asClient(), clock, newIds, responseBytesMax);
     }
 
     /** Returns this call with commits that are labeled with a session. */
     public MethodCall inSession(String sessionId) {
-        return new MethodCall(decisions, request.inSession(sessionId), clock, newIds, responseBytesMax);
+        return new MethodCall(decisions, committer, request.inSession(sessionId), clock, newIds, responseBytesMax);
+    }
+
+    /** Returns this call with its decisions passed to a committer other than the node's. */
+    public MethodCall committedBy(Committer other) {
+        return new MethodCall(decisions, other, request, clock, newIds, responseBytesMax);
+    }
+
+    /** Commits a decision, like {@link Decisions#commit}. */
+    public interface Committer {
+        <T> T commit(Decisions.Request request, Decisions.Decision<T> decision);
     }
 
     private MethodCall under(TxnId id) {
-        return new MethodCall(decisions, request.under(id), clock, newIds, responseBytesMax);
+        return new MethodCall(decisions, committer, request.under(id), clock, newIds, responseBytesMax);
     }
 
     /** Returns the end of a wait as a {@link System#nanoTime}, shortened so that the response precedes the caller's deadline. */

@@ -185,8 +185,7 @@ public final class Recording {
     }
 
     private static boolean isWrittenBy(Decisions.Done done, StateView present, Key key) {
-        StoredEntry entry = present.find(key);
-        return entry != null && entry.commitTs().equals(done.commitTs());
+        return done.wrote(key, present.find(key));
     }
 
     /** The caller's events precede the server's, and have consecutive numbers from {@code firstAppended}. */

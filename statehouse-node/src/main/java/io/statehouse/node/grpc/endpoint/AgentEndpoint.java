@@ -1,8 +1,11 @@
 package io.statehouse.node.grpc.endpoint;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.stub.StreamObserver;
 import io.statehouse.node.agent.AgentEngine;
+import io.statehouse.node.agent.compound.CompoundRequest;
+import io.statehouse.node.agent.method.IdempotencyKey;
 import io.statehouse.node.agent.method.MethodResult;
 import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.decision.WaiterThreads;
@@ -11,15 +14,18 @@ import io.statehouse.node.failure.Failures;
 import io.statehouse.node.grpc.call.Calls;
 import io.statehouse.node.grpc.mapping.ApiMapper;
 import io.statehouse.node.json.JsonGuard;
+import io.statehouse.node.limit.LimitGuard;
 import io.statehouse.proto.v1.AgentRequest;
 import io.statehouse.proto.v1.AgentResponse;
 import io.statehouse.proto.v1.AgentServiceGrpc;
+import io.statehouse.proto.v1.CompoundItem;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.json.JsonNode;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /** Dispatches RPCs to agent-layer methods by name. */
-record AgentEndpoint(Calls calls, AgentEngine engine, JsonGuard guard, WaiterThreads waiters)
+record AgentEndpoint(Calls calls, AgentEngine engine, JsonGuard guard, ApiMapper api, WaiterThreads waiters)
         implements AgentServiceGrpc.AsyncService {
     /** Queries never commit, so they share one id instead of generating a random one. */
     private static final TxnId OF_QUERIES = new TxnId("query");
@@ -45,23 +51,64 @@ record AgentEndpoint(Calls calls, AgentEngine engine, JsonGuard guard, WaiterThr
     }
 
     private CompletableFuture<MethodResult> begin(CallContext caller, AgentRequest request, boolean mayWrite) {
-        JsonNode params = request.getParams().isEmpty()
-                ? new JsonNode.JsonNull()
-                : guard.parse("params", request.getParams().toByteArray());
-        var call = new AgentEngine.Call(
+        TxnId id = id(request, mayWrite);
+        Executor threads = waiters.of(caller.authority().account());
+        var result = request.getMethod().equals(CompoundRequest.METHOD)
+                ? engine.beginCompound(caller, compound(request, id, mayWrite), threads)
+                : engine.begin(caller, call(request, id), mayWrite, threads);
+        // A caller that chose no id needs the generated one to ask for the outcome.
+        return mayWrite && request.getTxnId().isEmpty()
+                ? result.exceptionallyCompose(
+                        failure -> CompletableFuture.failedFuture(Refusals.withTransactionId(id, Failures.of(failure))))
+                : result;
+    }
+
+    private AgentEngine.Call call(AgentRequest request, TxnId id) {
+        if (request.getItemsCount() > 0) {
+            throw Refusals.invalid("items", "only the method " + CompoundRequest.METHOD + " takes them");
+        }
+        return new AgentEngine.Call(
                 ApiMapper.timeline(request.getTimeline()),
                 ApiMapper.namespace(request.getNamespace()),
                 request.getMethod(),
-                id(request, mayWrite),
-                params,
+                id,
+                params(request.getParams()),
                 calls.responseBytesMax());
-        var result = engine.begin(
-                caller, call, mayWrite, waiters.of(caller.authority().account()));
-        // A caller that chose no id needs the generated one to ask for the outcome.
-        return mayWrite && request.getTxnId().isEmpty()
-                ? result.exceptionallyCompose(failure ->
-                        CompletableFuture.failedFuture(Refusals.withTransactionId(call.txnId(), Failures.of(failure))))
-                : result;
+    }
+
+    private CompoundRequest compound(AgentRequest request, TxnId id, boolean mayWrite) {
+        if (!mayWrite) {
+            throw Refusals.invalid("method", CompoundRequest.METHOD + " may change state; call it with Execute");
+        }
+        if (request.getTimeline() != 0) {
+            throw Refusals.invalid("timeline", "a compound request runs only on main; send its items one by one");
+        }
+        if (!request.getParams().isEmpty()) {
+            throw Refusals.invalid("params", "a compound request takes items instead");
+        }
+        LimitGuard.atMost("compoundItemsMax", CompoundRequest.ITEMS_MAX, request.getItemsCount());
+        byte[] contents = AgentRequest.newBuilder()
+                .addAllItems(request.getItemsList())
+                .build()
+                .toByteArray();
+        return new CompoundRequest(
+                ApiMapper.namespace(request.getNamespace()),
+                id,
+                IdempotencyKey.ofBytes(contents),
+                request.getItemsList().stream().map(item -> item(item, id)).toList());
+    }
+
+    private CompoundRequest.Item item(CompoundItem item, TxnId id) {
+        if (item.hasTransaction() != item.getMethod().isEmpty()) {
+            throw Refusals.invalid("items", "each needs either a method or a transaction");
+        }
+        return item.hasTransaction()
+                ? new CompoundRequest.Transaction(api.transaction(id, item.getTransaction()))
+                : new CompoundRequest.Invocation(item.getMethod(), params(item.getParams()));
+    }
+
+    private JsonNode params(ByteString json) {
+        return json.isEmpty() ? new JsonNode.JsonNull() : guard.parse("params", json.toByteArray());
     }
 
     private TxnId id(AgentRequest request, boolean mayWrite) {

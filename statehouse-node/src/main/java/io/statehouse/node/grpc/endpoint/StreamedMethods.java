@@ -1,5 +1,6 @@
 package io.statehouse.node.grpc.endpoint;
 
+import io.statehouse.node.agent.compound.CompoundRequest;
 import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.limit.FairShareLimiter;
@@ -25,7 +26,8 @@ record StreamedMethods(AgentEndpoint agents, FairShareLimiter calls) {
             BudgetContract.RELEASE.name(),
             RunContract.RECORD.name(),
             GuardContract.FINISH.name(),
-            RunLifecycleContract.RELEASE.name());
+            RunLifecycleContract.RELEASE.name(),
+            CompoundRequest.METHOD);
 
     CompletableFuture<AgentResponse> execute(CallContext caller, AgentRequest request) {
         if (!NAMES.contains(request.getMethod())) {
