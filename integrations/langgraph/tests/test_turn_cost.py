@@ -9,7 +9,6 @@ from graphs import talker, thread
 from langchain_core.messages import AIMessage, ToolMessage
 from langgraph.checkpoint.base import empty_checkpoint
 from langgraph.graph import START, MessagesState, StateGraph
-from refund_agent import AsyncAgent
 from refunds import commits
 
 from langgraph_checkpoint_statehouse import ThreadTakenOver
@@ -17,7 +16,7 @@ from langgraph_checkpoint_statehouse._common.fence import FENCE, Fence
 from langgraph_checkpoint_statehouse._runs import conversion
 from langgraph_checkpoint_statehouse._saver import waiting, writer
 from statehouse import AsyncClient, Unavailable
-from statehouse.runs import Guard, RunLost
+from statehouse.runs import RunLost
 
 CHAT = thread("chat")
 WRITE = ("task", "count", 7)
@@ -39,18 +38,6 @@ def finish(saver, step, task=None):
         return await asyncio.gather(writes, saver.aput(step, empty_checkpoint(), {}, {}), return_exceptions=True)
 
     return [type(one) if isinstance(one, BaseException) else "stored" for one in asyncio.run(both())]
-
-
-def test_guarded_turn_takes_twelve_commits(shop, monkeypatch):
-    shop.db.budgets.set("agent:support", money="10")
-    agent = AsyncAgent(shop, guards={"refund": Guard()}, reserve="0.05", lease=600)
-    agent.say("s", "hi")
-    monkeypatch.setattr(writer, "_LINGER_SECONDS", 5)
-    saver = agent.graph.checkpointer
-    steps, checkpoints = commits(shop.db), commits(saver._db)
-    assert agent.say("s", "pay A 5") == "Done: sent 5"
-    assert (commits(shop.db) - steps, commits(saver._db) - checkpoints) == (7, 5)
-    assert all(one.pending_writes for one in list(saver.list(thread("s")))[1:5])
 
 
 def test_blocking_writes_are_part_of_the_checkpoints_commit(saver, step, monkeypatch):

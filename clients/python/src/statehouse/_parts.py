@@ -72,7 +72,7 @@ def plan(transaction: Fields) -> Plan:
     Values stay inline where possible, because only those can be patched and matched by `where`. Bytes are counted exactly
     as the node counts them, because a cluster below feature level 10 refuses bulk commits and list items in parts.
     """
-    if _is_small(transaction):
+    if is_small(transaction):
         return Plan(transaction, is_bulk=False)
     operations = transaction["operations"]
     for name, limit in _LISTS.items():
@@ -109,7 +109,7 @@ def plan(transaction: Fields) -> Plan:
     return planned
 
 
-def _is_small(transaction: Fields) -> bool:
+def is_small(transaction: Fields) -> bool:
     """Whether a transaction is so far below every limit that its bytes need not be counted exactly."""
     operations = transaction["operations"]
     entries = operations + transaction["conditions"] + transaction["read_set"]

@@ -41,7 +41,15 @@ _FORMS = {
 }
 """The stream of each unary method, and the field that carries its request."""
 
-_AGENT_METHODS = {"budget.reserve", "budget.settle", "budget.release", "events.record", "guard.finish", "runs.release"}
+_AGENT_METHODS = {
+    "budget.reserve",
+    "budget.settle",
+    "budget.release",
+    "events.record",
+    "guard.finish",
+    "runs.release",
+    "compound",
+}
 """The agent methods for which a stream is worth opening."""
 
 

@@ -25,6 +25,7 @@ from statehouse.runs.binding import offload
 from ._common import reads
 from ._common.clients import connect
 from ._common.codec import Codec
+from ._common.deferral import DURABILITY, drain_thread
 from ._common.fence import Fence
 from ._common.flows import Flow, arun, astream, run, stream
 from ._saver import index, inflight, names, threads, transcripts, versions
@@ -33,6 +34,7 @@ from ._saver.checkpoints import Checkpoints
 from ._saver.listing import Listing
 from ._saver.memory import Memory
 from ._saver.names import DELETED, TAKEN, Place, agent
+from ._saver.posting import Posting
 from ._saver.writer import Writer
 from .why import Step, why
 
@@ -151,7 +153,7 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
         `UnserializableValue` for a value that cannot be stored.
         """
         with self._writing(config, checkpoint.get("ts", ""), is_async=False):
-            return run(self._db, self._writer(config).put(config, checkpoint, metadata, new_versions))
+            return run(self._db, self._put(config, checkpoint, metadata, new_versions))
 
     async def aput(
         self,
@@ -162,7 +164,7 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
     ) -> RunnableConfig:
         """Async version of `put`."""
         with self._writing(config, checkpoint.get("ts", ""), is_async=True):
-            return await arun(self._adb, self._writer(config).put(config, checkpoint, metadata, new_versions))
+            return await arun(self._adb, self._put(config, checkpoint, metadata, new_versions))
 
     def put_writes(
         self, config: RunnableConfig, writes: Sequence[tuple[str, Any]], task_id: str, task_path: str = ""
@@ -350,7 +352,25 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
 
     def _writer(self, config: RunnableConfig) -> Writer:
         fence = Fence.of(config) if self.single_writer else None
-        return Writer(self._codec, self._memory, self._cache, self._db.options.namespace, self.single_writer, fence)
+        namespace, posting = self._db.options.namespace, None
+        if fence and fence.deferral and fence.deferral.db is self._db:
+            is_awaited = config["configurable"].get(DURABILITY, "async") != "async"
+            posting = Posting(fence.deferral, is_awaited)
+        return Writer(self._codec, self._memory, self._cache, namespace, self.single_writer, fence, posting)
+
+    def _put(
+        self,
+        config: RunnableConfig,
+        checkpoint: Checkpoint,
+        metadata: CheckpointMetadata,
+        new_versions: ChannelVersions,
+    ) -> Flow[RunnableConfig]:
+        writer = self._writer(config)
+        try:
+            return (yield from writer.put(config, checkpoint, metadata, new_versions))
+        finally:
+            if writer.posting:
+                writer.posting.deferral.arrived(Place.of(config).namespace, str(checkpoint["id"]))
 
     def _load(self, config: RunnableConfig, *, is_async: bool) -> Flow[CheckpointTuple | None]:
         found = yield from self._settled(config, lambda: self._checkpoints.get(config), is_async=is_async)
@@ -382,7 +402,11 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
         return inflight.writing(self._key(config), origin, created, is_async=is_async)
 
     def _settled(self, config: RunnableConfig, read: Callable[[], Flow[T]], *, is_async: bool) -> Flow[T]:
-        return inflight.settled(self._key(config), read, is_async=is_async)
+        def durable() -> Flow[T]:
+            yield from drain_thread(self._key(config))
+            return (yield from read())
+
+        return inflight.settled(self._key(config), durable, is_async=is_async)
 
     def _list(self, config: RunnableConfig | None, listing: Listing, *, is_async: bool) -> Flow[None]:
         if config and inflight.is_writing(key := self._key(config)):
@@ -392,6 +416,8 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
 
             # A listing cannot be repeated once it has emitted results, so a cheap read does the waiting.
             yield from self._settled(config, round_trip, is_async=is_async)
+        elif config:
+            yield from drain_thread(self._key(config))
         yield from listing.run(config)
 
 

@@ -100,7 +100,7 @@ class _Account:
                     self.steps[change.key] = self._step(event, place, change.value)
 
     def _step(self, event: Event, place: Place, record: Mapping[str, Any]) -> Step:
-        parent_id = next((Place.of_key(read.agent, read.key).id for read in event.reads), record["parent"])
+        parent_id = record["parent"]
         before = self._held.get(place.at(parent_id).checkpoint) if parent_id else None
         metadata = self._codec.decode(record["metadata"])
         sent = self._sent(before) if before and metadata.get("source") == "loop" else ()

@@ -3,7 +3,7 @@
 import logging
 import math
 import time
-from collections.abc import Awaitable, Callable, Iterable
+from collections.abc import Awaitable, Callable, Iterable, Sequence
 from copy import copy
 from dataclasses import replace
 from typing import Any, cast
@@ -229,8 +229,23 @@ class AsyncCalls:
         self, method: str, params: Fields, id: str | None = None, server_wait: float = 0.0, exact: bool = False
     ) -> Any:
         """Calls a method of the agent layer under one id, so that retries never apply it twice."""
+        result = await self._execute(self._named(method, params), id, server_wait)
+        return _json.decode_exact(result) if exact else _json.decode(result)
+
+    async def compound(self, items: Sequence[tuple[str, Fields] | Fields]) -> Any:
+        """Sends method calls and transactions for one commit. A refusal means that none was applied."""
+        encoded = [
+            {"method": one[0], "params": self._named(*one)["params"]}
+            if isinstance(one, tuple)
+            else {"transaction": one}
+            for one in items
+        ]
+        request = {"namespace": self.options.namespace, "method": "compound", "items": encoded}
+        return _json.decode(await self._execute(request, None, 0.0))
+
+    async def _execute(self, named: Fields, id: str | None, server_wait: float) -> bytes:
         end = time.monotonic() + self.options.timeout
-        request = self._named(method, params) | {"txn_id": id or new_id()}
+        request = named | {"txn_id": id or new_id()}
         try:
             response = await self.send(_wire.EXECUTE, request, request["txn_id"], server_wait * _WAIT_MARGIN)
         except OutcomeUnknown as unknown:
@@ -245,7 +260,7 @@ class AsyncCalls:
                 raise interruption from unknown
             if response is None:
                 raise
-        return _json.decode_exact(response.result) if exact else _json.decode(response.result)
+        return bytes(response.result)
 
     async def _repeated(self, request: Fields, refusal: Refused, end: float) -> Any | None:
         """Resolves an agent layer call whose last attempt was refused while an earlier one was in doubt.

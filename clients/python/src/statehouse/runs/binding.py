@@ -56,12 +56,15 @@ from ._costs.meter import Metering, current_metering
 from ._costs.provider_usage import hosted_tool_units, member, provider_bill, with_provider_usage
 from ._events.dangling import UNKNOWN_OUTCOME, MissingResult
 from ._events.interrupts import Question, Reply
+from ._events.linger import LINGER_SECONDS
+from ._events.outbox import Outbox
 from ._guards.guard import signaled_pause
 from ._reruns.rerun import current_rerun
 from ._serving.loop import ServeLoop
 from .recorder import Recorder, RecorderOptions
 
 __all__ = [
+    "LINGER_SECONDS",
     "UNKNOWN_OUTCOME",
     "Abort",
     "Answer",
@@ -76,6 +79,7 @@ __all__ = [
     "ModelRequest",
     "ModelStream",
     "NotStarted",
+    "Outbox",
     "ProviderCall",
     "Question",
     "RecordedResponse",

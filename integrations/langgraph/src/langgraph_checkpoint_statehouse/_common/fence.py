@@ -15,6 +15,8 @@ from langchain_core.runnables import RunnableConfig
 
 from statehouse.runs import RunLost
 
+from .deferral import Deferral
+
 FENCE = "__statehouse_fence"
 """The configuration in which a run passes its fence to the saver. Its subgraphs inherit it."""
 
@@ -30,6 +32,8 @@ class Fence:
     """Raises if the invocation has lost its turn. It blocks."""
     certain_until: float = math.inf
     """The monotonic time until which the run's lease cannot have expired."""
+    deferral: Deferral | None = None
+    """Set if the invocation's checkpoints go through the run's outbox."""
 
     @staticmethod
     def doubtful(config: RunnableConfig) -> "Fence | None":

@@ -14,6 +14,7 @@ from typing import Any, TypeVar
 
 from statehouse import AsyncClient, Client, Read, StatehouseError
 from statehouse.changes import Condition, Operation
+from statehouse.runs.binding import offload
 
 T = TypeVar("T")
 
@@ -61,6 +62,11 @@ def wait(futures: Collection[concurrent.futures.Future[None]], seconds: float | 
         return concurrent.futures.wait(futures, timeout)
 
     return request
+
+
+def blocking(work: Callable[[], None]) -> Request:
+    """Calls a function that blocks, in another thread if the flow runs in an event loop."""
+    return lambda db: offload(work) if isinstance(db, AsyncClient) else work()
 
 
 def run(db: Client, flow: Flow[T]) -> T:

@@ -33,6 +33,7 @@ from statehouse.runs.binding import (
     recorded_replies,
 )
 
+from .._common.deferral import Deferral
 from .._common.fence import FENCE, Fence
 from ..saver import StatehouseSaver
 from .barrier import INPUT_STORED, signaling
@@ -95,7 +96,7 @@ class Invocation:
         self._fence = Fence(self._session_id)
         self._spoken = messages_in(input) if self._is_declared else []
         self._stored: Future[BaseException | None] | None = None
-        self._is_admitted = self._has_events = False
+        self._is_admitted = self._has_events = self._has_callbacks = False
         self._scope: RunScope | None = None
         self._given_config = self.config
         self.withheld: list[Any] = []
@@ -125,6 +126,7 @@ class Invocation:
         if self._mode != "new" and not self.is_at_breakpoint:
             yield from self._take_answer()
         self._watch_input()
+        self._share_outbox()
 
     @contextmanager
     def active(self) -> Iterator[None]:
@@ -205,7 +207,14 @@ class Invocation:
                 with suppress(Exception):
                     error = None if self.delivery.is_answered or (yield from self._has_no_step_left()) else error
         finally:
-            yield Call(self.scope.release, self.scope.arelease, error)
+            deferral = self._fence.deferral
+            try:
+                yield Call(self.scope.release, self.scope.arelease, error)
+            finally:
+                if deferral:
+                    deferral.close()
+        if deferral and error is None and not is_dropped:
+            deferral.outbox.chain.require_intact()
 
     @property
     def _messages(self) -> list[Json]:
@@ -258,7 +267,9 @@ class Invocation:
 
     def _add_callbacks(self) -> None:
         given: Any = ensure_config(self._graph.config, self.config).get("callbacks")
-        self._has_events = any(hasattr(one, "tap_output_aiter") for one in getattr(given, "handlers", given) or ())
+        handlers = getattr(given, "handlers", given) or ()
+        self._has_callbacks = bool(handlers)
+        self._has_events = any(hasattr(one, "tap_output_aiter") for one in handlers)
         events = [EventDelivery(self.delivery)] if self._has_events else []
         self._ending = Ending(self.scope)
         self.config = merge_configs(self.config, {"callbacks": [self._ending, *events]})
@@ -439,6 +450,16 @@ class Invocation:
         if durability != "exit" and options.get("checkpoint_during") is not False and not has_graph_run_id:
             self._stored = Future()
             self._configure({CONFIG_KEY_CHECKPOINTER: signaling(self._thread.saver, self._stored)})
+
+    def _share_outbox(self) -> None:
+        """Only a saver that posts its own checkpoints can keep them behind the responses that they contain."""
+        saver = self._thread.saver if self._thread else None
+        # `_stored` implies new input, which is checkpointed in the background.
+        if not (self._stored and self._entry and isinstance(saver, StatehouseSaver) and saver.single_writer):
+            return
+        durability = self.options.get("durability") or self._merged.get(CONFIG_KEY_DURABILITY, "async")
+        if durability == "async" and (outbox := self.scope.share_outbox(saver._db)):
+            self._fence.deferral = Deferral(saver._db, self._session_id, outbox, self._has_callbacks)
 
     def _admit(self, recorder: Recorder | None) -> Plan[None]:
         scope = self.scope

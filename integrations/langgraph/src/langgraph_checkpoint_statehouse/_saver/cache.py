@@ -2,7 +2,7 @@
 
 from collections import OrderedDict
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from threading import Lock
 
 from .._common.codec import text
@@ -76,6 +76,18 @@ class Cache:
                 self.size += size
             while self.size > self._bytes_max:
                 self._remove(next(iter(self._entries)))
+
+    def confirm(self, place: Place, stored: Parent, commit_ts: int | None) -> None:
+        """Gives the entry of a posted checkpoint its commit. None removes the entry, whose versions were mispredicted."""
+        key = (place.thread_id, place.namespace)
+        with self._lock:
+            latest, size = self._entries.get(key, (None, 0))
+            if latest is None or latest.stored is not stored:
+                return
+            if commit_ts is None:
+                self._remove(key)
+            else:
+                self._entries[key] = (replace(latest, head=replace(latest.head, commit_ts=commit_ts)), size)
 
     def discard(self, place: Place) -> None:
         """Removes the entry of the place's namespace."""

@@ -20,11 +20,11 @@ def marker(place: Place, record: Mapping[str, Any]) -> list[Put]:
     if place.namespace:
         return []
     waiting, failed = f"{place.writes}*/-3", f"{place.writes}*/-1"
-    is_pending = _has_next_step(record)
+    is_pending = has_next_step(record)
     return [thread_marker(place.agent, ADAPTER, place.head, _KEYS, waiting=waiting, pending=is_pending, failed=failed)]
 
 
-def _has_next_step(record: Mapping[str, Any]) -> bool:
+def has_next_step(record: Mapping[str, Any]) -> bool:
     """LangGraph empties a channel in the step that it has started, so one that has a value is still waiting."""
     values = record["values"]
     return (

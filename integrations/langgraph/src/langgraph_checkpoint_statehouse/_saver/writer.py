@@ -1,8 +1,9 @@
 """Stores checkpoints and pending writes, and enforces one writer per thread."""
 
 import time
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import Any
 
 from langchain_core.runnables import RunnableConfig
@@ -39,10 +40,11 @@ from . import transcripts as _transcripts
 from . import versions
 from .cache import Cache, Latest
 from .checkpoints import Checkpoints, references
-from .marker import marker
+from .marker import has_next_step, marker
 from .memory import Head, Memory, Parent, Ticket, comes_from_run, unique
 from .names import DELETED, FOLLOW, TAKEN, Place
-from .values import Division
+from .posting import Posting
+from .values import TRANSCRIPT_TYPES, Division
 from .waiting import Offer
 
 _LINGER_SECONDS = 0.003
@@ -72,6 +74,8 @@ class Writer:
     namespace: str
     single_writer: bool
     fence: Fence | None = None
+    posting: Posting | None = None
+    """Set if the writes belong to an invocation that has an outbox."""
 
     def put(
         self,
@@ -105,6 +109,13 @@ class Writer:
         if run is not None:
             self.memory.claim(place, run)
         parent = self.memory.parent(origin) if origin.id else Parent()
+        # Transcripts are validated against the stored ones.
+        has_transcripts = any(isinstance(one, TRANSCRIPT_TYPES) for one in checkpoint["channel_values"].values())
+        posting = self.posting if ticket and parent and is_run and is_guarded and not has_transcripts else None
+        if self.posting and not (posting and posting.accepts):
+            # The ticket and the parent may be predictions, which are settled only afterward.
+            yield from self.posting.deferral.drain()
+            return (yield from self._direct.put(config, checkpoint, metadata, new_versions))
         if ticket and parent:
             head = ticket.head
         else:
@@ -125,6 +136,10 @@ class Writer:
             record = fields | {"values": _divide(division, checkpoint, new_versions, parent.record)}
             # As in other savers, importing an old checkpoint does not make it the latest.
             is_latest = is_run or origin.id == head.newest or place.id > head.newest
+            if posting:
+                redo = partial(self._direct.put, config, checkpoint, metadata, new_versions)
+                yield from self._post(posting, origin, place, Latest(head, epoch, parent, {}), division, record, redo)
+                return place.config
             began = time.monotonic()
             try:
                 newest = place.id if is_latest else head.newest
@@ -138,6 +153,41 @@ class Writer:
                     self.cache.put(place, Latest(head, epoch, stored, division.items))
                 return place.config
             head, parent = yield from self._refresh(origin, ticket, is_guarded, run, place.id)
+
+    @property
+    def _direct(self) -> "Writer":
+        return replace(self, posting=None)
+
+    def _post(
+        self,
+        posting: Posting,
+        origin: Place,
+        place: Place,
+        before: Latest,
+        division: Division,
+        record: Mapping[str, Any],
+        redo: Callable[[], Flow[Any]],
+    ) -> Flow[None]:
+        """Leaves a checkpoint to the outbox, and continues as if it were stored. A child's conditions check the versions."""
+        head, parent, epoch = before.head, before.stored, before.erasure_epoch
+        items = [Put(place.agent, place.item(*item), value) for item, value in division.new.items()]
+        reads = self._parent_reads(place, record, parent)
+        operations = [*items, *_record_puts(place, place.id, parent, division, record)]
+        conditions = self._conditions(place, head.version, head.since, reads)
+        transaction = posting.deferral.outbox.transaction(operations, conditions, reads)
+        head, stored = Head(head.version + 1, place.id, division.last, head.since, 0), Parent(1, record, division.marks)
+
+        def committed(commit_ts: int, versions: Sequence[int]) -> None:
+            is_predicted = (*versions[-2:],) == (stored.version, head.version)
+            self.cache.confirm(place, stored, commit_ts if is_predicted else None)
+
+        if transaction:
+            # Before the post, since a redo may follow it at once and corrects these.
+            self.memory.wrote(origin, place, head, stored, epoch)
+            self.cache.put(place, Latest(head, epoch, stored, division.items))
+        yield from posting.post(transaction, redo, committed)
+        if posting.deferral.is_observed and not (place.namespace or has_next_step(record)):
+            yield from posting.deferral.drain()
 
     def _start_index(self) -> Flow[None]:
         if not self.memory.is_index_checked:
@@ -191,22 +241,16 @@ class Writer:
             # No record refers to these items yet. The head reserves their numbers and keeps its checkpoint.
             reserve = Put(place.agent, place.head, {"id": head.newest, "last": division.last})
             version = (yield from self._commit(place, [*batch, reserve], version, head.since)).versions[-1]
-        inherited = parent.record.get("terms", ())
-        keys = {FOLLOW: references(place, record)} if newest == place.id else {}
-        operations = [
-            *rest,
-            *transcripts,
-            *_index.entries(place, (term for term in record["terms"] if term not in inherited)),
-            *(marker(place, record) if newest == place.id else ()),
-            Put(place.agent, place.checkpoint, record),
-            Put(place.agent, place.head, {"id": newest, "last": division.last, **keys}),
-        ]
-        # The parent must still exist: pruning it also deletes the items and index entries that the child would share.
-        key = place.at(record["parent"]).checkpoint
-        reads = [Read(self.namespace, place.agent, key, parent.version)] if parent.version else []
+        operations = [*rest, *transcripts, *_record_puts(place, newest, parent, division, record)]
+        reads = self._parent_reads(place, record, parent)
         done = yield from self._commit(place, operations, version, head.since, reads)
         head = Head(done.versions[-1], newest, division.last, head.since, done.commit_ts)
         return head, Parent(done.versions[-2], record, division.marks)
+
+    def _parent_reads(self, place: Place, record: Mapping[str, Any], parent: Parent) -> list[Read]:
+        """The parent must still exist: pruning it also deletes the items and index entries that the child would share."""
+        key = place.at(record["parent"]).checkpoint
+        return [Read(self.namespace, place.agent, key, parent.version)] if parent.version else []
 
     def linger(self, config: RunnableConfig, writes: Sequence[tuple[str, Any]], is_alone: bool) -> float:
         """Returns how long a task's writes may wait to be committed with the run's next checkpoint, which ends the wait.
@@ -243,10 +287,20 @@ class Writer:
         # A run may store a task's writes before the checkpoint that they belong to, and then has no ticket for it.
         ticket = self.memory.ticket(place)
         since = ticket.head.since if ticket else self.memory.since(place.thread_id) if comes_from_run(config) else None
+        if posting := self.posting:
+            # LangGraph waits for errors and interrupts to be durable.
+            may_wait = posting.accepts and not any(channel in WRITES_IDX_MAP for channel, _ in writes)
+            conditions = self._ownership(place, since)
+            transaction = posting.deferral.outbox.transaction(operations, conditions) if may_wait else None
+            yield from posting.post(transaction, partial(self._store_writes, place, operations, since))
+            return
         if seconds := self.linger(config, writes, is_alone):
             offer = Offer(operations, self._ownership(place, since))
             if (yield from self.memory.waiting.offer(place.thread_id, offer, seconds)):
                 return
+        yield from self._store_writes(place, operations, since)
+
+    def _store_writes(self, place: Place, operations: Sequence[Put | PutIfAbsent], since: int | None) -> Flow[None]:
         try:
             yield from self._commit_writes(place, operations, since)
         except Conflict:
@@ -275,10 +329,7 @@ class Writer:
         reads: Sequence[Read] = (),
     ) -> Flow[Commit]:
         """Commits if the thread was not deleted after `since`, and its head and `reads` still have the given versions."""
-        conditions: list[Condition] = [VersionIs(read.agent, read.key, read.version) for read in reads]
-        conditions += self._ownership(place, since)
-        if head is not None:
-            conditions.append(VersionIs(place.agent, place.head, head))
+        conditions = self._conditions(place, head, since, reads)
         try:
             return (yield from self._commit_with_waiting(place, operations, conditions, reads))
         except Refused as refusal:
@@ -288,6 +339,13 @@ class Writer:
                 raise
             largest = max(operations, key=lambda one: len(text(one.value)))
             raise ValueTooLarge.of(_describe(place, largest), refusal) from None
+
+    def _conditions(self, place: Place, head: int | None, since: int | None, reads: Sequence[Read]) -> list[Condition]:
+        conditions: list[Condition] = [VersionIs(read.agent, read.key, read.version) for read in reads]
+        conditions += self._ownership(place, since)
+        if head is not None:
+            conditions.append(VersionIs(place.agent, place.head, head))
+        return conditions
 
     def _ownership(self, place: Place, since: int | None) -> list[Condition]:
         """Returns the conditions that the thread was neither deleted after `since` nor taken over."""
@@ -326,6 +384,18 @@ def batches(puts: Iterable[Put]) -> list[list[Put]]:
         found[-1].append(put)
         size += length
     return found
+
+
+def _record_puts(place: Place, newest: str, parent: Parent, division: Division, record: Mapping[str, Any]) -> list[Put]:
+    """Returns the puts of a checkpoint besides its items. The record and the head are the last two."""
+    inherited = parent.record.get("terms", ())
+    keys = {FOLLOW: references(place, record)} if newest == place.id else {}
+    return [
+        *_index.entries(place, (term for term in record["terms"] if term not in inherited)),
+        *(marker(place, record) if newest == place.id else ()),
+        Put(place.agent, place.checkpoint, record),
+        Put(place.agent, place.head, {"id": newest, "last": division.last, **keys}),
+    ]
 
 
 def _divide(

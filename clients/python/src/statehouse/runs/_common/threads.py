@@ -75,6 +75,11 @@ def _pool(pid: int) -> _Pool:
     return _Pool()
 
 
+def submit(work: Callable[[], object]) -> None:
+    """Runs `work` in the pool, without waiting for it."""
+    _pool(os.getpid()).submit(work)
+
+
 async def offload(work: Callable[[], T], undo: Callable[[T], object] | None = None) -> T:
     """Runs `work` in a thread, to its end. If the caller is canceled meanwhile, `undo` receives the result."""
     pool = _pool(os.getpid())

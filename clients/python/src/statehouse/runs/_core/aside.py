@@ -9,8 +9,8 @@ from ..._ids import new_id
 from ...exceptions import Refused
 from .._common.digest import digest, to_json
 from .._common.messages import Json, ModelReply, ModelRequest
-from .._events.journal import Write
 from .._events.log import ASIDE, RunEvent
+from .._events.write import Write
 from .model import ModelCall
 from .run import End
 from .settings import StepRecorder

@@ -10,9 +10,10 @@ from .._common.masker import Masker
 from .._common.messages import Json
 from .._common.placeholders import or_placeholder
 from .._events.interrupts import InterruptEvents, Question, Reply
-from .._events.journal import Journal, Write
+from .._events.journal import Journal
 from .._events.log import RunEvent
 from .._events.result import result_events
+from .._events.write import Write
 
 _EVENTS_PER_COMMIT = 50
 

@@ -20,8 +20,9 @@ from .._common.usage import Bill
 from .._costs.bills import NotSent
 from .._costs.charges import Charge
 from .._costs.meter import Meter, Metering
-from .._events.journal import READS_PER_COMMIT, Write
+from .._events.journal import READS_PER_COMMIT
 from .._events.log import RunEvent, delta, new_event, user_input
+from .._events.write import Write
 from .._guards.guard import Pause, RunPaused
 from .active_rerun import active_rerun_of
 from .enclosing_tool import is_in_guarded
@@ -294,7 +295,7 @@ class ModelCall:
 
     def _send(self, write: Write) -> None:
         """Records the request, and reserves for its first provider call."""
-        reservation = None
+        reservation, write.after = None, self._run.checkpoints(self._outer)
         write.run = write.run and write.run | {"agent": self._lane[0]}
         if write.run and is_in_guarded(self._outer):
             write.run["is_in_guarded_call"] = True
@@ -364,6 +365,9 @@ class ModelCall:
             if left := self._run.path.left(journal.log, self._track, self._names, messages, is_resent):
                 own.payload["replaces"] = left
             stored = journal.log.events.get(key)
+            if stored is None and self._outer is None and self._run.may_post(journal):
+                journal.post(write)
+                return own, True
             if stored is None or stored.payload == own.payload:
                 journal.append(write)
                 stored, write = journal.log.events.get(key), Write(())

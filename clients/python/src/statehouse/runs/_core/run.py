@@ -29,8 +29,10 @@ from .._common.info import (
 )
 from .._common.messages import Json, error_text
 from .._common.threads import holding, long_wait, waiting
-from .._events.journal import UNREACHABLE, WAIT_SECONDS, Journal, Write
+from .._events.journal import UNREACHABLE, WAIT_SECONDS, Journal
 from .._events.log import Track
+from .._events.outbox import Outbox
+from .._events.write import Chain, Write
 from .._guards.guard import Pause
 from .control import list_runs
 from .declaration import Declaration, StoredSettings, members_of, turn_rule
@@ -114,6 +116,8 @@ class Run:
         """The tool calls inside which `stop` was raised. Their outcome is not a result."""
         self.calls: dict[object, str | None] = {}
         """The tool calls in progress, each with the call inside which it runs."""
+        self.outbox: Outbox | None = None
+        """Set if the framework's checkpointer shares the outbox of this run's journal."""
         self._options, self._supersede, self._is_dropped = options, supersede, is_dropped
         self._invocation = secrets.token_hex(12)
         self._worker = settings.workers.get(self.db, settings.lease)
@@ -149,6 +153,16 @@ class Run:
         given = {name: value for name, value in self.info.labels.items() if name in self._options.get("labels", {})}
         return {**settings.labels, **self.info.labels, **own, **given, "agent": settings.journals.agent}
 
+    def may_post(self, journal: Journal) -> bool:
+        """Whether a response or a result may wait in the outbox. A worker that may have a rival must see whose came first."""
+        is_owner = time.monotonic() < max(self.began, self._worker.renewed) + self.settings.lease / 2
+        is_shared = self.outbox and self.outbox.journal is journal and self.outbox.accepts
+        return bool(is_shared and is_owner and self.previous is None and not self.end)
+
+    def checkpoints(self, outer: EnclosingTool | None) -> Chain | None:
+        """Returns the checkpoints whose loss stops a step. A tool that has started may finish."""
+        return self.outbox.chain if self.outbox and outer is None else None
+
     def declare(self, declared: Declaration) -> None:
         self._declared: Json = members_of(declared, self.settings.mask) | turn_rule(self.settings.on_message, declared)
 
@@ -182,6 +196,9 @@ class Run:
         with holding(self.starting):
             if self.is_started:
                 return
+            if self.outbox:
+                self.outbox.drain()
+                self.outbox.chain.require_intact()
             self._may_own = False
             self._worker.disown(self)
             self.mode, settings = mode, self.settings
@@ -303,16 +320,18 @@ class Run:
 
     def release_after(self, error: BaseException) -> None:
         """Fails the run. A serving recorder hands it back instead if an outage or the shutdown caused the error."""
-        is_shut_down = self.settings.is_draining and not isinstance(error, Exception)
-        # A queue is served, possibly by another process. If its run failed, the next message would overtake it.
-        is_in_queue = self.is_started and self._declared["on_message"] == "queue"
-        is_served = is_in_queue or (self.settings.loops and (self.is_resumable or self.was_queued))
-        is_transient = is_served and (is_shut_down or is_outage(error))
-        self.release("ready" if is_transient else "failed", error_text(error))
+        self.release(self._end_after(error), error_text(error))
 
     def release_if_dropped(self) -> None:
         if self._is_dropped(self):
             self.release("failed", "the invocation stopped without an answer")
+
+    def _end_after(self, error: BaseException) -> End:
+        is_shut_down = self.settings.is_draining and not isinstance(error, Exception)
+        # A queue is served, possibly by another process. If its run failed, the next message would overtake it.
+        is_in_queue = self.is_started and self._declared["on_message"] == "queue"
+        is_served = is_in_queue or (self.settings.loops and (self.is_resumable or self.was_queued))
+        return "ready" if is_served and (is_shut_down or is_outage(error)) else "failed"
 
     def _spec(self) -> Json:
         info = self.info
@@ -512,17 +531,37 @@ class Run:
             request["awaits"] = [{"kind": kind, "id": id} for id, kind in awaited.items()][:_AWAITED_MAX]
         try:
             if error:
-                request["error"] = str(self.settings.masked(error))[:_ERROR_CHARACTERS_MAX]
+                request["error"] = self._shown(error)
             journal = self._journal()
             with journal.lock:
                 ending = self.info, self.settings.mask, end, {one.tool for one in pauses}
                 events = [] if self.previous == "completed" else self.dialog.closing_events(journal, *ending)
-                journal.append(Write(events, "runs.release", request), is_urgent=False)
+                write = Write(events, "runs.release", request)
+                if not (end == "completed" and self._complete_with_outbox(journal, write)):
+                    journal.append(write, is_urgent=False)
         except (StatehouseError, RuntimeError, ValueError) as failure:
             _log.warning("run %s was not released: %s", self.info.id, failure)
         finally:
             self._worker.disown(self)
             self._released.set()
+
+    def _complete_with_outbox(self, journal: Journal, release: Write) -> bool:
+        """Returns whether the release has shared the last checkpoint's commit. A lost checkpoint changes its status."""
+        if self.outbox is None:
+            return False
+        release.after = chain = self.outbox.chain
+        with suppress(*UNREACHABLE):
+            if journal.send_posted(release) is not None:
+                return True
+        if chain.failure:
+            self.end, release.events = self._end_after(chain.failure), ()
+            release.params["status"] = self.end
+            if self.end == "failed":
+                release.params["error"] = self._shown(error_text(chain.failure))
+        return False
+
+    def _shown(self, error: str) -> str:
+        return str(self.settings.masked(error))[:_ERROR_CHARACTERS_MAX]
 
     def _journal(self) -> Journal:
         return self.settings.journals.get(self.info.session_id)

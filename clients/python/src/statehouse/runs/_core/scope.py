@@ -12,11 +12,13 @@ from functools import partial
 from typing import Any, ClassVar, Literal
 
 from ..._ambient import STEP
+from ...sync.client import Client
 from .._common.digest import digest, to_json
 from .._common.info import RunInfo, RunLost, RunOptions, RunStatus, checked_options
 from .._common.messages import Json, error_text
 from .._common.placeholders import is_placeholder
 from .._common.threads import offload
+from .._events.outbox import Outbox
 from .._guards.guard import Pause, RunPaused, detached_pause, signaled_pause
 from .active_rerun import active_rerun, active_rerun_of
 from .declaration import Declaration, StoredSettings
@@ -92,6 +94,7 @@ class RunScope:
         """By namespace, since a subagent may record into another one."""
         self._end: End | None = None
         self._is_interrupted = False
+        self._outbox: Outbox | None = None
         self._entered = ExitStack()
         self._lock = threading.RLock()
         self.origin: Json = {}
@@ -225,6 +228,19 @@ class RunScope:
         if run := self._main():
             run.declare(replace(self._declared or Declaration(), takes_turns=True, settings=settings))
 
+    def share_outbox(self, db: Client) -> Outbox | None:
+        """Lets a checkpointer that uses this client post to the run's outbox; None if it must commit by itself.
+
+        From then on, responses and results wait in the outbox too, so every checkpoint of the run must pass through it.
+        After the release, the binding raises the failure of the outbox's chain, if any.
+        """
+        run = self._main() if self.is_outermost and not (self._is_rerun or self.served) else None
+        if run is None or run.previous or not Outbox.can_share(run.db, db):
+            return None
+        journal = run.settings.journals.share(self.session_id)
+        self._outbox = run.outbox = Outbox(journal, db) if journal.can_post else None
+        return self._outbox
+
     def include(self, recorder: StepRecorder) -> None:
         """Applies a recorder's guards to the whole run, also before that recorder's first step."""
         self._guardians[id(recorder)] = recorder
@@ -276,6 +292,12 @@ class RunScope:
     def release(self, error: BaseException | None = None) -> None:
         """Ends the attempt as paused, failed or completed. Only the first call counts, and it never raises."""
         is_paused = self._is_interrupted or isinstance(error, RunPaused) or bool(self.pauses or signaled_pause(error))
+        if outbox := self._outbox:
+            outbox.seal()
+            # Only the release of a completed run shares the last checkpoint's commit.
+            if error or is_paused or self.stop or len(self._runs) > 1:
+                outbox.drain()
+                error = error or outbox.chain.failure
         if (pause := detached_pause(error)) and pause.session != self.session_id and (main := self._main()):
             main.open_pause(pause.id, pause, ((main.info.agent, None), pause.id), None)
         with self._lock:
@@ -287,6 +309,9 @@ class RunScope:
                 run.release_after(error)
             else:
                 run.release(end)
+        if outbox:
+            outbox.close()
+            self._end = "failed" if outbox.chain.failure and end == "completed" else end
 
     async def arelease(self, error: BaseException | None = None) -> None:
         """Async version of `release`. The run is released even if the caller is canceled."""
@@ -370,6 +395,7 @@ class Membership:
         if self._scope or self._inherited:
             run.pass_boundary(self._outer)
         run.require_open()
+        self._follow_outbox()
         run.steps.add(self)
         self._run, run.last_step = run, time.monotonic()
         return run
@@ -386,6 +412,7 @@ class Membership:
     def enclosing(self) -> Run:
         """Returns the run without becoming one of its steps. If that has just completed, returns one that never starts."""
         run = self._scope._run(self._recorder) if self._scope else self._inherited
+        self._follow_outbox()
         return run or Run(self._settings, self._session_id, None, {}, "agent", _expire)
 
     def leave(self, end: End | None = None, error: BaseException | None = None) -> None:
@@ -402,6 +429,14 @@ class Membership:
                 return
             del self._inferred[place]
         run.release(end or "failed", error_text(error) if error else None)
+
+    def _follow_outbox(self) -> None:
+        """Keeps the step of another recorder, which has its own journal, behind what the run has posted."""
+        outbox = self._scope._outbox if self._scope else None
+        if outbox and outbox.journal and outbox.journal is not self._settings.journals.get(self._session_id):
+            outbox.drain()
+            if self._outer is None:
+                outbox.chain.require_intact()
 
     def _infer(self, is_new_turn: bool) -> Run:
         runs, place = self._inferred, _place(self._settings, self._session_id)

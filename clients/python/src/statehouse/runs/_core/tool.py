@@ -16,8 +16,9 @@ from .._common.messages import Json, ToolResult, call_part, error_text, tool_mes
 from .._common.placeholders import has_placeholder, or_placeholder
 from .._common.threads import holding, long_wait, offload
 from .._common.trace import trace_fields
-from .._events.journal import WAIT_SECONDS, Write
+from .._events.journal import WAIT_SECONDS
 from .._events.log import Log, RunEvent, Track, new_event
+from .._events.write import Write
 from .._guards.arguments import Arguments
 from .._guards.blocking import restored
 from .._guards.guard import (
@@ -268,7 +269,7 @@ class ToolCall:
         caller = self._run.fence | {"agent": self._lane[0], "tool": self._call.name}
         caller |= {"is_in_guarded_call": True} if is_in_guarded(self._outer) else {}
         try:
-            hold = record_start(self._journal, called, self._run.labels(self._settings), caller)
+            hold = record_start(self._journal, self._write(called, run=caller))
         except Refused as error:
             if error.details.get("reason") == "run_lost":
                 raise self._run.lost(error, self._outer) from None
@@ -292,7 +293,7 @@ class ToolCall:
             handled = self._step.handled if self._step else None
             if handled is not None and not isinstance(handled, (RunPaused, *self._call.control_flow)):
                 self._unsent.append(self._error(handled))
-            self._done(describe(outcome.value))
+            self._done(describe(outcome.value), may_wait=True)
         elif not isinstance(outcome.error, (RunPaused, *self._call.control_flow)):
             self._append([self._error(outcome.error)], has_reads=True)
         return outcome
@@ -347,7 +348,7 @@ class ToolCall:
             request |= {name: value for name, value in optional.items() if value}
             if "check_only" in extra and not (request["approval"] or run.previous or not effect.guard.key):
                 return {}
-            write = Write(self._unsent, "guard.begin", request, labels=run.labels(self._settings))
+            write = replace(self._write(self._unsent), method="guard.begin", params=request)
             try:
                 verdict = self._journal.commit(write, wait)
             except Refused as refusal:
@@ -366,6 +367,10 @@ class ToolCall:
             effect.arguments.revise(verdict.get("defaults") or ())
             if verdict.get("reason") is not None:
                 extra["reason"] = self._settings.masked(verdict["reason"])
+
+    def _write(self, events: list[RunEvent], run: Json | None = None) -> Write:
+        """Returns the request that precedes the tool."""
+        return Write(events, labels=self._run.labels(self._settings), run=run, after=self._run.checkpoints(self._outer))
 
     def _within(self) -> Json | None:
         """Names the enclosing calls, whose claims and approvals this one shares."""
@@ -398,7 +403,7 @@ class ToolCall:
             return Outcome(pause) if isinstance(ended.error, RunPaused) else ended
         result = describe(outcome.value)
         if not result.is_error:
-            self._done(result, claim and claim | self._succeeded(effect, result))
+            self._done(result, claim and claim | self._succeeded(effect, result), may_wait=True)
             return outcome
         error = ErrorResult(result.content)
         if claim and result.status == "error" and not isinstance(error, effect.guard.safe_errors):
@@ -498,7 +503,7 @@ class ToolCall:
         self._run.open_pause(self._key, pause, self._track, self._outer)
         return pause
 
-    def _done(self, result: ToolResult, finish: Json | None = None) -> ToolResult:
+    def _done(self, result: ToolResult, finish: Json | None = None, *, may_wait: bool = False) -> ToolResult:
         original = to_json({"content": result.content, "native": result.native})
         masked = {name: self._settings.mask(value) for name, value in original.items()}
         fields: Json = {"message": tool_message(self._call.id, masked["content"]), "status": result.status}
@@ -508,7 +513,9 @@ class ToolCall:
         fields |= {} if result.native is None else {"native": masked["native"]}
         event = self._event("tool_result", "result", fields, self._journal.log.last_nested.get(self._key))
         event.metadata["duration_ms"] = math.ceil(1000 * (time.monotonic() - self._began))
-        self._append(self._missing(event), finish, has_reads=True)
+        # A guarded function returns to the application's code, which may act on its result at once.
+        may_wait &= self._outer is None and self._origin is None and not result.is_error
+        self._append(self._missing(event), finish, has_reads=True, may_wait=may_wait)
         return result
 
     def _text(self, error: BaseException) -> str:
@@ -551,7 +558,9 @@ class ToolCall:
         is_known = event.key in self._journal.log.events or any(one.key == event.key for one in self._unsent)
         return [] if is_known else [event]
 
-    def _append(self, events: list[RunEvent], finish: Json | None = None, *, has_reads: bool = False) -> None:
+    def _append(
+        self, events: list[RunEvent], finish: Json | None = None, *, has_reads: bool = False, may_wait: bool = False
+    ) -> None:
         with self._journal.lock:
             unsent, self._unsent = [one for one in self._unsent if one.key not in self._journal.log.events], []
             write = Write([*unsent, *events], labels=self._run.labels(self._settings))
@@ -561,7 +570,10 @@ class ToolCall:
                 self._journal.attach_reads(write, write.events[-1], dict(self._step.reads))
                 if self._step.commits:
                     write.events[-1].payload["commits"] = list(self._step.commits)
-            self._journal.append(write)
+            if may_wait and self._run.may_post(self._journal):
+                self._journal.post(write)
+            else:
+                self._journal.append(write)
 
 
 def _described(describe: Describe, output: Any) -> ToolResult:

@@ -1,6 +1,7 @@
 """The lease under which a process owns its runs."""
 
 import logging
+import math
 import os
 import secrets
 import socket
@@ -40,6 +41,8 @@ class Worker:
         self.lease: float = lease
         self.is_retired: bool = False
         """Whether it may own a run that it cannot release. It then takes no more, so that its lease expires."""
+        self.renewed: float = -math.inf
+        """The monotonic time at which the last successful heartbeat was sent."""
         self._runs: set[Owned] = set()
         self._is_renewing = self._is_watching = False
         self._stopped: list[str] = []
@@ -103,7 +106,9 @@ class Worker:
                 self.disown(run)
         for db in {run.db for run in runs & self._runs}:
             try:
+                sent = time.monotonic()
                 db.execute("runs.heartbeat", self.lease_request)
+                self.renewed = sent
                 return
             except (StatehouseError, RuntimeError, ValueError) as error:
                 _log.warning("the lease of worker %s was not renewed: %s", self.id, error)

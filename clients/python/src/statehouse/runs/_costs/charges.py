@@ -11,8 +11,8 @@ from typing import Any, Protocol
 
 from .._common.messages import Json
 from .._common.usage import Bill, Usage
-from .._events.journal import Write
 from .._events.log import RunEvent
+from .._events.write import Write
 from .bills import may_be_billed
 from .prices import list_price
 

@@ -1,24 +1,26 @@
-"""Writes the events of sessions, and buffers them while the cluster is unreachable."""
+"""Writes the events of sessions in order, and buffers them while the cluster is unreachable."""
 
 import logging
 import threading
 import time
 from collections import OrderedDict, deque
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping
 from contextlib import suppress
-from dataclasses import dataclass, field
 from typing import Any
+from weakref import WeakValueDictionary
 
 from ... import _json
 from ..._ambient import Reads
 from ..._ids import new_id
 from ..._placing import MAIN
 from ...exceptions import NotFound, OutcomeUnknown, Refused, StatehouseError, Unavailable
-from ...sync import _large
 from ...sync.client import Client
 from .._common.messages import Json
+from .linger import flush_later
 from .log import Log, RunEvent, new_event
+from .requests import compound_items, request_of
 from .seen import SeenMessages
+from .write import Checkpoint, Write
 
 _log = logging.getLogger("statehouse.runs")
 
@@ -32,31 +34,8 @@ WAIT_SECONDS = 1.0
 """How long the server may hold a request whose verdict is to wait."""
 READS_PER_COMMIT = 900
 """A commit's read set holds 1,000 entries; the rest is for the event's causes."""
-_CAUSES_MAX = 100
 _RUN_REASONS = ("run_exists", "run_lost", "run_missing", "session_restarted", "held")
-_INLINE_BYTES_MAX = 512 << 10
-
-
-@dataclass
-class Write:
-    """The content of one commit: events, and optionally the agent method with which they are recorded."""
-
-    events: Sequence[RunEvent]
-    method: str | None = None
-    params: Json = field(default_factory=dict)
-    reads: Sequence[Json] = ()
-    labels: Mapping[str, str] | None = None
-    """The labels of the session if this write creates it; by default those of the recorder."""
-    run: Json | None = None
-    """The fence or the start of the run that makes a model request."""
-    first_sequence: int | None = None
-    """Refuses a model request that was encoded against the events of a session that has since been removed."""
-    expected_sequence: int | None = None
-    """Refuses a model request unless this is the session's last event. It takes the place of a read."""
-    forfeit: Callable[[], None] | None = None
-    """If set, a buffered start is not forced. This is called if the invocation should have continued another run."""
-    size: int = 0
-    """The bytes that it takes in the outage buffer."""
+_OLD_NODE_SECONDS = 60.0
 
 
 class Journals:
@@ -74,12 +53,23 @@ class Journals:
         self._retrying: threading.Thread | None = None
         self.is_down: bool = False
         """Whether the last attempt failed. Runs do not wait for the cluster then, unless a guard or a budget needs it."""
-        self._lock = threading.Lock()
+        self.shares_from: float = 0.0
+        """The monotonic time before which no compound request is sent, because a node did not know them."""
+        self._shared: WeakValueDictionary[str, Journal] = WeakValueDictionary()
+        """The journals whose outbox a checkpointer shares. A second one for the session could overtake it."""
+        self._lock = threading.RLock()
+
+    def share(self, session_id: str) -> "Journal":
+        """Returns a session's journal, which is not replaced for as long as it is in use."""
+        with self._lock:
+            journal = self._shared[session_id] = self.get(session_id)
+            return journal
 
     def get(self, session_id: str) -> "Journal":
         with self._lock:
             journal = (
                 self._cached.pop(session_id, None)
+                or self._shared.get(session_id)
                 or next((one for one in reversed(self._behind) if one.id == session_id), None)
                 or Journal(self, session_id)
             )
@@ -97,7 +87,7 @@ class Journals:
                 return
             if journal.log.size and journal not in self._behind:
                 excess -= journal.log.size
-                self._cached[journal.id] = Journal(self, journal.id)
+                del self._cached[journal.id]
 
     def defer(self, journal: "Journal", size: int) -> bool:
         """Schedules a retry for a journal whose buffer grew by `size` bytes. Returns False if the buffers are full."""
@@ -140,7 +130,7 @@ class Journals:
 
 
 class Journal:
-    """One session's log and its unsent writes. Callers hold `lock`, except for `commit` and `call`."""
+    """One session's log and its unsent writes. Callers hold `lock`, except for `commit`, `call` and `post_checkpoint`."""
 
     def __init__(self, owner: Journals, session_id: str) -> None:
         self.id: str = session_id
@@ -156,12 +146,28 @@ class Journal:
         self._is_shared = False
         """Whether the last read found events of another writer."""
         self._owner, self._db = owner, owner.db
-        self._outbox: deque[Write] = deque()
+        self._outbox: deque[Write | Checkpoint] = deque()
+        """Checkpoints are appended without the lock, so only a copy may be iterated."""
         self._dropped = 0
 
     @property
     def is_empty(self) -> bool:
-        return not self._outbox and not self._dropped
+        """Whether all events are stored."""
+        return not self._dropped and not self._writes
+
+    @property
+    def backlog(self) -> int:
+        """The number of items that are not known to be durable."""
+        return len(self._outbox)
+
+    @property
+    def can_post(self) -> bool:
+        owner = self._owner
+        return not (owner.is_strict or owner.is_down or self._dropped) and time.monotonic() >= owner.shares_from
+
+    @property
+    def _writes(self) -> list[Write]:
+        return [one for one in self._outbox.copy() if isinstance(one, Write)]
 
     @property
     def is_likely_current(self) -> bool:
@@ -174,7 +180,8 @@ class Journal:
         if self._owner.is_down and not is_required:
             return
         try:
-            self.flush()
+            if not self.is_empty:
+                self.flush()
             self._read()
         except StatehouseError as error:
             if is_required:
@@ -198,19 +205,40 @@ class Journal:
                     raise
         self._defer(write)
 
+    def post(self, write: Write) -> None:
+        """Like `append`, but leaves the write to the next request, or to the timer."""
+        write.is_posted = True
+        self._enqueue(write)
+        flush_later(write, self.send_posted)
+
+    def post_checkpoint(self, checkpoint: Checkpoint) -> None:
+        self._outbox.append(checkpoint)
+        flush_later(checkpoint, self.send_posted)
+
+    def send_posted(self, last: Write | None = None) -> Json | None:
+        """Sends the outbox if anything is posted. Returns the response to `last` if that has shared the commit."""
+        with self.lock:
+            return self._send_outbox(last) if any(one.is_posted for one in self._outbox.copy()) else None
+
     def append_fenced(self, write: Write) -> None:
         """Like `append`, but raises a refusal that concerns the run. A write that must be buffered loses its fence."""
         if self._owner.is_down and not self._owner.is_strict:
+            if write.after:
+                with suppress(*UNREACHABLE):
+                    self.send_posted()
+            write.require_checkpoints()
             self.append(_unfenced(write))
             return
         try:
             self.commit(write)
         except UNREACHABLE:
+            write.require_checkpoints()
             self._enqueue(_unfenced(write))
             self._defer(write)
             if self._owner.is_strict:
                 raise
         except Refused as refusal:
+            write.require_checkpoints()
             if refusal.details.get("reason") in _RUN_REASONS or write.expected_sequence:
                 raise
             self.append(_unfenced(write))
@@ -218,7 +246,12 @@ class Journal:
     def commit(self, write: Write, wait: float = 0.0) -> Json:
         """Calls the write's method and returns its response, which has `recorded` only if the events were written."""
         with self.lock:
-            self.flush()
+            if (shared := self.send_posted(None if wait else write)) is not None:
+                return shared
+            # Checkpoints that were posted meanwhile do not precede this request.
+            if not self.is_empty:
+                self.flush()
+        write.require_checkpoints()
         try:
             response = self._send(write, wait)
         except Refused:
@@ -245,18 +278,7 @@ class Journal:
 
     def flush(self) -> None:
         """Sends the buffered writes in order."""
-        while self._outbox:
-            write = self._outbox[0]
-            try:
-                response = self._deliver(write)
-            except Refused as refusal:
-                self._drop(f"the cluster refused them: {refusal}")
-                if self._owner.is_strict:
-                    raise
-                continue
-            self._outbox.popleft()
-            self._owner.release(write.size)
-            self._fold(write, response)
+        self._send_outbox(None)
         if self._dropped:
             gap = Write([new_event("gap", f"gap/{new_id()}", (self._owner.agent, None), {"dropped": self._dropped})])
             with suppress(Refused):
@@ -287,6 +309,92 @@ class Journal:
                 self.append(Write([extra], reads=read_set, labels=write.labels))
                 event.after = [*event.after, extra.key]
 
+    def _send_outbox(self, last: Write | None) -> Json | None:
+        """Empties the outbox, unless `last` shares a commit first. Then it returns the response to that."""
+        try:
+            while self._outbox:
+                responses = self._send_together(last)
+                if last in responses:
+                    return responses[last]
+                if not responses:
+                    self._send_first()
+        except BaseException as error:
+            self._give_up_posted(error)
+            raise
+        return None
+
+    def _send_together(self, last: Write | None) -> dict[Write | Checkpoint | None, Json]:
+        """Sends the leading items in one compound request, and returns the responses of those that were committed."""
+        if time.monotonic() < self._owner.shares_from:
+            return {}
+        items = compound_items([*self._outbox.copy(), *([last] if last else [])], self._request)
+        if not items:
+            return {}
+        try:
+            result = self._db._calls.compound(list(items.values()))
+        except Refused as refusal:
+            if refusal.details.get("field") == "method":
+                self._owner.shares_from = time.monotonic() + _OLD_NODE_SECONDS
+            return {}
+        responses: dict[Write | Checkpoint | None, Json] = {}
+        for item, response in zip(items, result["results"], strict=False):
+            if isinstance(item, Checkpoint):
+                item.committed(result["commit_ts"], response["versions"])
+            responses[item] = {"recorded": response} if isinstance(item, Write) and not item.method else response
+            if item is not last:
+                self._pop()
+        # The items have taken effect, so the caller must get its response.
+        with suppress(*UNREACHABLE):
+            for write, response in responses.items():
+                if isinstance(write, Write):
+                    self._fold(write, response)
+        return responses
+
+    def _send_first(self) -> None:
+        first = self._outbox[0]
+        if isinstance(first, Checkpoint):
+            self._redo(first)
+            return
+        try:
+            response = self._deliver(first)
+        except Refused as refusal:
+            self._drop(f"the cluster refused them: {refusal}")
+            if self._owner.is_strict:
+                raise
+            return
+        self._pop()
+        self._fold(first, response)
+
+    def _redo(self, checkpoint: Checkpoint) -> None:
+        chain = checkpoint.chain
+        chain.is_diverged = True
+        try:
+            if not chain.failure:
+                checkpoint.redo()
+        except UNREACHABLE:
+            raise
+        except Exception as error:
+            chain.failure = error
+        self._pop()
+
+    def _pop(self) -> None:
+        item = self._outbox.popleft()
+        item.is_posted = False
+        if isinstance(item, Write) and item.size:
+            self._owner.release(item.size)
+
+    def _give_up_posted(self, error: BaseException) -> None:
+        """Fails the posted checkpoints, as their own commits would have failed, and buffers the posted events."""
+        failure = error if isinstance(error, Exception) else OutcomeUnknown("a checkpoint was interrupted", "")
+        for item in self._outbox.copy():
+            if isinstance(item, Checkpoint):
+                item.chain.failure, item.is_posted = item.chain.failure or failure, False
+                self._outbox.remove(item)
+        for write in self._writes:
+            if write.is_posted:
+                write.is_posted = False
+                self._defer(write)
+
     def _enqueue(self, write: Write) -> None:
         for event in write.events:
             self.log.add(event)
@@ -299,11 +407,17 @@ class Journal:
 
     def _drop(self, reason: str) -> None:
         """Drops all unsent events, since later ones refer to earlier ones. Their methods are still called."""
-        count = sum(len(write.events) for write in self._outbox)
+        writes = self._writes
+        count = sum(len(write.events) for write in writes)
         _log.error("dropped %d events of session %s: %s", count, self.id, reason)
         self._dropped += count
-        self._owner.release(sum(write.size for write in self._outbox))
-        self._outbox = deque(Write((), write.method, write.params) for write in self._outbox if write.method)
+        self._owner.release(sum(write.size for write in writes))
+        for write in writes:
+            write.is_posted = False
+            if write.method:
+                self._outbox[self._outbox.index(write)] = Write((), write.method, write.params)
+            else:
+                self._outbox.remove(write)
         self.reset()
 
     def _deliver(self, write: Write) -> Json:
@@ -339,27 +453,12 @@ class Journal:
 
     def _send(self, write: Write, wait: float = 0.0) -> Json:
         call = new_id()
-        if write.method and not (write.events or write.run):
-            return self._execute(write.method, write.params, call, wait)
-        events, room, known = [], _INLINE_BYTES_MAX, self.log.events
-        for event in write.events:
-            text = _json.encode(event.payload, "the event")
-            content: Json = {"payload": event.payload}
-            if len(text) > room:
-                content = {"payload_parts": _large.upload_payload(self._db._calls, call, text)}
-            else:
-                room -= len(text)
-            causes = (known[key].sequence for key in event.after if key in known)
-            after = sorted(set(filter(None, causes)))[-_CAUSES_MAX:]
-            events.append({"key": event.key, "type": event.type, "metadata": event.metadata, "after": after} | content)
-        record: Json = {"session_id": self.id, "events": events}
-        record["create"] = {"labels": write.labels or self._owner.labels}
-        optional: Json = {"reads": list(write.reads), "run": write.run, "first_sequence": write.first_sequence}
-        optional["expected_sequence"] = write.expected_sequence
-        record |= {name: value for name, value in optional.items() if value}
-        if write.method is None:
-            return {"recorded": self._execute("events.record", record, call)}
-        return self._execute(write.method, write.params | {"record": record}, call, wait)
+        method, params = self._request(write, call)
+        response = self._execute(method, params, call, wait)
+        return response if write.method else {"recorded": response}
+
+    def _request(self, write: Write, call: str | None = None) -> tuple[str, Json]:
+        return request_of(write, self.id, self.log, self._owner.labels, self._db, call)
 
     def _execute(self, method: str, params: Json, id: str | None, wait: float = 0.0) -> Json:
         if wait:
@@ -407,7 +506,7 @@ class Journal:
         except NotFound:
             self.reset()
         self.is_loaded, self._is_shared = True, self.count > known
-        for write in self._outbox:
+        for write in self._writes:
             for event in write.events:
                 self.log.add(event)
 

@@ -61,6 +61,11 @@ class RunEvent:
         return [one["id"] for one in self.payload["message"]["parts"] if one["type"] == "tool_call"]
 
     @cached_property
+    def size(self) -> int:
+        """The approximate bytes that the payload takes in memory."""
+        return size_of(self.payload)
+
+    @cached_property
     def call_digests(self) -> list[str]:
         """Identifies the tool calls of a response."""
         parts = self.payload["message"]["parts"]
@@ -124,7 +129,7 @@ class Log:
             return
         event.position = len(self.events)
         self.events[key] = event
-        self.size += _size_of(payload)
+        self.size += event.size
         for message in [payload["message"]] if "message" in payload else payload.get("new", ()):
             name = digest(message)
             self._messages[name], self.carriers[name] = message, key
@@ -240,11 +245,11 @@ class Log:
         return setup | {"messages": [self._messages[name] for name in self.digests(key)]}
 
 
-def _size_of(value: object) -> int:
+def size_of(value: object) -> int:
     if isinstance(value, dict):
-        return _BYTES_PER_VALUE + sum(map(_size_of, value)) + sum(map(_size_of, value.values()))
+        return _BYTES_PER_VALUE + sum(map(size_of, value)) + sum(map(size_of, value.values()))
     if isinstance(value, list | tuple):
-        return _BYTES_PER_VALUE + sum(map(_size_of, value))
+        return _BYTES_PER_VALUE + sum(map(size_of, value))
     return _BYTES_PER_VALUE + (len(value) if isinstance(value, str) else 0)
 
 
