@@ -79,7 +79,7 @@ def test_guarded_turn_takes_one_commit_for_each_external_action(funded, kind, is
     assert [one.metadata["step"] - history[4].metadata["step"] for one in history] == [4, 3, 2, 1, 0]
     assert all(one.pending_writes for one in history[1:])
     assert [step.nodes for step in other_saver(funded).why(session)][-3:] == [("model",), ("tools",), ("model",)]
-    assert (funded.payments, funded.db.budgets.get("agent:support")[0].reservations) == (["A 5"], 0)
+    assert (funded.payments, funded.db.budgets.get("agent:support")[0]["reservations"]) == (["A 5"], 0)
 
 
 @pytest.mark.usefixtures("no_timer")
@@ -92,7 +92,7 @@ def test_claim_and_reservation_are_durable_before_they_are_used(funded):
         return "sent"
 
     def planning(messages):
-        seen.append((funded.db.budgets.get("agent:support")[0].reservations, stored_checkpoints(funded)))
+        seen.append((funded.db.budgets.get("agent:support")[0]["reservations"], stored_checkpoints(funded)))
         return plan(messages)
 
     funded.plan = planning
@@ -194,7 +194,7 @@ def test_lost_checkpoint_fails_the_run_and_keeps_its_responses(funded, kind, cal
         responses,
         ["failed"],
     )
-    assert funded.db.budgets.get("agent:support")[0].reservations == 0
+    assert funded.db.budgets.get("agent:support")[0]["reservations"] == 0
 
 
 @pytest.mark.usefixtures("no_timer")
