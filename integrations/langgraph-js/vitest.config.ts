@@ -3,7 +3,7 @@ import { defineConfig } from "vitest/config";
 
 // biome-ignore lint/style/noDefaultExport: Vitest requires it
 export default defineConfig({
-  // The examples of the README name the package.
+  // The examples of the manual name the package.
   resolve: { alias: { "langgraph-checkpoint-statehouse": fileURLToPath(new URL("src/index.ts", import.meta.url)) } },
   test: {
     globals: true,

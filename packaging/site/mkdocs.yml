@@ -61,22 +61,22 @@ nav:
       - frameworks.md
       - plain-loops.md
       - MCP servers: mcp.md
-      - LangGraph and LangChain: integrations/langgraph/README.md
-      - LangGraph JS: integrations/langgraph-js/README.md
-      - OpenAI Agents: integrations/openai-agents/README.md
-      - OpenAI Agents JS: integrations/openai-agents-js/README.md
-      - Pydantic AI: integrations/pydantic-ai/README.md
-      - Vercel AI SDK: integrations/ai-sdk/README.md
-      - Spring AI: integrations/spring-ai/README.md
+      - LangGraph and LangChain: frameworks/langgraph.md
+      - LangGraph JS: frameworks/langgraph-js.md
+      - OpenAI Agents: frameworks/openai-agents.md
+      - OpenAI Agents JS: frameworks/openai-agents-js.md
+      - Pydantic AI: frameworks/pydantic-ai.md
+      - Vercel AI SDK: frameworks/ai-sdk.md
+      - Spring AI: frameworks/spring-ai.md
       - recipes.md
+      - frameworks/adapters.md
       - Storage adapters:
-          - Installation and versions: integrations/README.md
-          - Claude Agent SDK: integrations/claude-agent/README.md
-          - Google ADK: integrations/google-adk/README.md
-          - LangChain4j: integrations/langchain4j/README.md
-          - LangGraph4j: integrations/langgraph4j/README.md
-          - OpenClaw: integrations/openclaw/README.md
-          - Rustic AI: integrations/rustic-ai/README.md
+          - Claude Agent SDK: frameworks/claude-agent.md
+          - Google ADK: frameworks/google-adk.md
+          - LangChain4j: frameworks/langchain4j.md
+          - LangGraph4j: frameworks/langgraph4j.md
+          - OpenClaw: frameworks/openclaw.md
+          - Rustic AI: frameworks/rustic-ai.md
   - Concepts:
       - guarantees.md
       - concepts.md
@@ -100,10 +100,10 @@ nav:
           - review.md
       - Clients:
           - clients.md
-          - Python: clients/python/README.md
-          - TypeScript: clients/typescript/README.md
+          - Python: clients/python.md
+          - TypeScript: clients/typescript.md
           - Java: statehouse-client/README.md
-          - JUnit: integrations/junit/README.md
+          - JUnit: clients/junit.md
           - agents.md
       - api/index.md
       - cli.md

@@ -1,4 +1,4 @@
-"""The examples of the README run, one after another."""
+"""The examples of the client's page, the repository's README and the agent guide run."""
 
 import re
 from pathlib import Path
@@ -13,8 +13,8 @@ EXAMPLE = re.compile(r"^```python\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 PACKAGE = Path(__file__).resolve().parent.parent
 
 
-def examples(directory: Path = PACKAGE) -> list[str]:
-    return EXAMPLE.findall((directory / "README.md").read_text())
+def examples(page: str = "docs/clients/python.md") -> list[str]:
+    return EXAMPLE.findall((PACKAGE.parents[1] / page).read_text())
 
 
 def test_the_examples_run(address: str, namespace: str, monkeypatch: Any) -> None:
@@ -23,7 +23,7 @@ def test_the_examples_run(address: str, namespace: str, monkeypatch: Any) -> Non
     for example in examples():
         if "db.admin" in example:
             continue
-        exec(compile(example.replace("localhost:50051", address), "README.md", "exec"), names)
+        exec(compile(example.replace("localhost:50051", address), "python.md", "exec"), names)
     assert names["plan"].value == {"goal": "book a flight", "budget": 400}
     assert names["left"] == 350
     assert names["before"].value["budget"] == 400
@@ -33,7 +33,7 @@ def test_the_examples_run(address: str, namespace: str, monkeypatch: Any) -> Non
 def test_the_example_of_the_repository_runs(tmp_path: Path, monkeypatch: Any, capsys: Any) -> None:
     monkeypatch.chdir(tmp_path)
     names: dict[str, Any] = {}
-    exec(compile(examples(PACKAGE.parent.parent)[1], "README.md", "exec"), names)
+    exec(compile(examples("README.md")[1], "README.md", "exec"), names)
     with names["db"] as db:
         assert capsys.readouterr().out == f"100\n[('price', 100)]\n{db.dashboard_url}\n"
 
@@ -59,6 +59,6 @@ def test_the_example_for_operators_runs(cluster: Cluster, tmp_path: Path, monkey
     [example] = [one for one in examples() if "db.admin" in one]
     with Client(cluster.addresses) as db:
         names: dict[str, Any] = {"db": db}
-        exec(compile(example.replace("localhost:50051", cluster.nodes[0].api), "README.md", "exec"), names)
+        exec(compile(example.replace("localhost:50051", cluster.nodes[0].api), "python.md", "exec"), names)
         assert names["backup"].commit_ts > 0
         db.admin.revoke_token("shop-worker")

@@ -40,7 +40,7 @@ async function printed(url: string, home: string, told: Promise<string>): Promis
   }
 }
 
-test("the example of the README runs in a page that may call", async () => {
+test("the example of the manual runs in a page that may call", async () => {
   const port = await freePort();
   const origin = `http://127.0.0.1:${port}`;
   const cluster = await Cluster.start(1, { ...IN_MEMORY, STATEHOUSE_HTTP_ORIGINS: origin });

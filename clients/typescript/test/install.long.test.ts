@@ -1,4 +1,4 @@
-/** The package that is shipped runs the examples of its README in Node, and in whatever STATEHOUSE_TEST_RUNTIMES names. */
+/** The package that is shipped runs the examples of its page in Node, and in whatever STATEHOUSE_TEST_RUNTIMES names. */
 
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
@@ -56,7 +56,7 @@ const ask = house.entry("ask", async () => {
 ask.withOptions({ sessionId: "s" })().then(async () => console.log(Number((await db.sessions.state("s")).costUsd)));
 `;
 
-test("the examples of the README run, and a write that a dying node has read is in doubt", async () => {
+test("the examples of the manual run, and a write that a dying node has read is in doubt", async () => {
   const shipped = Shipped.at(await address());
   writeFileSync(join(shipped.folder, "dying.js"), DYING);
   for (const runtime of RUNTIMES) {

@@ -1,4 +1,4 @@
-/** The package that is shipped, installed in an empty folder as a user installs it, beside the examples of the READMEs. */
+/** The package that is shipped, installed in an empty folder as a user installs it, beside the examples of the manual. */
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -12,7 +12,7 @@ import { PACKAGE, ROOT } from "./nodes.js";
 const STRICT =
   "--strict --exactOptionalPropertyTypes --skipLibCheck --module nodenext --target es2022 --lib es2023,dom,dom.asynciterable";
 
-/** What the example of the client's README prints; each platform has its own way of printing objects. */
+/** What the example of the client's page prints; each platform has its own way of printing objects. */
 export const PRINTED =
   /^book a flight is version 1\ntrue\n.*it had read plan \{\s*"?goal"?: ?['"]book a flight['"],\s*"?budget"?: ?400,?\s*\}\nhello \d+\nada plan false\n0\.018\n0\n$/s;
 
@@ -29,7 +29,7 @@ console.log([state.version, receipt, (await db.get("ada", "report")).value, (awa
 export class Shipped {
   private constructor(readonly folder: string) {}
 
-  /** Installs the package and compiles the examples of its README (example.js), the main README (first.js) and the agent guide (guide.js). */
+  /** Installs the package and compiles the examples of its page (example.js), the main README (first.js) and the agent guide (guide.js). */
   static at(node: string): Shipped {
     const folder = mkdtempSync(join(tmpdir(), "statehouse-readme-"));
     after(() => rmSync(folder, { recursive: true, force: true }));
@@ -43,7 +43,7 @@ export class Shipped {
       assert(examples.length > 0);
       writeFileSync(join(folder, name), around(examples.join("\n")).replaceAll(/localhost:3030(,localhost:\d+)*/g, node));
     };
-    write("example.ts", join(PACKAGE, "README.md"));
+    write("example.ts", join(PACKAGE, "../../docs/clients/typescript.md"));
     write("first.ts", join(PACKAGE, "../../README.md"), (code) => `${code}await db.close();`);
     write("guide.ts", join(PACKAGE, "../../docs/agents.md"), aroundGuide);
     const sources = ["example.ts", "first.ts", "guide.ts"];

@@ -1,4 +1,4 @@
-"""ADK's server uses the service when it is configured as the README shows."""
+"""ADK's server uses the service when it is configured as the manual shows."""
 
 import re
 from pathlib import Path
@@ -24,7 +24,8 @@ def test_the_server_stores_a_run(address: str, namespace: str, tmp_path: Path) -
     from fastapi.testclient import TestClient
     from google.adk.cli.fast_api import get_fast_api_app
 
-    [services] = re.findall(r"```yaml\n(.*?)```", (Path(__file__).parents[1] / "README.md").read_text(), re.DOTALL)
+    page = Path(__file__).parents[3] / "docs/frameworks/google-adk.md"
+    [services] = re.findall(r"```yaml\n(.*?)```", page.read_text(), re.DOTALL)
     (tmp_path / "services.yaml").write_text(services)
     (tmp_path / "shop").mkdir()
     (tmp_path / "shop" / "agent.py").write_text(AGENT)

@@ -1,14 +1,15 @@
-/** The examples of the README run, one after another. */
+/** The examples of the adapter's page run, one after another. */
 
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { options } from "./common.js";
 
-test("the examples of the README run", async () => {
+test("the examples of the adapter's page run", async () => {
   const home = join(import.meta.dirname, "..");
   const { addresses = "" } = options();
-  const examples = [...readFileSync(join(home, "README.md"), "utf8").matchAll(/^```ts\n(.*?)^```$/gms)].map(([, code]) => code);
+  const page = readFileSync(join(home, "../../docs/frameworks/langgraph-js.md"), "utf8");
+  const examples = [...page.matchAll(/^```ts\n(.*?)^```$/gms)].map(([, code]) => code);
   const program = examples
     .join("\n")
     .replace('{ local } from "statehouse-client/local"', '{ Statehouse } from "statehouse-client"')

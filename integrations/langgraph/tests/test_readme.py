@@ -1,4 +1,4 @@
-"""The examples of the README run."""
+"""The examples of the adapter's page run."""
 
 import re
 from pathlib import Path
@@ -7,17 +7,18 @@ from typing import Any
 import pytest
 
 EXAMPLE = re.compile(r"^```python\n(.*?)^```$", re.MULTILINE | re.DOTALL)
+PAGE = Path(__file__).resolve().parents[3] / "docs/frameworks/langgraph.md"
 
 
 def test_the_examples_run(address: str, namespace: str, capsys: pytest.CaptureFixture[str]) -> None:
     names: dict[str, Any] = {}
-    for example in EXAMPLE.findall((Path(__file__).resolve().parent.parent / "README.md").read_text()):
+    for example in EXAMPLE.findall(PAGE.read_text()):
         here = example.replace('local("./state")', f'Client("{address}", namespace="{namespace}-runs")')
         here = here.replace("(db)", f'(db, namespace="{namespace}")')
-        exec(compile(here, "README.md", "exec"), names)
+        exec(compile(here, PAGE.name, "exec"), names)
     printed = capsys.readouterr().out.splitlines()
     assert "step 1: greet read messages: Ada and wrote messages: Hello, Ada!" in printed
-    assert printed[-1] == "approval"
+    assert printed[:2] == ["approval", "paid A-17"]
     assert [item.value["food"] for item in names["liked"]] == ["soup"]
     names["saver"].close()
     names["store"].close()

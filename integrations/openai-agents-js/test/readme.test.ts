@@ -1,4 +1,4 @@
-/** The example of the README runs. */
+/** The session example of the adapter's page runs. */
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -9,9 +9,10 @@ import { options } from "./common.js";
 
 const home = fileURLToPath(new URL("../..", import.meta.url));
 
-test("the example of the README runs", () => {
+test("the session example of the adapter's page runs", () => {
   const { addresses = "", namespace } = options();
-  const [, program = ""] = /^```ts\n(.*?)^```$/ms.exec(readFileSync(`${home}README.md`, "utf8")) ?? [];
+  const page = readFileSync(`${home}../../docs/frameworks/openai-agents-js.md`, "utf8");
+  const [, program = ""] = /^## The session$.*?^```ts\n(.*?)^```$/ms.exec(page) ?? [];
   const file = `${home}build/readme.mjs`;
   after(() => rmSync(file));
   const shared = program

@@ -1,4 +1,4 @@
-"""The example of the README runs, with a script in the place of the model."""
+"""The example of the adapter's page runs, with a script in the place of the model."""
 
 from functools import partial
 
@@ -10,6 +10,6 @@ from scripted import Echo
 
 def test_the_example_runs(address: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
     monkeypatch.setattr(agents, "Agent", partial(agents.Agent, model=Echo()))
-    readme.run(__file__, address)
+    readme.run("docs/frameworks/openai-agents.md", address)
     told = capsys.readouterr().out
     assert told.startswith("echo: Which seat do I have?\n[{'content': 'Which seat do I have?'")

@@ -1,4 +1,4 @@
-/** What the README shows: its configuration names what there is, and the model that it starts plays its part. */
+/** What the plugin's page shows: its configuration names what there is, and the model that it starts plays its part. */
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
@@ -21,9 +21,9 @@ async function freePort(): Promise<number> {
   return port;
 }
 
-test("the configuration of the README names the plug-in and its options", () => {
+test("the configuration of the manual names the plug-in and its options", () => {
   const manifest = JSON.parse(readFileSync(`${home}openclaw.plugin.json`, "utf8"));
-  const [, text = ""] = /^```json\n(.*?)^```$/ms.exec(readFileSync(`${home}README.md`, "utf8")) ?? [];
+  const [, text = ""] = /^```json\n(.*?)^```$/ms.exec(readFileSync(`${home}../../docs/frameworks/openclaw.md`, "utf8")) ?? [];
   const { slots, entries } = JSON.parse(text).plugins;
   assert.equal(slots.contextEngine, ENGINE);
   const options = Object.keys(entries[manifest.id].config);

@@ -1,9 +1,9 @@
-"""The example of the README runs."""
+"""The example of the adapter's page runs."""
 
 import pytest
 import readme
 
 
 def test_the_example_runs(address: str, capsys: pytest.CaptureFixture[str]) -> None:
-    readme.run(__file__, address)
+    readme.run("docs/frameworks/rustic-ai.md", address)
     assert "{'row': 12}" in capsys.readouterr().out

@@ -1,4 +1,4 @@
-// Runs the README's routes against the chat state and the transport on which useChat is built.
+// Runs the manual's routes against the chat state and the transport on which useChat is built.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
@@ -7,9 +7,9 @@ import { until } from "../../../testing/runs/conversations.js";
 import { fleet } from "../../../testing/runs/serving.js";
 import { adapter } from "./adapter.js";
 
-const README = readFileSync(new URL("../../README.md", import.meta.url), "utf8");
+const PAGE = readFileSync(new URL("../../../../docs/frameworks/ai-sdk.md", import.meta.url), "utf8");
 const RECIPE = /## useChat.*?```js\n(.*?)```/s
-  .exec(README)[1]
+  .exec(PAGE)[1]
   .replace(/import (.*) from "ai"/, "const $1 = ai")
   .replaceAll("export ", "");
 const routesOf = new Function("ai", "house", "agent", `${RECIPE} return { POST, GET };`);

@@ -12,8 +12,8 @@ import { serveOne } from "../../../testing/runs/declared.js";
 import { Desk, testTurns } from "../../../testing/runs/turns.js";
 import { generate } from "./binding.js";
 
-const readme = readFileSync(new URL("../../README.md", import.meta.url), "utf8");
-const [recipe] = readme.match(/^async function answer.*?(?=^```)/ms);
+const page = readFileSync(new URL("../../../../docs/frameworks/ai-sdk.md", import.meta.url), "utf8");
+const [recipe] = page.match(/^async function answer.*?(?=^```)/ms);
 
 function binding(agentOf, { isStream, ...more } = {}) {
   const build = (house, { url, pay, store }) => {
@@ -25,7 +25,7 @@ function binding(agentOf, { isStream, ...more } = {}) {
   return { Recorder: StatehouseRecorder, build, ...more };
 }
 
-/** Runs the README's entry function. */
+/** Runs the manual's entry function. */
 function entry(house, parts, { store, isStream }) {
   const turns = {
     before: async (_session, id) => [...store.values()].slice(0, [...store.keys(), id].indexOf(id)).flat(),

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The projects that the READMEs of the Java adapters show, built and run in empty folders while applications and leaders are killed. */
+/** The projects that the pages of the Java adapters show, built and run in empty folders while applications and leaders are killed. */
 @Tag("cluster")
 class JavaProjectsCase {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -180,16 +180,16 @@ class JavaProjectsCase {
 
     @ParameterizedTest
     @CsvSource({
-        "junit, src/test/java/planner/PlannerTest.java",
-        "langchain4j, src/main/java/trip/Chat.java",
-        "langgraph4j, src/main/java/trip/Booking.java",
-        "spring-ai, src/main/java/shop/Shop.java",
-        "spring-ai, src/main/resources/application.properties"
+        "junit, docs/clients/junit.md, src/test/java/planner/PlannerTest.java",
+        "langchain4j, docs/frameworks/langchain4j.md, src/main/java/trip/Chat.java",
+        "langgraph4j, docs/frameworks/langgraph4j.md, src/main/java/trip/Booking.java",
+        "spring-ai, docs/frameworks/spring-ai.md, src/main/java/shop/Shop.java",
+        "spring-ai, docs/frameworks/spring-ai.md, src/main/resources/application.properties"
     })
-    void aReadmeShowsWhatIsRun(String adapter, String file) throws IOException {
+    void manualShowsWhatIsRun(String adapter, String page, String file) throws IOException {
         Path module = ProjectRoot.find().resolve("integrations").resolve(adapter);
         String run = Files.readString(module.resolve("example").resolve(file)).replaceAll("(?m)^ +", "");
-        Matcher shown = CODE.matcher(Files.readString(module.resolve("README.md")));
+        Matcher shown = CODE.matcher(Files.readString(ProjectRoot.find().resolve(page)));
 
         assertThat(shown.results().map(code -> code.group(1).replaceAll("(?m)^ +", "")))
                 .anyMatch(run::contains);

@@ -106,7 +106,7 @@ class StatehouseRunsTest {
     void approvedRefundIsPaidOnceAndCharged(boolean isStreamed, StatehouseClient client) {
         var shop = new Shop(client);
         client.agentLayer().budgets().set("agent:support", Budgets.Period.TOTAL, Spend.NONE.money("0.07"));
-        // shown in the README
+        // shown in the manual
         Recorder recorder = Recorder.builder(client, "support")
                 .guard("refund", Guard.perKey(args -> args.text("order")).approval(args -> args.number("amount") > 50))
                 .prices((name, usage) -> BigDecimal.valueOf(usage.input() * 50 + usage.output() * 500, 6))
@@ -344,11 +344,12 @@ class StatehouseRunsTest {
     }
 
     @Test
-    void readmeShowsWhatIsRun() throws IOException {
+    void manualShowsWhatIsRun() throws IOException {
         String source = Files.readString(Path.of("src/test/java/io/statehouse/springai/StatehouseRunsTest.java"));
-        String shown = source.split("// (shown in the README|to here)", -1)[1];
+        String shown = source.split("// (shown in the manual|to here)", -1)[1];
 
-        assertThat(Files.readString(Path.of("README.md"))).containsIgnoringWhitespaces(shown);
+        assertThat(Files.readString(Path.of("../../docs/frameworks/spring-ai.md")))
+                .containsIgnoringWhitespaces(shown);
     }
 
     private ChatClient.Builder chat(StatehouseClient client, Guard guard, Object tools) {
