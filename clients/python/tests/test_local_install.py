@@ -119,9 +119,10 @@ def test_readme_program_and_support_desk(packages, project):
         ["python", "example.py"], cwd=project, env=variables, input="\n", capture_output=True, text=True, timeout=600
     )
     assert (ran.returncode, ran.stderr) == (0, "")
-    assert ran.stdout.startswith("The bank pays for A-100\nticket-1 Refunded.\nticket-2 Refunded.\nhttp://127.0.0.1:")
+    assert ran.stdout.startswith("The bank pays for A-100\nRefunded $35.\nRefunded $35.\nhttp://127.0.0.1:")
 
-    subprocess.run([*install, "-r", "examples/support-desk/requirements.txt"], cwd=ROOT, env=outside, check=True)
+    for_desk = ["./integrations/langgraph[runs]", "-r", "examples/support-desk/requirements.txt"]
+    subprocess.run([*install, *wanted, *for_desk], cwd=ROOT, env=outside, check=True)
     copy = support_desk.copy_to(project / "my-desk")
     with support_desk.serving(["python", "-m", "uvicorn", "desk.app:app"], copy, variables) as desk:
         assert desk.say("first", "Please refund A-100") == "We have refunded $35 for order A-100."

@@ -30,6 +30,18 @@ def test_the_examples_run(address: str, namespace: str, monkeypatch: Any) -> Non
     names["db"].close()
 
 
+def test_first_program_of_the_repository_pays_once(tmp_path: Path, monkeypatch: Any, capsys: Any) -> None:
+    monkeypatch.chdir(tmp_path)
+    first: dict[str, Any] = {"input": str, "__name__": __name__}
+    second = dict(first)
+    program = compile(examples("README.md")[0], "README.md", "exec")
+    exec(program, first)
+    with first["db"]:
+        exec(program, second)
+        second["db"].close()
+    assert capsys.readouterr().out == "The bank pays for A-100\n" + "Refunded $35.\n" * 4
+
+
 def test_the_example_of_the_repository_runs(tmp_path: Path, monkeypatch: Any, capsys: Any) -> None:
     monkeypatch.chdir(tmp_path)
     names: dict[str, Any] = {}

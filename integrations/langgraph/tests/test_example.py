@@ -11,8 +11,6 @@ from langchain.tools import tool
 from refund_agent import Scripted
 from refunds import Shop
 
-import statehouse
-
 ROOT = Path(__file__).resolve().parents[3]
 EXAMPLE = re.compile(r"^```python\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 
@@ -52,13 +50,3 @@ def test_the_guide(address, namespace, tmp_path, monkeypatch, capsys):
         code = "".join(EXAMPLE.findall((ROOT / "docs" / "runs.md").read_text()))
         exec(code.replace("StatehouseSaver(db)", f"StatehouseSaver(db, namespace='{namespace}-threads')"), names)
     assert (shop.payments, shop.model_calls, capsys.readouterr().out) == (["A 60"], 3, "A ['ticket-7']\n")
-
-
-def test_the_readme_pays_once_however_often_it_runs(address, namespace, monkeypatch, capsys):
-    program = EXAMPLE.findall((ROOT / "README.md").read_text())[0]
-    with statehouse.Client(address, namespace=namespace) as db:
-        db.dashboard_url = "URL"
-        monkeypatch.setattr(statehouse, "local", lambda directory: db)
-        for _ in range(2):
-            exec(program, {"input": str, "__name__": __name__})
-    assert capsys.readouterr().out == "The bank pays for A-100\n" + "ticket-1 Refunded.\nticket-2 Refunded.\n" * 2

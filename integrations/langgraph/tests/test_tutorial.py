@@ -123,8 +123,8 @@ def approve(db):
     db.approvals("").approve(request, by="manager")
 
 
-def test_install_command_matches_the_readme():
-    assert blocks("sh", (ROOT / "README.md").read_text())[0] in blocks("sh", PAGE)[0]
+def test_install_command_extends_the_readme():
+    assert blocks("sh", (ROOT / "README.md").read_text())[0].strip() in blocks("sh", PAGE)[0]
 
 
 def test_steps_build_the_support_desk(tmp_path):
