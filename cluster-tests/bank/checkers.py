@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterator
 
 from .billing import charges_match_the_bill, no_budget_exceeded
 from .logs import Logs, Record
+from .outboxes import checkpoints_follow_responses
 from .payments import CONFIRMATION
 from .questions import no_needless_question
 from .terms import BACKGROUND_PREFIX, FINISHED, KEYED_TOOLS, account_of, email_of, needs_approval
@@ -184,6 +185,7 @@ CHECKERS: dict[str, Callable[[Logs], Iterator[str]]] = {
         no_text_of_another_user,
         no_masked_value_in_events,
         no_claim_after_a_stop,
+        checkpoints_follow_responses,
         charges_match_the_bill,
         no_budget_exceeded,
         totals_match_the_bill,

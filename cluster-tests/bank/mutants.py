@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
+from statehouse import InvalidRequest, StatehouseError
 from statehouse.runs import mask_secrets
 from statehouse.sync._calls import Calls
 
@@ -38,7 +39,11 @@ def _intercept(bug: Callable[[_Execute, str, Record], Any]) -> None:
 
         return bug(send, method, dict(params))
 
+    def refuse(self: Calls, items: Any) -> Any:
+        raise InvalidRequest("the bug takes each write by itself", "INVALID_REQUEST", {"field": "method"})
+
     Calls.execute = execute  # type: ignore[method-assign]
+    Calls.compound = refuse  # type: ignore[method-assign]
 
 
 def _change(target: str, members: Record, execute: _Execute, method: str, params: Record) -> Any:
@@ -104,6 +109,25 @@ def _abandon_at_stop(execute: _Execute, method: str, params: Record) -> Any:
     return execute(method, params)
 
 
+def _reorder_outbox() -> None:
+    """Lets each checkpoint overtake the responses and results that are posted before it."""
+    # The last release, whose workers import this module too, has no outbox.
+    from statehouse.runs._events.journal import Journal
+    from statehouse.runs._events.write import Checkpoint
+
+    post = Journal.post_checkpoint
+
+    def overtake(self: Journal, checkpoint: Checkpoint) -> None:
+        try:
+            result = self._db._calls.compound([checkpoint.transaction])
+        except StatehouseError:
+            post(self, checkpoint)
+        else:
+            checkpoint.committed(result["commit_ts"], result["results"][0]["versions"])
+
+    Journal.post_checkpoint = overtake  # type: ignore[method-assign]
+
+
 def _skip_secrets() -> None:
     # The module that defines the function differs between releases.
     mask_secrets.__globals__["_SECRET"] = re.compile(r"sk-[A-Z]{20,}")
@@ -120,6 +144,7 @@ MUTANTS = {
     "drop-labels": Mutant("no_text_of_another_user", partial(_intercept, _drop_labels)),
     "skip-secrets": Mutant("no_masked_value_in_events", _skip_secrets),
     "ignore-hold": Mutant("no_claim_after_a_stop", partial(_intercept, _ignore_hold), is_served=True),
+    "reorder-outbox": Mutant("checkpoints_follow_responses", _reorder_outbox),
     "undercharge": Mutant("charges_match_the_bill", _changing("budget.settle", money="0.01")),
     "reserve-nothing": Mutant("no_budget_exceeded", _changing("budget.reserve", money="0")),
     "drop-output-tokens": Mutant("totals_match_the_bill", partial(_intercept, _drop_output_tokens)),

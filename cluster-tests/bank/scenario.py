@@ -1,5 +1,6 @@
 """Derives from a seed what the users write, the model plans, the bank does and the approvers decide, and the faults."""
 
+import math
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
@@ -26,6 +27,7 @@ Outcome = Literal["paid", "declined", "paid-timeout", "lost", "late"]
 Decision = Literal["approve", "reject", "ignore"]
 Pace = Literal["at-once", "after-acceptance", "after-end"]
 
+_FAULTS_PER_OUTBOX_KILL = 4
 STEPS = ("store-request", "store-response", "model", "tool-start", "tool-end", "late-payment", "reconcile", "answer")
 """The points at which a worker signals itself. At `late-payment`, the bank has a request that takes effect later."""
 SIGNALS = ("SIGKILL", "SIGTERM", "SIGSTOP")
@@ -224,6 +226,9 @@ class _Generator:
         scenario.conversations[name] = [self._conversation(binding, number) for number in range(conversations)]
         scenario.conversations[name].insert(0, self._overspending(binding))
         scenario.faults[name] = [self._fault(0.7 * number / faults) for number in range(faults)]
+        if binding.module == "langchain_agent":
+            kills = range(math.ceil(faults / _FAULTS_PER_OUTBOX_KILL))
+            scenario.faults[name][:0] = [Fault("SIGKILL", "outbox", (scenario.seed + one) % 4, 0, 0) for one in kills]
         scenario.deployments[name] = self._deployments()
 
     def _conversation(self, binding: Binding, number: int) -> Conversation:

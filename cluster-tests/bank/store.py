@@ -8,6 +8,7 @@ from typing import Any
 from statehouse import AsyncClient, NotFound
 
 from .logs import Log, Record
+from .outboxes import copy_order
 from .terms import GUARDED_TOOLS, email_of
 
 
@@ -66,7 +67,7 @@ class Store:
         return await self._list("tools.list", "calls", status="all")
 
     async def copy(self, sessions: Iterable[str], log: Log) -> None:
-        """Adds the events, runs, charges, approvals, calls and claims to a log."""
+        """Adds the events, runs, charges, approvals, calls, claims and posted checkpoints to a log."""
         orders: dict[str, str] = {}
         for session in sessions:
             orders |= await self.orders_by_ledger_key(session)
@@ -90,6 +91,7 @@ class Store:
             log.add("call", order=orders.get(call["key"]), **call)
         for claim in await self._claims():
             log.add("claim", order=orders.get(claim["key"]), **claim)
+        await copy_order(self.db, log)
 
     async def _claims(self) -> list[Record]:
         """Returns the claims in the ledger's history, each with its fate."""

@@ -287,3 +287,10 @@ def test_only_a_key_lets_two_calls_share_a_payment(tool: str, expected: set[str]
     logs = history(tool)
     last(logs, "driver", "result")["text"] = f"{ORDER}: Paid {ORDER} | {ORDER}: Paid {ORDER}"
     assert violated(logs) == expected
+
+
+@pytest.mark.parametrize(("checkpoint", "expected"), [(6, {"checkpoints_follow_responses"}), (7, set())])
+def test_checkpoint_may_share_the_commit_of_its_response(checkpoint: int, expected: set[str]) -> None:
+    logs = history()
+    logs.store.add("posted", session="s", call_id="call_1_0", response=7, checkpoint=checkpoint)
+    assert violated(logs) == expected

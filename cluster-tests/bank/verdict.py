@@ -30,6 +30,7 @@ _REQUIRED = (
     "events with a masked value",
 )
 _REQUIRED_OF_SERVED = ("claims", "held runs", "cancellations")
+_REQUIRED_OF_OUTBOXES = ("kills with a posted outbox", "checkpoints from an outbox")
 _REQUIRED_OF_MIXED = ("pauses resumed after an upgrade", "keys requested by both versions")
 
 
@@ -56,6 +57,7 @@ def judge(logs: Logs) -> Verdict:
     checkers, counts = CHECKERS, _count(logs)
     required = (*_REQUIRED, *(_REQUIRED_OF_MIXED if start["mode"] == "mixed" else ()))
     required += _REQUIRED_OF_SERVED if start.get("is_served") else ()
+    required += _REQUIRED_OF_OUTBOXES if start["mode"] == "current" and "langchain-async" in start["bindings"] else ()
     for disaster in logs.driver.of("disaster"):
         checkers, required = restores.checkers(disaster["source"]), restores.REQUIRED
         counts.update(restores.count(logs))
@@ -119,6 +121,8 @@ def _count(logs: Logs) -> Counter[str]:
                 end["status"] == "refused" and "budget" not in end["text"] for end in driver.of("end")
             ),
             "worker faults": len(driver.of("fault")),
+            "kills with a posted outbox": sum(fault.get("step") == "outbox" for fault in driver.of("fault")),
+            "checkpoints from an outbox": len(logs.store.of("posted")),
             "leader kills": len(driver.of("leader_kill")),
             "outages": len(driver.of("outage")),
             "deployments": len(driver.of("deployment")),

@@ -66,10 +66,12 @@ def reach(step: str) -> None:
 
 
 def watch_store_requests() -> None:
-    """Makes a step of each request that the clients send to the store, and of each response."""
+    """Makes a step of each request that the clients send to the store, of each response, and of each outbox."""
     send, async_send = Calls.send, AsyncCalls.send
 
     def watched(*arguments: Any, **options: Any) -> Any:
+        if isinstance(request := arguments[2], dict) and request.get("method") == "compound":
+            reach("outbox")
         reach("store-request")
         response = send(*arguments, **options)
         reach("store-response")
