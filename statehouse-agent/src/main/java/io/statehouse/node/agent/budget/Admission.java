@@ -22,7 +22,7 @@ record Admission(int place, List<KeyOperation> operations, List<CommitCondition>
     /**
      * Admits a reservation in constant time, on conditions that other reservations break only if the budget runs out.
      *
-     * <p>Expired reservations stay in the counters until a request does not seem to fit. That request reads the balance and
+     * <p>Expired reservations stay in the counters until a request does not seem to fit. If it fits the exact balance, it
      * corrects them. Concurrent commits change the counters and the places alike, so the correction stays valid.
      *
      * @param prepaid the requested amounts if they are charged at once, or else none
@@ -33,15 +33,17 @@ record Admission(int place, List<KeyOperation> operations, List<CommitCondition>
             Account account,
             UnitAmounts requested,
             UnitAmounts prepaid,
-            Places.Search search) {
+            Places.Search search,
+            BalanceCache balances) {
         Key sums = account.at().spent(call);
         Key gate = account.at().gate(call);
+        StoredEntry gateEntry = view.find(gate);
+        int count = Places.count(gateEntry);
         Counters stored = Counters.read(view, sums);
         List<CommitCondition> conditions = new ArrayList<>();
         Counters change = new Counters(prepaid, requested.less(prepaid), 0);
         if (!stored.admit(requested, account.limits())) {
-            Balance balance = Balance.read(call, view, account);
-            balance.requireRoom(requested);
+            Balance balance = balances.requireRoom(call, view, account, count, requested);
             change = new Counters(
                     prepaid,
                     change.held().plus(balance.unpaid()).plus(stored.held().negated()),
@@ -51,8 +53,6 @@ record Admission(int place, List<KeyOperation> operations, List<CommitCondition>
         conditions.addAll(change.fitsInto(sums, account.limits()));
         List<KeyOperation> operations = new ArrayList<>(change.addTo(sums));
 
-        StoredEntry gateEntry = view.find(gate);
-        int count = Places.count(gateEntry);
         Places.Choice choice = search.choose(call, view, account.at(), count);
         conditions.add(new CommitCondition.Absent(account.at().place(call, choice.number())));
         if (stored.recounts() == 0) {
@@ -74,7 +74,7 @@ record Admission(int place, List<KeyOperation> operations, List<CommitCondition>
     static Admission serial(
             MethodCall call, StateView view, Account account, UnitAmounts requested, UnitAmounts prepaid) {
         Balance balance = Balance.read(call, view, account);
-        Set<Integer> taken = balance.reservations().keySet();
+        Set<Integer> taken = balance.open().ids().keySet();
         int place = IntStream.rangeClosed(1, Places.MAX)
                 .filter(number -> !taken.contains(number))
                 .findFirst()

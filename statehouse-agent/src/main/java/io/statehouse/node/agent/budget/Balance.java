@@ -1,64 +1,37 @@
 package io.statehouse.node.agent.budget;
 
-import io.statehouse.node.agent.method.DocumentBuilder;
-import io.statehouse.node.agent.method.Keys;
-import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.node.agent.method.Keyspace;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.proto.agent.BudgetContract.BudgetInfo;
-import io.statehouse.proto.agent.ReservedKeys;
-import io.statehouse.statemachine.view.NamedEntry;
-import io.statehouse.statemachine.view.PageRequest;
 import io.statehouse.statemachine.view.StateView;
 import java.math.BigDecimal;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.regex.Pattern;
 
 /**
- * The exact spending and the open reservations of an account. Reading it takes time in proportion to their number.
+ * The exact spending and the open reservations of an account.
  *
  * <p>A prepaid reservation is in the stored spending from the start, and counts as reserved instead for as long as it holds
  * its place. Its expiry therefore charges it without a call.
- *
- * @param unpaid the part of {@code reserved} that is not in the stored spending
- * @param reservations the ids of the open reservations by their places, oldest first
  */
-record Balance(
-        Account account,
-        UnitAmounts spent,
-        UnitAmounts reserved,
-        UnitAmounts unpaid,
-        Map<Integer, String> reservations) {
-    private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");
+record Balance(Account account, UnitAmounts spent, OpenReservations open) {
+    /** Reads all open reservations, which takes time in proportion to their number. */
+    static Balance read(Keyspace call, StateView view, Account account) {
+        return of(call, view, account, OpenReservations.read(call, view, account.at()));
+    }
 
-    static Balance read(MethodCall call, StateView view, Account account) {
-        String prefix = account.at().placePrefix();
-        List<NamedEntry> places =
-                Keys.entries(view, call.agent(ReservedKeys.SPENDING), prefix, PageRequest.ALL).stream()
-                        .filter(place -> NUMBER.matcher(place.name().substring(prefix.length()))
-                                .matches())
-                        .sorted(Comparator.comparingLong(
-                                place -> place.entry().commitTs().value()))
-                        .toList();
-        UnitAmounts reserved = UnitAmounts.NOTHING;
-        UnitAmounts prepaid = UnitAmounts.NOTHING;
-        Map<Integer, String> reservations = new LinkedHashMap<>();
-        for (NamedEntry place : places) {
-            DocumentBuilder holder = Objects.requireNonNull(Keys.document(place.entry()));
-            reserved = reserved.plus(UnitAmounts.parse(holder.node("reserved")));
-            prepaid = prepaid.plus(Reservation.prepaid(holder));
-            reservations.put(Integer.valueOf(place.name().substring(prefix.length())), holder.text("reservation"));
-        }
+    /** Returns the balance with the open reservations of the same view. */
+    static Balance of(Keyspace call, StateView view, Account account, OpenReservations open) {
         UnitAmounts spent =
-                Counters.read(view, account.at().spent(call)).spent().less(prepaid);
-        return new Balance(
-                account, spent.isZero() ? UnitAmounts.NOTHING : spent, reserved, reserved.less(prepaid), reservations);
+                Counters.read(view, account.at().spent(call)).spent().less(open.prepaid());
+        return new Balance(account, spent.isZero() ? UnitAmounts.NOTHING : spent, open);
+    }
+
+    /** Returns the reserved amounts that are not in the stored spending. */
+    UnitAmounts unpaid() {
+        return open.reserved().less(open.prepaid());
     }
 
     /** Throws if the requested amounts exceed what is left. */
@@ -74,7 +47,7 @@ record Balance(
     }
 
     private UnitAmounts left() {
-        return account.limits().less(spent).less(reserved);
+        return account.limits().less(spent).less(open.reserved());
     }
 
     private ServiceException exceeded(Unit unit, BigDecimal requested, BigDecimal left) {
@@ -93,7 +66,7 @@ record Balance(
                 ErrorKind.QUOTA_EXCEEDED,
                 "budget " + account.text() + " has " + UnitAmounts.text(left) + " of " + bound + " " + unit.word()
                         + " left, " + UnitAmounts.text(requested) + " requested, "
-                        + UnitAmounts.text(reserved.get(unit))
+                        + UnitAmounts.text(open.reserved().get(unit))
                         + " reserved by others; nothing was applied",
                 details);
     }
@@ -105,9 +78,9 @@ record Balance(
                 account.at().span(),
                 account.limits().toQuantities(),
                 spent.toQuantities(),
-                reserved.toQuantities(),
+                open.reserved().toQuantities(),
                 left().toQuantities(),
-                reservations.size(),
+                open.size(),
                 account.inheritedFrom());
     }
 }

@@ -83,7 +83,7 @@ public final class BudgetMethods {
     }
 
     private static BudgetDetail detail(MethodCall call, StateView view, Balance balance) {
-        List<ReservationInfo> reservations = balance.reservations().values().stream()
+        List<ReservationInfo> reservations = balance.open().ids().values().stream()
                 .limit(RESERVATIONS_SHOWN_MAX)
                 .map(id -> Reservation.find(call, view, id))
                 .filter(Objects::nonNull)

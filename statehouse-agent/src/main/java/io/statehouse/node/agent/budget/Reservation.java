@@ -49,6 +49,15 @@ record Reservation(String id, DocumentBuilder document, long version, List<HeldP
                 .toNode();
     }
 
+    /** Returns the numbers of the places that a reservation's document names in an account. */
+    static List<Integer> placesIn(DocumentBuilder document, Account.Place at) {
+        return document.items("held").stream()
+                .map(DocumentBuilder::of)
+                .filter(held -> at.equals(new Account.Place(held.text("budget"), held.text("span"))))
+                .map(held -> (int) held.number("place"))
+                .toList();
+    }
+
     static Key key(MethodCall call, String id) {
         return call.agent(ReservedKeys.SPENDING).key(PREFIX + id);
     }

@@ -51,6 +51,7 @@ public final class ReservationMethods {
 
     private final Turns turns = new Turns("other reservations from the same budget");
     private final Places places = new Places();
+    private final BalanceCache balances = new BalanceCache();
     private final RunCommits runs;
 
     public ReservationMethods(RunCommits runs) {
@@ -135,7 +136,7 @@ public final class ReservationMethods {
     }
 
     /** Decides on a reservation; the result is empty if the current day must be started first. */
-    private static Decisions.Step<Optional<ChangedReservation>> decide(
+    private Decisions.Step<Optional<ChangedReservation>> decide(
             MethodCall call, ValidatedRequest wanted, RunRecording recording, Places.Search search, StateView view) {
         search.restart();
         CommitCondition notHeld = wanted.scopes.requireFree(call, view);
@@ -166,7 +167,7 @@ public final class ReservationMethods {
         boolean isConcurrent = Counters.areKept(call);
         for (Account account : accounts) {
             Admission admission = isConcurrent
-                    ? Admission.concurrent(call, view, account, wanted.spend, prepaid, search)
+                    ? Admission.concurrent(call, view, account, wanted.spend, prepaid, search, balances)
                     : Admission.serial(call, view, account, wanted.spend, prepaid);
             held.add(Reservation.heldPlace(account.at(), admission.place()));
             conditions.addAll(account.sameLimits());
