@@ -1,36 +1,32 @@
 """./scripts/bench langgraph guarded [OPTIONS]   A recorded, guarded turn compared with PostgreSQL and DBOS.
 
-The peer is LangGraph's PostgreSQL saver with quorum commit, and a DBOS workflow per payment. It records no model calls and has
-no budget. Ratios are medians of alternating rounds. Server CPU counts all nodes and PostgreSQL processes of the machine,
-idle ones too. The first run installs DBOS.
+Both peers are LangGraph's PostgreSQL saver with quorum commit, and a DBOS workflow per payment. The lighter peer records no
+model calls and has no budget. The peer with the same work also records each turn and model response, and reserves from a
+budget. Ratios are medians of per-round ratios; the agents alternate within a round. Commits are the growth of commit_ts per
+turn, including background commits. Server CPU counts all nodes and PostgreSQL processes of the machine, idle ones too.
+The first run installs DBOS.
 """
 
 import argparse
-import os
-import subprocess
-import sys
 import time
 import uuid
-from collections.abc import Iterator, Sequence
-from contextlib import ExitStack, contextmanager
-from pathlib import Path
+from collections.abc import Sequence
+from contextlib import ExitStack
 from statistics import median
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from langchain.agents import create_agent
-from langchain_core.tools import tool
 from langgraph.checkpoint.memory import InMemorySaver
-from langgraph.checkpoint.postgres import PostgresSaver
 
-from bench_payments import AGENT, Model, guarded_agent, last_commit, pay, require_payments
+from bench_payments import AGENT, LIMIT, Model, guarded_agent, last_commit, pay, require_payments
+from bench_peers import Invoke, peers
 from bench_servers import nodes, postgresql, server_cpu
 from bench_turns import TURNS, Conversation
 from langgraph_checkpoint_statehouse import StatehouseSaver
 from statehouse import Client
 
-DBOS_VERSION = "3.9.0"
-PEER, GUARDED = "PostgreSQL and DBOS", "saver and middleware"
-COLUMNS = ("ms", "client CPU", "server CPU", "JIT CPU", "commits", "÷ the peer")
+LIGHTER, SAME_WORK, GUARDED = "peer, lighter", "peer, same work", "saver and middleware"
+COLUMNS = ("ms", "client CPU", "server CPU", "JIT CPU", "commits", "÷ lighter", "÷ same work")
 
 
 class Round(NamedTuple):
@@ -43,50 +39,13 @@ class Round(NamedTuple):
     commits: float
 
 
-def install_dbos() -> Path:
-    """Returns a directory with DBOS. No test needs it, so it stays out of the pinned environment."""
-    home = Path(sys.prefix, f"dbos-{DBOS_VERSION}")
-    if not (home / "dbos").exists():
-        command = ["uv", "pip", "install", "--quiet", f"--python={sys.executable}", f"--target={home}"]
-        subprocess.run([*command, f"dbos=={DBOS_VERSION}"], check=True, env={**os.environ, "UV_SYSTEM_CERTS": "1"})
-    return home
-
-
-@contextmanager
-def peer(url: str) -> Iterator[Any]:
-    """Yields the peer's agent. The order is the id of its workflow, which therefore runs once."""
-    sys.path.append(str(install_dbos()))
-    from dbos import DBOS, SetWorkflowID
-
-    step = DBOS.step()(pay)
-
-    @DBOS.workflow()
-    def payment(order: str) -> str:
-        return step(order)
-
-    @tool("pay")
-    def pay_once(order: str) -> str:
-        """Pays an order."""
-        with SetWorkflowID(order):
-            return payment(order)
-
-    DBOS(config={"name": "bench", "system_database_url": url, "log_level": "ERROR"})
-    DBOS.launch()
-    try:
-        with PostgresSaver.from_conn_string(url) as saver:
-            saver.setup()
-            yield create_agent(Model(), [pay_once], checkpointer=saver)
-    finally:
-        DBOS.destroy()
-
-
-def converse(db: Client, agent: Any, length: int) -> Round:
+def converse(db: Client, invoke: Invoke, length: int) -> Round:
     conversation = Conversation(length)
     inputs = conversation.inputs()
-    agent.invoke(next(inputs), conversation.config)
+    invoke(next(inputs), conversation.config)
     before, cpu_before = last_commit(db), server_cpu()
     for one in inputs:
-        state = agent.invoke(one, conversation.config)
+        state = invoke(one, conversation.config)
     spent = server_cpu() - cpu_before
     servers, jit = (micros / 1000 / TURNS for micros in (spent["nodes"] + spent["postgres"], spent["jit"]))
     require_payments(TURNS + 1)
@@ -108,13 +67,15 @@ def main(arguments: Sequence[str]) -> None:
         url = options.postgres or stack.enter_context(postgresql(2))
         addresses, namespace = options.addresses or stack.enter_context(nodes(3)).api, f"bench-{uuid.uuid4()}"
         db = stack.enter_context(Client(addresses, namespace=namespace, timeout=60))
-        db.budgets.set(f"agent:{AGENT}", "day", money="1000000")
+        db.budgets.set(f"agent:{AGENT}", "day", money=LIMIT)
         saver = StatehouseSaver(db, namespace=f"{namespace}-threads")
-        agents = {
-            "in memory": create_agent(Model(), [pay], checkpointer=InMemorySaver()),
-            PEER: stack.enter_context(peer(url)),
-            "saver alone": create_agent(Model(), [pay], checkpointer=saver),
-            GUARDED: guarded_agent(db, saver),
+        lighter, same_work = stack.enter_context(peers(url))
+        agents: dict[str, Invoke] = {
+            "in memory": create_agent(Model(), [pay], checkpointer=InMemorySaver()).invoke,
+            LIGHTER: lighter,
+            SAME_WORK: same_work,
+            "saver alone": create_agent(Model(), [pay], checkpointer=saver).invoke,
+            GUARDED: guarded_agent(db, saver).invoke,
         }
         end = time.monotonic() + options.warmup
         while time.monotonic() < end:
@@ -124,5 +85,8 @@ def main(arguments: Sequence[str]) -> None:
             print(f"{f'{length} messages':22}" + "".join(f"{title:>12}" for title in COLUMNS))
             for name in agents:
                 figures = map(median, zip(*(one[name] for one in rounds), strict=True))
-                ratio = median(one[name].elapsed / one[PEER].elapsed for one in rounds)
-                print(f"{name:22}" + "".join(f"{one:12.1f}" for one in figures) + f"{ratio:12.2f}", flush=True)
+                ratios = (
+                    median(one[name].elapsed / one[peer].elapsed for one in rounds) for peer in (LIGHTER, SAME_WORK)
+                )
+                cells = [*(f"{one:12.1f}" for one in figures), *(f"{one:12.2f}" for one in ratios)]
+                print(f"{name:22}" + "".join(cells), flush=True)

@@ -20,6 +20,9 @@ from statehouse.runs import Guard
 AGENT = "shop"
 MODEL_CALLS_PER_TURN = 2
 PRICE = Decimal("0.01")
+ESTIMATE = Decimal("0.05")
+"""The amount that a model call reserves."""
+LIMIT = Decimal(1_000_000)
 
 _payments: Counter[str] = Counter()
 
@@ -67,7 +70,7 @@ def require_payments(turns: int) -> None:
 def guarded_agent(db: Client, saver: StatehouseSaver, model_seconds: float = 0.0) -> Any:
     """Returns an agent that records its steps, reserves before each model call and guards its payments."""
     guards = {"pay": Guard(key=lambda arguments: arguments["order"])}
-    house = StatehouseMiddleware(db, AGENT, guards=guards, reserve="0.05", price=lambda *_: PRICE)
+    house = StatehouseMiddleware(db, AGENT, guards=guards, reserve=ESTIMATE, price=lambda *_: PRICE)
     return create_agent(Model(seconds=model_seconds), [pay], middleware=[house], checkpointer=saver)
 
 
