@@ -2,11 +2,19 @@
 
 The model sleeps. Every call reserves from the agent's budget and from its user's. The loop is closed: a conversation sends its
 next message when it has the answer. Added latency is a turn's time without the model's, so it includes waiting for a CPU.
+
+--other DIR compares this build with the built source tree that ./scripts/build-release prints. Each side runs this workload
+with its own server, client and adapter, on a new cluster in every round. The ratios are medians of per-round ratios.
 """
 
 import argparse
 import asyncio
+import json
 import multiprocessing
+import os
+import signal
+import subprocess
+import sys
 import time
 import uuid
 from collections.abc import Sequence
@@ -14,9 +22,12 @@ from contextlib import ExitStack
 from dataclasses import dataclass, field
 from decimal import Decimal
 from multiprocessing.synchronize import Barrier
-from statistics import quantiles
+from pathlib import Path
+from statistics import median, quantiles
 
-from bench_payments import AGENT, MODEL_CALLS_PER_TURN, PRICE, guarded_agent, last_commit, require_payments
+import langgraph_checkpoint_statehouse
+import statehouse
+from bench_payments import AGENT, LIMIT, MODEL_CALLS_PER_TURN, PRICE, guarded_agent, last_commit, require_payments
 from bench_servers import nodes, server_cpu
 from bench_turns import text
 from langgraph_checkpoint_statehouse import StatehouseSaver
@@ -24,6 +35,18 @@ from statehouse import Client
 
 TIMEOUT_SECONDS = 300
 BUDGET = f"agent:{AGENT}"
+RATE = "turns per second"
+WORKLOAD_OPTIONS = ("conversations", "workers", "model_seconds", "seconds", "warmup")
+ROOT = Path(__file__).resolve().parents[2]
+IMPORT_PATH = (
+    "clients/python/src",
+    "clients/python/tests",
+    "integrations/langgraph/src",
+    "integrations/langgraph/tests",
+)
+"""The directories of a source tree with its client, its adapter and the modules that start its servers."""
+
+Results = dict[str, float]
 
 
 @dataclass
@@ -74,7 +97,7 @@ def work(addresses: str, namespace: str, number: int, options: argparse.Namespac
         return asyncio.run(hold_conversations(db, range(number, options.conversations, options.workers), options))
 
 
-def measure(db: Client, addresses: str, options: argparse.Namespace) -> None:
+def measure(db: Client, addresses: str, options: argparse.Namespace) -> Results:
     processes, first = multiprocessing.get_context("spawn"), last_commit(db)
     start = processes.Barrier(options.workers + 1)
     with processes.Pool(options.workers, await_start, [start]) as pool:
@@ -93,8 +116,8 @@ def measure(db: Client, addresses: str, options: argparse.Namespace) -> None:
     if len(added) < 2:
         raise SystemExit(f"{len(added)} turns ended in the measured period; raise --seconds")
     percentiles = quantiles(added, n=100, method="inclusive")
-    figures = {
-        "turns per second": len(added) / options.seconds,
+    return {
+        RATE: len(added) / options.seconds,
         "  if only the model took time": options.conversations / (MODEL_CALLS_PER_TURN * options.model_seconds),
         "added latency p50, ms": 1000 * percentiles[49],
         "added latency p99, ms": 1000 * percentiles[98],
@@ -103,25 +126,87 @@ def measure(db: Client, addresses: str, options: argparse.Namespace) -> None:
         "  and their JIT compilers'": servers["jit"] / 1000 / len(added),
         "commits per turn": (last_commit(db) - first) / turns,
     }
-    for name, value in figures.items():
-        print(f"{name:32}{value:10,.1f}")
+
+
+def run(options: argparse.Namespace) -> Results:
+    with ExitStack() as stack:
+        addresses = options.addresses or stack.enter_context(nodes(3)).api
+        db = stack.enter_context(Client(addresses, namespace=f"bench-{uuid.uuid4()}", timeout=TIMEOUT_SECONDS))
+        db.budgets.set(BUDGET, money=LIMIT)
+        db.budgets.set("label:user=*", "day", money="1000")
+        return measure(db, addresses, options)
+
+
+def run_build(tree: Path, options: argparse.Namespace) -> Results:
+    """Runs the workload in a new process, with the server, the client and the adapter of a source tree."""
+    environment = {**os.environ, "PYTHONPATH": os.pathsep.join(str(tree / one) for one in IMPORT_PATH)}
+    if tree != ROOT:
+        environment["STATEHOUSE_DIST"] = str(tree / "dist")
+    workload = json.dumps({name: getattr(options, name) for name in WORKLOAD_OPTIONS})
+    with subprocess.Popen([sys.executable, __file__, tree, workload], env=environment, stdout=subprocess.PIPE) as child:
+        try:
+            output, _ = child.communicate()
+        finally:
+            child.terminate()
+    if child.returncode != 0:
+        raise SystemExit(f"the run of {tree} failed with exit code {child.returncode}")
+    results: Results = json.loads(output)
+    return results
+
+
+def report_build(tree: Path, workload: str) -> None:
+    """Prints the results of one run as JSON. This is the child process of `run_build`."""
+    for package in (statehouse, langgraph_checkpoint_statehouse):
+        if not any(Path(str(package.__file__)).is_relative_to(tree / one) for one in IMPORT_PATH):
+            raise SystemExit(f"{package.__name__} was imported from {package.__file__} instead of {tree}")
+    print(json.dumps(run(argparse.Namespace(addresses=None, **json.loads(workload)))))
+
+
+def compare(other: Path, options: argparse.Namespace) -> None:
+    ours: list[Results] = []
+    theirs: list[Results] = []
+    sides = [(ROOT, ours), (other, theirs)]
+    for number in range(1, options.rounds + 1):
+        for tree, results in sides:
+            results.append(run_build(tree, options))
+        print(
+            f"round {number}: {ours[-1][RATE]:.1f} {RATE}, and {theirs[-1][RATE]:.1f} with the other build", flush=True
+        )
+        sides.reverse()
+    print(f"{'':32}{'this':>10}{'other':>10}{'ratio':>10}")
+    for name in ours[0]:
+        medians = "".join(f"{median(one[name] for one in results):10,.1f}" for results in (ours, theirs))
+        ratios = [one[name] / base[name] for one, base in zip(ours, theirs, strict=True) if base[name]]
+        print(f"{name:32}{medians}" + (f"{median(ratios):10.2f}" if ratios else ""))
 
 
 def main(arguments: Sequence[str]) -> None:
     """Prints the figures, provided that every order was paid once and the shared budget is exact."""
     parser = argparse.ArgumentParser("./scripts/bench fleet")
-    parser.add_argument("--addresses")
+    cluster = parser.add_mutually_exclusive_group()
+    cluster.add_argument("--addresses")
+    cluster.add_argument("--other", type=Path)
+    parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--conversations", type=int, default=1000)
     parser.add_argument("--workers", type=int, default=4)
     parser.add_argument("--model-seconds", type=float, default=5)
     parser.add_argument("--seconds", type=float, default=120)
     parser.add_argument("--warmup", type=float, default=120)
     options = parser.parse_args(arguments)
-    if min(options.conversations, options.workers, options.model_seconds, options.seconds) <= 0:
-        parser.error("--conversations, --workers, --model-seconds and --seconds must be positive")
-    with ExitStack() as stack:
-        addresses = options.addresses or stack.enter_context(nodes(3)).api
-        db = stack.enter_context(Client(addresses, namespace=f"bench-{uuid.uuid4()}", timeout=TIMEOUT_SECONDS))
-        db.budgets.set(BUDGET, money="1000000")
-        db.budgets.set("label:user=*", "day", money="1000")
-        measure(db, addresses, options)
+    if min(options.conversations, options.workers, options.model_seconds, options.seconds, options.rounds) <= 0:
+        parser.error("--conversations, --workers, --model-seconds, --seconds and --rounds must be positive")
+    if options.other is None:
+        for name, value in run(options).items():
+            print(f"{name:32}{value:10,.1f}")
+    elif all((options.other / one).is_dir() for one in ("dist", *IMPORT_PATH)):
+        compare(options.other.resolve(), options)
+    else:
+        parser.error(
+            f"{options.other} is not a built source tree; pass the directory that ./scripts/build-release prints"
+        )
+
+
+if __name__ == "__main__":
+    # Unwinds the stack, which stops the workers and the servers.
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+    report_build(Path(sys.argv[1]), sys.argv[2])
