@@ -3,6 +3,7 @@ package io.statehouse.node.agent.budget;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.Keyspace;
+import io.statehouse.node.error.Refusals;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.Key;
@@ -77,6 +78,10 @@ final class BalanceCache {
             Balance balance = Balance.read(call, view, account);
             balance.requireRoom(requested);
             return balance;
+        }
+        if (view.isDraft()) {
+            // A draft has the commit number of its base, but not its places.
+            throw Refusals.notReady("a reservation that may not fit is decided on committed state");
         }
         Key key = account.at().spent(call);
         Snapshot cached = find(key, view.at());
