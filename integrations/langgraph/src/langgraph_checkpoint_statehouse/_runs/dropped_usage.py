@@ -16,7 +16,8 @@ _WITH_SOUND = ("audio", "input_audio", "video", "data:audio", "data:video")
 
 def with_estimates(usage: Usage, model: str, message: BaseMessage, request: Any) -> Usage:
     """Completes the usage of a message that lacks the provider's own. An unknown share counts at the higher rate."""
-    if any(_is_separate_step(block) for block in message.content if isinstance(block, Mapping)):
+    blocks = () if isinstance(message.content, str) else message.content
+    if any(_is_separate_step(block) for block in blocks if isinstance(block, Mapping)):
         return replace(usage, estimate="lower_bound")
     assumed: dict[str, float] = {}
     if usage.cache_write and any(one.get("ttl") == "1h" for one in _mappings(request)):

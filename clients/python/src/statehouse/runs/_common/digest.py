@@ -47,7 +47,7 @@ def _converted(value: Any, convert: Callable[[Any], Any], outer: tuple[int, ...]
         return str(value) if isinstance(value, int) and value.bit_length() > _INTEGER_BITS_MAX else value
     if isinstance(value, float):
         return float(value) if math.isfinite(value) else str(value)
-    if isinstance(value, Mapping):
+    if type(value) is dict or isinstance(value, Mapping):
         return {str(name): _to_json(part, convert, outer) for name, part in value.items()}
     if isinstance(value, list | tuple):
         return [_to_json(part, convert, outer) for part in value]
@@ -77,13 +77,17 @@ def canonical(value: Any) -> str:
     if type(value) is str:
         return encode_basestring(value)
     if isinstance(value, dict):
-        names = sorted(value, key=lambda name: name.encode("utf-16-be", "surrogatepass"))
-        return "{" + ",".join(f"{canonical(name)}:{canonical(value[name])}" for name in names) + "}"
+        names = sorted(value, key=None if "".join(value).isascii() else _in_utf16)
+        return "{" + ",".join([f"{canonical(name)}:{canonical(value[name])}" for name in names]) + "}"
     if isinstance(value, list):
         # A request lists the digests of all its messages.
         write = encode_basestring if set(map(type, value)) == {str} else canonical
         return "[" + ",".join(map(write, value)) + "]"
     return _number(value) if isinstance(value, float) else json.dumps(value, ensure_ascii=False)
+
+
+def _in_utf16(name: str) -> bytes:
+    return name.encode("utf-16-be", "surrogatepass")
 
 
 def _number(value: float) -> str:

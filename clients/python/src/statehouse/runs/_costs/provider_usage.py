@@ -101,7 +101,9 @@ def hosted_tool_units(items: Any) -> dict[str, float]:
 def member(value: Any, *path: str) -> Any:
     """Follows attributes or keys, and returns None if one is missing."""
     for name in path:
-        value = value.get(name) if isinstance(value, Mapping) else getattr(value, name, None)
+        if value is None:
+            break
+        value = value.get(name) if type(value) is dict or isinstance(value, Mapping) else getattr(value, name, None)
     return value
 
 
@@ -154,7 +156,11 @@ def _reported_cost(raw: Any) -> tuple[Decimal | None, bool]:
 
 
 def _count(raw: Any, *paths: str) -> int:
-    return next((math.ceil(count) for path in paths if (count := _amount(raw, path))), 0)
+    for path in paths:
+        value = _at(raw, path)
+        if value is not None and (count := max(value, 0) if type(value) is int else _amount(raw, path)):
+            return math.ceil(count)
+    return 0
 
 
 def _amount(raw: Any, *paths: str) -> Decimal | None:
@@ -178,7 +184,9 @@ def _at(value: Any, path: str) -> Any:
     for name in path.split("."):
         if value is None:
             break
-        if isinstance(value, list):
+        if type(value) is dict:
+            value = value.get(_camel_case(name)) if value.get(name) is None else value[name]
+        elif isinstance(value, list):
             selected = (one for one in value if member(one, "modality") == name.upper() or member(one, "ttl") == name)
             value = next(selected, None)
         else:

@@ -246,11 +246,17 @@ class Log:
 
 
 def size_of(value: object) -> int:
-    if isinstance(value, dict):
-        return _BYTES_PER_VALUE + sum(map(size_of, value)) + sum(map(size_of, value.values()))
-    if isinstance(value, list | tuple):
-        return _BYTES_PER_VALUE + sum(map(size_of, value))
-    return _BYTES_PER_VALUE + (len(value) if isinstance(value, str) else 0)
+    """Returns the approximate bytes that a JSON value takes in memory."""
+    size, values = 0, [value]
+    for one in values:
+        if isinstance(one, str):
+            size += len(one)
+        elif isinstance(one, dict):
+            values += one
+            values += one.values()
+        elif isinstance(one, (list, tuple)):
+            values += one
+    return size + _BYTES_PER_VALUE * len(values)
 
 
 def step_of(key: str) -> str:
