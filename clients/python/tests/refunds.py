@@ -12,6 +12,7 @@ from pathlib import Path
 from statehouse import Client, Unavailable
 from statehouse.runs import NOT_DONE
 from statehouse.runs._core.worker import Workers
+from statehouse.sync._calls import Calls
 
 PAUSED = "paused"
 CRASH_POINTS = ["request recorded", "response recorded", "tool claimed", "tool ran", "result stored"]
@@ -143,14 +144,25 @@ class Shop:
 
     def crash_after_commits(self):
         """Adds the crash points that follow a commit of the recorder. Only for a process that is about to die."""
-        execute = Client.execute
+        execute, compound = Client.execute, Calls.compound
+
+        def is_fatal(params):
+            points = {"llm_response": "response recorded", "tool_result": "result stored"}
+            events = params.get("record", params).get("events", ())
+            return self.faults.get("crash", "") in [points.get(event["type"]) for event in events]
 
         def crashing(client, method, params, **options):
             response = execute(client, method, params, **options)
-            for event in params.get("record", params).get("events", ()):
-                self.crash_at(
-                    {"llm_response": "response recorded", "tool_result": "result stored"}.get(event["type"], "")
-                )
+            if is_fatal(params):
+                os.kill(os.getpid(), signal.SIGKILL)
             return response
 
-        Client.execute = crashing
+        def crashing_inside(calls, items):
+            """Ends the request at the event, as the outbox's timer can."""
+            ends = [at + 1 for at, one in enumerate(items) if isinstance(one, tuple) and is_fatal(one[1])]
+            response = compound(calls, items[: ends[0]] if ends else items)
+            if ends and len(response["results"]) == ends[0]:
+                os.kill(os.getpid(), signal.SIGKILL)
+            return response
+
+        Client.execute, Calls.compound = crashing, crashing_inside

@@ -9,6 +9,7 @@ import pytest
 from langchain.agents.middleware import after_model, before_model
 from langchain_core.callbacks import BaseCallbackHandler
 from refund_agent import Agent, AsyncAgent, Graph, Scripted, chain, said, thread
+from refunds import isolated
 
 from langgraph_checkpoint_statehouse import StatehouseSaver, ThreadDeleted, ThreadTakenOver
 from langgraph_checkpoint_statehouse._runs import barrier
@@ -146,6 +147,24 @@ def test_response_waits_only_beside_asynchronous_checkpoints_of_our_saver(funded
 
     Agent(funded, build={"before": [look]}, **GUARDED, **options).say("s", "hi", **call)
     assert seen == [is_durable]
+
+
+@pytest.mark.usefixtures("no_timer")
+def test_response_does_not_wait_after_a_gap_in_the_lease(funded):
+    seen, plan = [], funded.plan
+
+    def frozen(messages):
+        (run,) = agent.house._settings.workers.owned()
+        run._owned_until = time.monotonic()
+        run.note_heartbeat(time.monotonic())
+        return plan(messages)
+
+    funded.plan = frozen
+    look = after_model(lambda state, runtime: seen.append("llm_response" in funded.types("s")))
+    agent = Agent(funded, build={"before": [look]}, **GUARDED)
+    isolated(agent.house)
+    agent.say("s", "hi")
+    assert seen == [True]
 
 
 @pytest.mark.usefixtures("no_timer")

@@ -30,6 +30,7 @@ from .._common.info import (
 from .._common.messages import Json, error_text
 from .._common.threads import holding, long_wait, waiting
 from .._events.journal import UNREACHABLE, WAIT_SECONDS, Journal
+from .._events.linger import LINGER_SECONDS
 from .._events.log import Track
 from .._events.outbox import Outbox
 from .._events.write import Chain, Write
@@ -121,6 +122,8 @@ class Run:
         self._options, self._supersede, self._is_dropped = options, supersede, is_dropped
         self._invocation = secrets.token_hex(12)
         self._worker = settings.workers.get(self.db, settings.lease)
+        # A run's start does not renew a lease of which two thirds are left.
+        self._owned_until = self.began + self.settings.lease * 2 / 3
         self._identity: Json = {}
         self.declare(declared or Declaration())
         self._answer = declared.answer if declared and self.is_named else None
@@ -155,9 +158,14 @@ class Run:
 
     def may_post(self, journal: Journal) -> bool:
         """Whether a response or a result may wait in the outbox. A worker that may have a rival must see whose came first."""
-        is_owner = time.monotonic() < max(self.began, self._worker.renewed) + self.settings.lease / 2
+        is_owner = time.monotonic() + LINGER_SECONDS < self._owned_until
         is_shared = self.outbox and self.outbox.journal is journal and self.outbox.accepts
         return bool(is_shared and is_owner and self.previous is None and not self.end)
+
+    def note_heartbeat(self, sent: float) -> None:
+        """A heartbeat that follows a gap does not prove that nobody has taken the run over."""
+        if time.monotonic() < self._owned_until:
+            self._owned_until = sent + self.settings.lease
 
     def checkpoints(self, outer: EnclosingTool | None) -> Chain | None:
         """Returns the checkpoints whose loss stops a step. A tool that has started may finish."""

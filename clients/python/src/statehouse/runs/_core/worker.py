@@ -1,7 +1,6 @@
 """The lease under which a process owns its runs."""
 
 import logging
-import math
 import os
 import secrets
 import socket
@@ -28,6 +27,8 @@ class Owned(Protocol):
     @property
     def db(self) -> Client: ...
 
+    def note_heartbeat(self, sent: float) -> None: ...
+
     def release_if_dropped(self) -> None: ...
 
     def stop_if_among(self, invocations: list[str]) -> None: ...
@@ -41,8 +42,6 @@ class Worker:
         self.lease: float = lease
         self.is_retired: bool = False
         """Whether it may own a run that it cannot release. It then takes no more, so that its lease expires."""
-        self.renewed: float = -math.inf
-        """The monotonic time at which the last successful heartbeat was sent."""
         self._runs: set[Owned] = set()
         self._is_renewing = self._is_watching = False
         self._stopped: list[str] = []
@@ -108,7 +107,8 @@ class Worker:
             try:
                 sent = time.monotonic()
                 db.execute("runs.heartbeat", self.lease_request)
-                self.renewed = sent
+                for run in runs:
+                    run.note_heartbeat(sent)
                 return
             except (StatehouseError, RuntimeError, ValueError) as error:
                 _log.warning("the lease of worker %s was not renewed: %s", self.id, error)
