@@ -91,6 +91,7 @@ export interface AgentRequest {
   method: string;
   params: unknown;
   txnId: string;
+  items: CompoundItem[];
   timeline: number;
 }
 
@@ -165,6 +166,12 @@ export type Comparison =
   | "COMPARISON_LESS_OR_EQUAL"
   | "COMPARISON_GREATER"
   | "COMPARISON_GREATER_OR_EQUAL";
+
+export interface CompoundItem {
+  method: string;
+  params: unknown;
+  transaction?: Transaction;
+}
 
 export interface Condition {
   namespace: string;
