@@ -49,6 +49,7 @@ export type { FollowOptions, RunUpdate } from "./runs/core/follow.js";
 export type { ModelAbort } from "./runs/core/model-abort.js";
 export type { ModelCall } from "./runs/core/model-call.js";
 export { type ModelStep, replyOrPlaceholder } from "./runs/core/model-step.js";
+export type { Checkpointer, Outbox, PostedChange } from "./runs/core/outbox.js";
 export type { RunInput } from "./runs/core/ownership.js";
 export { isPatched, patch, reportFailedPatch, sharedState } from "./runs/core/patches.js";
 export { requirePrivateNames } from "./runs/core/private-names.js";

@@ -15,6 +15,7 @@ import type { StoredSettings } from "./core/declaration.js";
 import { type FollowOptions, followRun, type RunUpdate } from "./core/follow.js";
 import { listRuns, newlyReady } from "./core/listing.js";
 import { ModelCall } from "./core/model-call.js";
+import { type Checkpointer, Outbox } from "./core/outbox.js";
 import type { RunInput } from "./core/ownership.js";
 import { isInputMasked, type Progress, progressOf } from "./core/progress.js";
 import { type RecorderOptions, settingsOf } from "./core/recorder-options.js";
@@ -34,6 +35,7 @@ import {
 import { type FunctionGuard, GuardedFunction, type PendingGuard } from "./declared/guarded-function.js";
 import type { McpContext } from "./declared/mcp-context.js";
 import { type McpGuard, type McpNotice, McpTool } from "./declared/mcp-tool.js";
+import { canShare } from "./events/compound.js";
 import { type DanglingCall, danglingCalls } from "./events/dangling.js";
 import { readersOf, type Source, sourcesOf } from "./events/sources.js";
 import { type Guard, GuardError } from "./guards/guard.js";
@@ -305,6 +307,20 @@ export class Recorder {
     await run.exclusively(() => run.open(this.settings.journals.get(sessionId), step));
     const { info, previous, stored, answered, wasQueued, followsCutOff } = run.ownership;
     return { run: info, previous, settings: stored, answered, wasQueued, followsCutOff, confirm };
+  }
+
+  /**
+   * For bindings: lets a new invocation's checkpoints share the commits of its steps. Returns undefined if they cannot.
+   *
+   * The checkpointer must post each checkpoint, or else drain the outbox first. Drain it again after the scope has ended.
+   */
+  shareOutbox(scope: RunScope, sessionId: string, checkpointer: Checkpointer): Outbox | undefined {
+    const { journals } = this.settings;
+    if (journals.isStrict || currentRerun.getStore() || !canShare(journals.calls.options, callsOf(checkpointer.db).options)) {
+      return undefined;
+    }
+    const outbox = new Outbox(journals, sessionId, checkpointer);
+    return outbox.accepts && scope.useOutbox(outbox) ? outbox : undefined;
   }
 
   /** For bindings: applies this recorder's guards to a whole invocation, also before its own first step. */

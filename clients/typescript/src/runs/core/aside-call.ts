@@ -6,7 +6,7 @@ import { isSame } from "../common/digest.js";
 import type { Message, ModelReply, ModelRequest } from "../common/messages.js";
 import { settlement } from "../costs/charges.js";
 import type { Fields } from "../events/events.js";
-import type { Write } from "../events/journal.js";
+import type { Write } from "../events/write.js";
 import { type Pause, RunPaused } from "../guards/guard.js";
 import { enclosingTools } from "./frames.js";
 import { ModelStep } from "./model-step.js";
@@ -122,9 +122,10 @@ export class AsideCall extends ModelStep {
     return structuredClone(owner.path.takeFirst(earlier)?.payload.native);
   }
 
-  private fenced(write: (fence: Pick<Write, "run">) => Promise<void>): Promise<void> {
+  private async fenced(write: (fence: Pick<Write, "run">) => Promise<void>): Promise<void> {
     const { journal } = this;
     const { ownership } = this.owner;
+    await ownership.outbox?.beforeStep(journal);
     return journal
       .locked(() =>
         write({ run: ownership.isOwned ? ownership.fence : undefined }).catch((error: unknown) => {

@@ -139,7 +139,8 @@ export class ModelCall extends ModelStep {
     const [event] = write.events;
     const { key } = event.payload;
     return journal.locked(async () => {
-      await journal.append(write);
+      const mayPost = this.enclosing.length === 0 && !journal.log.events.has(key) && this.owner.ownership.mayPost(journal);
+      await ((mayPost && journal.post(write)) || journal.append(write));
       const stored = journal.log.events.get(key);
       if (stored === undefined || stored === event || isSame(stored.payload, event.payload)) {
         return { response: event, isOwn: true };

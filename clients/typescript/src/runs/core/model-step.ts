@@ -11,7 +11,8 @@ import { activeTraceId } from "../common/trace.js";
 import { type Charge, chargeOf, settlement } from "../costs/charges.js";
 import { mayBeBilled } from "../costs/failures.js";
 import { type Fields, type Lane, newEvent, type RunEvent, type Setup } from "../events/events.js";
-import type { Journal, Write } from "../events/journal.js";
+import type { Journal } from "../events/journal.js";
+import type { Write } from "../events/write.js";
 import { currentRerun, type LiveCall } from "./active-rerun.js";
 import { enclosingTools } from "./frames.js";
 import { ModelAbort } from "./model-abort.js";
@@ -158,7 +159,9 @@ export abstract class ModelStep {
   protected async submit(given: Write): Promise<void> {
     const { ownership, halt } = this.owner;
     const place = { agent: this.lane.agent, is_in_guarded_call: halt.isInGuardedCall(this.enclosing) || undefined };
-    const write = { ...given, run: given.run && { ...given.run, ...place }, labels: ownership.info.labels };
+    // A request without a fence records a provider call that has already been made.
+    const follows = given.run && !place.is_in_guarded_call ? ownership.outbox : undefined;
+    const write = { ...given, run: given.run && { ...given.run, ...place }, labels: ownership.info.labels, follows };
     try {
       if (this.settings.reserve !== undefined && this.reservation === undefined) {
         await this.reserve(write);

@@ -20,14 +20,16 @@ import {
   runInfo,
   SessionBusy,
 } from "../common/run-info.js";
-import { isUnreachable, type Journal, type Write } from "../events/journal.js";
+import { isUnreachable, type Journal } from "../events/journal.js";
 import type { Origin, OriginNote } from "../events/origin.js";
 import type { Acquisition } from "../events/protocol.js";
+import type { Write } from "../events/write.js";
 import { type Pause, RunPaused } from "../guards/guard.js";
 import { Admission, type Applicant } from "./admission.js";
 import { type Declaration, type DeclaredMembers, membersOf, type StoredSettings } from "./declaration.js";
 import { Dialog } from "./dialog.js";
 import type { Halt } from "./halt.js";
+import type { Outbox } from "./outbox.js";
 import type { Settings } from "./settings.js";
 import { ORIGIN, originSetting, type TurnRule, turnRule } from "./turns.js";
 import { Worker } from "./worker.js";
@@ -41,6 +43,13 @@ export type Mode = AcquireMode;
 
 /** The statuses with which a worker releases a run. */
 export type FinalStatus = ReleaseStatus;
+
+/** How a run is released. */
+export interface RunEnd {
+  readonly status: FinalStatus;
+  readonly error?: unknown;
+  readonly pauses?: readonly Pause[];
+}
 
 /** The options of a run, and those that its binding adds. */
 export interface OwnershipOptions extends RunOptions {
@@ -90,6 +99,8 @@ export class Ownership {
   origin: Origin | undefined;
   /** Whether this invocation has waited for its turn. */
   wasQueued = false;
+  /** Set if the invocation's checkpoints share the commits of its steps. */
+  outbox: Outbox | undefined;
   readonly rule: TurnRule;
   private firstRequest: RunInput | undefined;
   private answer: AcquireRun["answer"];
@@ -101,6 +112,8 @@ export class Ownership {
   private isNamed: boolean;
   private worker: Worker;
   private digests: InputDigests = {};
+  /** When the latest request to start or acquire the run was built. */
+  private requestedAt = Number.NEGATIVE_INFINITY;
 
   constructor(
     private readonly settings: Settings,
@@ -178,6 +191,12 @@ export class Ownership {
     };
   }
 
+  /** Returns whether a response or a result may be posted. After a takeover, its writer must learn whether it came first. */
+  mayPost(journal: Journal): boolean {
+    const isFirst = this.isOwned && this.info.attempt === 1 && this.halt.error === undefined;
+    return isFirst && this.outbox?.accepts === true && this.outbox.isIn(journal) && this.worker.isCertain(this.invocation);
+  }
+
   /** `request` is given if the run begins at a model request. */
   identify(digests: InputDigests, request: RunInput | undefined): void {
     [this.digests, this.firstRequest] = [digests, request];
@@ -188,13 +207,15 @@ export class Ownership {
     if (!this.isOwned) {
       // Any later acquisition by this invocation is of this same run.
       [this.isOwned, this.isNamed] = [true, true];
-      this.worker.add(this.invocation, () => this.cancelled(this.info.id, true));
+      this.worker.add(this.invocation, () => this.cancelled(this.info.id, true), this.requestedAt);
     }
   }
 
   /** Acquires or starts a run, waiting for its turn or its owner. Throws `RunPaused`, `SessionBusy` or `RunSuperseded`. */
   async acquire(mode: Mode, mayWait = true): Promise<void> {
     const { journal } = this;
+    await this.outbox?.drain();
+    this.outbox?.check();
     await journal.locked(() => journal.flush());
     if (this.isDuplicate) {
       const remedy = "resume the session, or send the message again";
@@ -220,6 +241,9 @@ export class Ownership {
     }
     this.info = runInfo(answer.run);
     this.previous ??= answer.previous ?? undefined;
+    if (this.previous !== undefined) {
+      this.outbox?.seal();
+    }
     const { values: { [ORIGIN]: origin, ...values } = {}, lost = [] }: Partial<StoredSettings> = Object(answer.run.settings);
     this.stored = { values, lost: lost.filter((name) => name !== ORIGIN) };
     this.origin = origin as Origin | undefined;
@@ -291,24 +315,47 @@ export class Ownership {
     return error instanceof Refused && error.details.reason === "run_missing";
   }
 
-  async release(status: FinalStatus, error: unknown, pauses: readonly Pause[]): Promise<void> {
-    await (this.isOwned && this.sendRelease(status, error, pauses));
+  /** `afterFailure` returns the status that replaces `completed` if one of the run's posted checkpoints fails. */
+  async release(end: RunEnd, afterFailure?: (error: Error) => FinalStatus): Promise<void> {
+    await (this.isOwned && this.sendRelease(end, afterFailure));
   }
 
-  private async sendRelease(status: FinalStatus, error?: unknown, pauses: readonly Pause[] = []): Promise<void> {
-    const { journal, worker, invocation } = this;
-    const text = status === "failed" ? String(this.settings.masked(errorText(error))).slice(0, ERROR_CHARS_MAX) : undefined;
-    const awaits = status === "paused" && pauses.length > 0 ? awaitedCalls(pauses, journal.id) : undefined;
-    const call = { method: "runs.release", params: { session_id: journal.id, ...this.fence, status, error: text, awaits } };
+  private async sendRelease(end: RunEnd, afterFailure?: (error: Error) => FinalStatus): Promise<void> {
+    const { journal, worker, invocation, fence, outbox } = this;
     [this.isOwned, this.invocation] = [false, newId()];
-    const closing = () => this.dialog.closingEvents(journal, this, this.settings.masked, status, pauses);
-    const released = journal.locked(async () => journal.append({ events: await closing(), call, canWait: true }));
+    const mayShare = outbox?.accepts && outbox.isIn(journal);
+    const append = async (): Promise<void> => {
+      const write = await this.releaseWrite(journal, fence, end);
+      const isShared = mayShare && (await journal.flush(write).catch(() => undefined));
+      const error = end.status === "completed" ? outbox?.failure : undefined;
+      if (!isShared) {
+        const instead = error && afterFailure && { status: afterFailure(error), error };
+        await journal.append(instead ? await this.releaseWrite(journal, fence, instead) : write);
+      }
+    };
+    const released = outbox && !mayShare ? outbox.drain().then(() => journal.locked(append)) : journal.locked(append);
     const { ending } = this;
     this.ending = new AbortController();
     await this.settings.journals.track(released).finally(() => {
       worker.remove(invocation);
       ending.abort();
     });
+  }
+
+  private async releaseWrite(
+    journal: Journal,
+    fence: Ownership["fence"],
+    { status, error, pauses = [] }: RunEnd,
+  ): Promise<Write> {
+    const { masked } = this.settings;
+    const text = status === "failed" ? String(masked(errorText(error))).slice(0, ERROR_CHARS_MAX) : undefined;
+    const awaits = status === "paused" && pauses.length > 0 ? awaitedCalls(pauses, journal.id) : undefined;
+    return {
+      events: await this.dialog.closingEvents(journal, this, masked, status, pauses),
+      call: { method: "runs.release", params: { session_id: journal.id, ...fence, status, error: text, awaits } },
+      follows: this.outbox,
+      canWait: true,
+    };
   }
 
   private applicant(mode: Mode): Applicant {
@@ -320,7 +367,7 @@ export class Ownership {
         [this.info, this.wasQueued] = [{ ...this.info, id }, true];
         return { worker: this.worker, invocation: this.invocation };
       },
-      leaveQueue: () => this.sendRelease("ready"),
+      leaveQueue: () => this.sendRelease({ status: "ready" }),
       handedBack: () => this.handedBack(),
       failed: (error) => this.failed(error),
     };
@@ -386,6 +433,7 @@ export class Ownership {
     const { agent, labels, context, version } = this.info;
     const { journals, leaseMs } = this.settings;
     this.worker = this.isOwned ? this.worker : Worker.of(journals.calls, leaseMs);
+    this.requestedAt = performance.now();
     const policy = { supersede: this.options.supersede, ...this.rule };
     const owner = { worker: this.worker.id, lease_ms: leaseMs };
     return { agent, labels, context: context ?? undefined, version, ...this.digests, ...this.declared, ...policy, ...owner };

@@ -153,6 +153,9 @@ export class Run {
 
   /** Acquires the run, unless it is owned or the step's own commit can start it. Call it inside `exclusively`. */
   async open(journal: Journal, step: FirstStep): Promise<void> {
+    if (this.ownership.outbox !== undefined) {
+      await this.ownership.outbox.beforeStep(journal);
+    }
     if (this.ended !== undefined) {
       throw new RunLost(`run ${this.id} has ended as ${this.ended}, so it can start no further step`, "FENCED");
     }
@@ -258,7 +261,22 @@ export class Run {
   }
 
   private release(status: FinalStatus, { error }: Ending): Promise<void> {
-    return this.ownership.release(status, error, this.pauses.all).finally(() => this.settings.ownedRuns.update(this));
+    const { outlastsOutage } = this;
+    const afterFailure = (failure: Error): FinalStatus => {
+      const instead = outlastsOutage && isOutage(failure) ? "ready" : "failed";
+      this.ended &&= instead;
+      return instead;
+    };
+    return this.ownership
+      .release({ status, error, pauses: this.pauses.all }, afterFailure)
+      .finally(() => this.settings.ownedRuns.update(this));
+  }
+
+  /** Whether an outage leaves the run ready for `serve`, instead of failing it. */
+  private get outlastsOutage(): boolean {
+    // A queue is served, possibly by another process. If its run failed, the next message would overtake it.
+    const isInQueue = this.ownership.isOwned && this.ownership.rule.on_message === "queue";
+    return isInQueue || (this.settings.ownedRuns.loops > 0 && this.canHandBack);
   }
 
   private modeOf(journal: Journal, { input, asked }: FirstStep): Mode {
@@ -277,9 +295,7 @@ export class Run {
     if (error !== undefined && !isUnreachable(error)) {
       return error instanceof RunHandedBack ? "ready" : error instanceof RunPaused ? "paused" : "failed";
     }
-    // A queue is served, possibly by another process. If its run failed, the next message would overtake it.
-    const isInQueue = this.ownership.isOwned && this.ownership.rule.on_message === "queue";
-    if ((isInQueue || (this.settings.ownedRuns.loops > 0 && this.canHandBack)) && isOutage(error ?? ending.error)) {
+    if (this.outlastsOutage && isOutage(error ?? ending.error)) {
       return "ready";
     }
     if (this.pauses.all.length > 0 || ending.isInterrupted) {

@@ -7,6 +7,7 @@ import type { Pause } from "../guards/guard.js";
 import { currentRerun, refuseOutsideRerun } from "./active-rerun.js";
 import { Dialog } from "./dialog.js";
 import { enclosingTools, type Frame, frames, isLeft, startingTools } from "./frames.js";
+import type { Outbox } from "./outbox.js";
 import type { OwnershipOptions } from "./ownership.js";
 import { type Ending, type Invocation, Run } from "./run.js";
 import { isSameStore, type Settings } from "./settings.js";
@@ -62,6 +63,7 @@ export class RunScope {
   /** The runs of enclosing invocations that this one has joined. */
   private readonly joined = new Set<Run>();
   private hasEnded = false;
+  private outbox: Outbox | undefined;
   /** @internal The recorders whose guards apply, although they may have made no step. */
   readonly guardians = new Set<Settings>();
   /** @internal The recorders of the invocations that started this one, which need not be in its chain. */
@@ -153,9 +155,23 @@ export class RunScope {
     const run = servedIn(settings, session) ?? new Run(settings, session, owner.invocation(settings, session));
     run.halt.listeners.add(owner.options.onHalt).add(this.options.onHalt);
     run.ownership.dialog = owner.owned.length === 0 ? owner.dialog : run.ownership.dialog;
+    run.ownership.outbox ??= owner.outbox;
     owner.owned.push(run);
     owner.options.onRun?.();
     return run;
+  }
+
+  /** @internal Gives the scope's runs an outbox. Returns false, and does nothing, unless the invocation is a new one. */
+  useOutbox(outbox: Outbox): boolean {
+    const isNew = ({ ownership, isResumed }: Run): boolean => ownership.previous === undefined && !isResumed;
+    if (this.isResuming || this.options.isContinuation !== false || servedRun.getStore() || !this.owned.every(isNew)) {
+      return false;
+    }
+    this.outbox = outbox;
+    for (const run of this.owned) {
+      run.ownership.outbox = outbox;
+    }
+    return true;
   }
 
   /** @internal Returns whether a run is this scope's own. */

@@ -10,7 +10,8 @@ import { errorText, type ToolResult, toolMessage } from "../common/messages.js";
 import { hasPlaceholder, isPlaceholder } from "../common/placeholders.js";
 import { activeTraceId } from "../common/trace.js";
 import { type Fields, type Lane, newEvent, type RunEvent } from "../events/events.js";
-import type { Journal, WithRecord } from "../events/journal.js";
+import type { Journal } from "../events/journal.js";
+import type { WithRecord } from "../events/write.js";
 import { type Pause, RunPaused } from "../guards/guard.js";
 import { enclosingTools, type Frame, frames, isLeft, startingTools } from "./frames.js";
 import type { Run } from "./run.js";
@@ -62,7 +63,8 @@ export class ToolEvents {
   /** Calls a method that must succeed, with the staged events. They stay staged if it records nothing. */
   async commit<T>(method: string, params: Params, waitMs: number): Promise<WithRecord<T>> {
     const { journal } = this;
-    const write = { events: this.unsent, call: { method, params }, labels: this.run.ownership.info.labels };
+    const { info, outbox } = this.run.ownership;
+    const write = { events: this.unsent, call: { method, params }, labels: info.labels, follows: outbox };
     const response = await (waitMs > 0
       ? journal.commitWaiting<T>(write, waitMs)
       : journal.locked(() => journal.commit<T>(write)));
@@ -75,10 +77,10 @@ export class ToolEvents {
   /** Records the beginning of an unguarded call, and returns its pause if it is held. During an outage, it is not checked. */
   beginUnguarded(): Promise<Pause | undefined> {
     const { journal } = this;
-    const { fence, info } = this.run.ownership;
+    const { fence, info, outbox } = this.run.ownership;
     const isSpared = this.run.halt.isInGuardedCall(this.outer) || undefined;
     const run = { ...fence, agent: this.lane.agent, tool: this.call.name, is_in_guarded_call: isSpared };
-    const write = { events: this.unsent.splice(0), labels: info.labels, run };
+    const write = { events: this.unsent.splice(0), labels: info.labels, run, follows: isSpared ? undefined : outbox };
     return journal.locked(async () => {
       try {
         await journal.submit(write);
@@ -95,7 +97,7 @@ export class ToolEvents {
   }
 
   /** Records the staged events and the tool's reads, with `guard.finish` if its parameters are given. */
-  async append(finish?: Params): Promise<void> {
+  async append(finish?: Params, isSuccess = false): Promise<void> {
     const { journal, unsent: events } = this;
     const { labels } = this.run.ownership.info;
     const last = events.at(-1);
@@ -107,7 +109,9 @@ export class ToolEvents {
       await journal.locked(async () => {
         const reads = last && (await journal.attachReads(last, this.reads, labels));
         const call = finish && { method: "guard.finish", params: finish };
-        await journal.append({ events, reads, call, labels });
+        const write = { events, reads, call, labels };
+        const mayPost = isSuccess && !this.call.isFunction && this.outer.length === 0 && this.run.ownership.mayPost(journal);
+        await ((mayPost && journal.post(write)) || journal.append(write));
       });
     }
   }
@@ -126,7 +130,7 @@ export class ToolEvents {
     };
     const duration = { duration_ms: Math.ceil(performance.now() - this.began) };
     this.stage("tool_result", "result", fields, this.journal.log.lastNested.get(this.key), duration);
-    await this.append(finish);
+    await this.append(finish, result.status === "ok" && (finish === undefined || finish.outcome === "succeeded"));
     return result;
   }
 

@@ -7,7 +7,7 @@ import type { Masker } from "../common/masker.js";
 import { type Bill, errorText } from "../common/messages.js";
 import type { Usage } from "../common/usage.js";
 import { warn } from "../common/warn.js";
-import type { Write } from "../events/journal.js";
+import type { Write } from "../events/write.js";
 import { listPrice, type Price } from "./prices.js";
 
 /** The number of decimal places that the server accepts. */

@@ -1,8 +1,7 @@
-/** Writes the events of one session, and buffers them while the cluster is unreachable. */
+/** Writes the events of one session in order, through its outbox. */
 
-import type { Calls, Params } from "../../calls.js";
-import { uploadPayload } from "../../commit.js";
-import type { ReadRef, Recorded, RecordingRun } from "../../contract.js";
+import type { Calls } from "../../calls.js";
+import type { ReadRef } from "../../contract.js";
 import { NotFound, OutcomeUnknown, Refused, StatehouseError, Unavailable } from "../../errors.js";
 import { newId } from "../../ids.js";
 import { encode } from "../../json.js";
@@ -10,37 +9,14 @@ import { MAIN } from "../../placing.js";
 import { Sessions } from "../../sessions.js";
 import type { Reads } from "../common/context.js";
 import { warn } from "../common/warn.js";
+import { Backlog, ITEM_BYTES_MAX, type Item, isCheckpoint } from "./backlog.js";
+import { hasCompound, sendCompound } from "./compound.js";
 import { newEvent, type RunEvent, runPayload } from "./events.js";
 import { Log } from "./log.js";
-import type { AddedEvent } from "./protocol.js";
+import { callOf, type MethodCall, requireCheckpoints, responseOf, sizeOf, type WithRecord, type Write } from "./write.js";
 
 /** A commit's read set holds 1,000 entries; the rest is for the event's causes. */
 const READS_PER_COMMIT = 900;
-const CAUSES_MAX = 100;
-const INLINE_BYTES_MAX = 512 << 10;
-
-/** The content of one commit: events, and optionally the agent method with which they are recorded. */
-export interface Write {
-  events: readonly RunEvent[];
-  call?: { readonly method: string; readonly params: Params } | undefined;
-  reads?: readonly ReadRef[] | undefined;
-  /** The run of a model request: its fence, and its start if this write creates it. */
-  run?: RecordingRun | undefined;
-  /** If set, a buffered start is not forced. This is called if the server finds a run that should be continued instead. */
-  onRunExists?: (() => void) | undefined;
-  /** The run's labels, for a session that this write creates. */
-  labels?: Readonly<Record<string, string>> | undefined;
-  /** Whether the method is buffered during an outage without being tried first. */
-  canWait?: boolean;
-  /** Its size in the outage buffer. */
-  size?: number;
-}
-
-/** The response of a method, which has `recorded` only if the events were written. */
-export type WithRecord<T> = T & {
-  readonly recorded?: Recorded;
-  readonly events?: readonly AddedEvent[];
-};
 
 /** The state that the journals of one agent share. */
 export interface JournalOwner {
@@ -54,6 +30,8 @@ export interface JournalOwner {
   /** Schedules a retry for a journal whose buffer has grown. Returns false if the buffers are full. */
   defer(journal: Journal, size: number): boolean;
   release(size: number): void;
+  /** The journals that have posted items. They must not be evicted. */
+  readonly posting: Set<Journal>;
 }
 
 /** The reasons for which the server refuses a model request because of its run or its session's history. */
@@ -68,7 +46,7 @@ export function isUnreachable(error: unknown): boolean {
 export class Journal {
   log = new Log();
   isLoaded = false;
-  private outbox: Write[] = [];
+  private readonly outbox = new Backlog(() => void this.drain());
   /** The sequence number of the last event in the log. */
   count = 0;
   /** The sequence number at which the session began, or began again after it was pruned. */
@@ -82,7 +60,7 @@ export class Journal {
   ) {}
 
   get isEmpty(): boolean {
-    return this.outbox.length === 0 && this.dropped === 0;
+    return this.outbox.first === undefined && this.dropped === 0;
   }
 
   /** Runs a task after all earlier ones have ended. */
@@ -99,7 +77,8 @@ export class Journal {
       return;
     }
     try {
-      await this.flush();
+      // Posted checkpoints do not affect the log.
+      await ((this.outbox.writes.length > 0 || this.dropped > 0) && this.flush());
       await this.read();
     } catch (error) {
       if (mustSucceed || !(error instanceof StatehouseError)) {
@@ -111,10 +90,29 @@ export class Journal {
     }
   }
 
+  /** Adds an item that leaves with the next request, or after a short delay. Returns false if it does not fit. Needs no lock. */
+  post(item: Item): boolean {
+    if (!this.outbox.post(item)) {
+      return false;
+    }
+    this.owner.posting.add(this);
+    if (!isCheckpoint(item)) {
+      this.addToLog(item);
+    }
+    return true;
+  }
+
+  /** Sends the posted items. Call it outside `locked`. A failure is reported to the transactions, and buffers the writes. */
+  async drain(): Promise<void> {
+    if (this.outbox.hasPosted) {
+      await this.locked(async () => this.outbox.hasPosted && this.flush()).catch(() => undefined);
+    }
+  }
+
   /** Records a write now, or later if the cluster is unreachable. A refusal of its method is only reported. */
   async append(write: Write): Promise<void> {
     this.addToLog(write);
-    this.outbox.push(write);
+    this.outbox.add(write);
     if (this.owner.isDown && !this.owner.isStrict && (write.call === undefined || write.canWait)) {
       this.defer(write);
       return;
@@ -133,12 +131,14 @@ export class Journal {
 
   /** Records a model request like `append`, but throws if the server refuses its run. A buffered one is not fenced. */
   async submit(write: Write): Promise<void> {
+    requireCheckpoints(write);
     try {
       if (!this.owner.isDown || this.owner.isStrict) {
         await this.commit(write);
         return;
       }
     } catch (error) {
+      requireCheckpoints(write);
       if (error instanceof Refused && write.reads !== undefined && !RUN_REASONS.includes(error.details.reason ?? "")) {
         warn(`recording a step of session ${this.id} without its read set: ${error.message}`);
         return this.submit({ ...write, reads: undefined });
@@ -160,6 +160,8 @@ export class Journal {
 
   /** Calls a method that the server may hold. Call it outside `locked`: it may wait for another step of this session. */
   async commitWaiting<T>(write: Write, serverWaitMs: number): Promise<WithRecord<T>> {
+    await this.drain();
+    requireCheckpoints(write);
     const response = await this.send<T>(write, { serverWaitMs });
     if (response.recorded || response.events?.length) {
       await this.locked(() => this.catchUp());
@@ -169,37 +171,43 @@ export class Journal {
 
   /** Calls the write's method and returns its response. */
   async commit<T>(write: Write): Promise<WithRecord<T>> {
-    await this.flush();
+    const shared = await this.flush<T>(write);
+    if (shared !== undefined) {
+      return shared;
+    }
+    requireCheckpoints(write);
     const response = await this.send<T>(write, { first: write.run && this.first });
-    this.owner.isDown = false;
-    await this.fold(write, response).catch((error: unknown) => {
-      // The method has taken effect, so its caller must get the response.
-      if (!isUnreachable(error)) {
-        throw error;
-      }
-    });
+    await this.foldAll([[write, response]]);
     return response;
   }
 
-  /** Sends the buffered writes in order. */
-  async flush(): Promise<void> {
-    for (let write = this.outbox[0]; write !== undefined; write = this.outbox[0]) {
-      const response = await this.deliver(write).catch(refusal);
-      if (response instanceof Refused) {
-        this.drop(`the cluster refused them: ${response.message}`);
-        if (this.owner.isStrict) {
-          throw response;
+  /** Sends the outbox in order. Returns the response of `last` if it could share a commit; otherwise it was not applied. */
+  async flush<T>(last?: Write): Promise<WithRecord<T> | undefined> {
+    try {
+      for (let item = this.outbox.first; item !== undefined; item = this.outbox.first) {
+        const responses = await this.sendBatch(last);
+        if (responses === undefined) {
+          await this.sendAlone(item);
+        } else if (last !== undefined && responses.has(last)) {
+          return responses.get(last) as WithRecord<T>;
         }
-      } else {
-        this.outbox.shift();
-        this.owner.release(write.size ?? 0);
-        await this.fold(write, response);
+      }
+    } catch (error) {
+      if (this.outbox.hasPosted) {
+        this.outbox.abandon(error);
+        this.owner.defer(this, 0);
+      }
+      throw error;
+    } finally {
+      if (!this.outbox.hasPosted) {
+        this.owner.posting.delete(this);
       }
     }
     if (this.dropped > 0) {
       await this.send({ events: [newEvent("gap", `gap/${newId()}`, this.owner, { dropped: this.dropped })] }).catch(refusal);
       this.dropped = 0;
     }
+    return undefined;
   }
 
   /** Lists `reads` in an event and returns its read set. Those beyond the limit of a commit are recorded separately. */
@@ -238,12 +246,7 @@ export class Journal {
 
   private defer(write: Write): void {
     // The failure may have come after this write was stored.
-    write.size = this.outbox.includes(write)
-      ? encode(
-          write.events.map(({ payload }) => payload),
-          "the events",
-        ).text.length
-      : 0;
+    write.size = this.outbox.writes.includes(write) ? sizeOf(write) : 0;
     if (!this.owner.defer(this, write.size)) {
       this.drop("the outage buffer is full");
     }
@@ -251,12 +254,68 @@ export class Journal {
 
   /** Drops all unsent events, since later ones refer to earlier ones. Their methods are still called. */
   private drop(reason: string): void {
-    const count = this.outbox.reduce((sum, write) => sum + write.events.length, 0);
+    const { writes } = this.outbox;
+    const count = writes.reduce((sum, write) => sum + write.events.length, 0);
     warn(`dropped ${count} events of session ${this.id}: ${reason}`);
     this.dropped += count;
-    this.owner.release(this.outbox.reduce((sum, write) => sum + (write.size ?? 0), 0));
-    this.outbox = this.outbox.filter((write) => write.call).map(({ call }) => ({ events: [], call }));
+    this.owner.release(writes.reduce((sum, write) => sum + (write.size ?? 0), 0));
+    this.outbox.dropEvents();
     this.reset();
+  }
+
+  /** Sends the first items in one compound request. Returns the responses of the committed writes, or undefined if no item was. */
+  private async sendBatch(last: Write | undefined): Promise<Map<Write, WithRecord<object>> | undefined> {
+    const { items, isAll } = this.outbox.batch();
+    if (last && isAll && this.dropped === 0 && last.follows?.failure === undefined && sizeOf(last) <= ITEM_BYTES_MAX) {
+      items.push(last);
+    }
+    if (!(items.length > 1 || items.some(isCheckpoint)) || !hasCompound(this.owner.calls)) {
+      return undefined;
+    }
+    const id = newId();
+    const sent = items.map(async (item) => {
+      if (isCheckpoint(item)) {
+        return { transaction: item.transaction };
+      }
+      const { method, params } = await this.callOf(item, id, item.run && this.first);
+      return { method, params: encode(params, method) };
+    });
+    const committed = await sendCompound(this.owner.calls, id, await Promise.all(sent));
+    if (committed === undefined) {
+      return undefined;
+    }
+    const responses = new Map<Write, WithRecord<object>>();
+    const done = items.slice(0, committed.results.length);
+    this.outbox.remove(done);
+    for (const [index, item] of done.entries()) {
+      const result = committed.results[index];
+      if (isCheckpoint(item)) {
+        item.confirm({ commitTs: committed.commit_ts, versions: (result as { versions: number[] }).versions });
+      } else {
+        responses.set(item, responseOf(item, result));
+      }
+    }
+    await this.foldAll(responses);
+    return responses;
+  }
+
+  private async sendAlone(item: Item): Promise<void> {
+    if (isCheckpoint(item)) {
+      await item.redo();
+      this.outbox.remove([item]);
+      return;
+    }
+    const response = await this.deliver(item).catch(refusal);
+    if (response instanceof Refused) {
+      this.drop(`the cluster refused them: ${response.message}`);
+      if (this.owner.isStrict) {
+        throw response;
+      }
+    } else {
+      this.outbox.remove([item]);
+      this.owner.release(item.size ?? 0);
+      await this.fold(item, response);
+    }
   }
 
   /** Sends a write. If the whole is refused, sends its parts separately. */
@@ -294,40 +353,31 @@ export class Journal {
   }
 
   private async send<T = object>(
-    { events, call, reads, run, labels = this.owner.labels }: Write,
+    write: Write,
     { first, serverWaitMs }: { first?: number | undefined; serverWaitMs?: number } = {},
   ): Promise<WithRecord<T>> {
-    const { calls, agent } = this.owner;
     const id = newId();
-    const sent = [];
-    let room = INLINE_BYTES_MAX;
-    for (const { type, payload, metadata, after = [] } of events) {
-      const json = encode(payload, "the event");
-      const bytes = Buffer.byteLength(json.text);
-      const content =
-        bytes > room ? { payload_parts: await uploadPayload(calls, id, Buffer.from(json.text), {}) } : { payload: json };
-      room -= bytes > room ? 0 : bytes;
-      const causes = new Set(after.flatMap((key) => this.log.events.get(key ?? "")?.sequence ?? []));
-      const latest = [...causes].sort((one, other) => one - other).slice(-CAUSES_MAX);
-      sent.push({ key: payload.key, type, metadata, after: latest, ...content });
+    const { method, params } = await this.callOf(write, id, first);
+    return responseOf(write, await this.owner.calls.execute(method, params, { id }, { serverWaitMs }));
+  }
+
+  private callOf(write: Write, id: string, first: number | undefined): Promise<MethodCall> {
+    const { calls, agent, labels } = this.owner;
+    return callOf(write, { calls, agent, labels, sessionId: this.id, log: this.log }, id, first);
+  }
+
+  /** Folds the writes of one commit. They have taken effect, so an outage must not keep their callers from the responses. */
+  private async foldAll(responses: Iterable<readonly [Write, WithRecord<object>]>): Promise<void> {
+    this.owner.isDown = false;
+    try {
+      for (const [write, response] of responses) {
+        await this.fold(write, response);
+      }
+    } catch (error) {
+      if (!isUnreachable(error)) {
+        throw error;
+      }
     }
-    const record = {
-      session_id: this.id,
-      events: sent,
-      create: { labels: { ...labels, agent } },
-      reads,
-      run,
-      first_sequence: first,
-    };
-    const hasRecord = events.length > 0 || run !== undefined;
-    return call === undefined
-      ? ({ recorded: await calls.execute<Recorded>("events.record", record, { id }) } as WithRecord<T>)
-      : calls.execute<WithRecord<T>>(
-          call.method,
-          { ...call.params, record: hasRecord ? record : undefined },
-          { id },
-          { serverWaitMs },
-        );
   }
 
   /** Notes where the events were stored, and reads those that another worker stored before them. */
@@ -370,7 +420,7 @@ export class Journal {
       this.reset();
     }
     this.isLoaded = true;
-    for (const write of this.outbox) {
+    for (const write of this.outbox.writes) {
       this.addToLog(write);
     }
   }

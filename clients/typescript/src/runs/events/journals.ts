@@ -13,6 +13,7 @@ const RETRY_MS = 5000;
 /** Holds the journals of one agent. */
 export class Journals implements JournalOwner {
   isDown = false;
+  readonly posting = new Set<Journal>();
   private readonly cached = new Map<string, Journal>();
   /** The journals with buffered writes. A session can have two: a running call keeps an evicted one. */
   private readonly behind = new Set<Journal>();
@@ -29,7 +30,9 @@ export class Journals implements JournalOwner {
 
   get(sessionId: string): Journal {
     const journal =
-      this.cached.get(sessionId) ?? [...this.behind].findLast(({ id }) => id === sessionId) ?? new Journal(this, sessionId);
+      this.cached.get(sessionId) ??
+      [...this.behind, ...this.posting].findLast(({ id }) => id === sessionId) ??
+      new Journal(this, sessionId);
     this.cached.delete(sessionId);
     this.evictLogs(CACHED_BYTES_MAX - journal.log.size);
     dropOldest(this.cached.set(sessionId, journal), CACHED_SESSIONS_MAX);
@@ -57,9 +60,9 @@ export class Journals implements JournalOwner {
     return release.finally(() => this.releases.delete(release));
   }
 
-  /** Writes all buffered events, or throws the error that prevents it. */
+  /** Writes all posted and buffered events, or throws the error that prevents it. */
   async flush(): Promise<void> {
-    await Promise.allSettled(this.releases);
+    await Promise.allSettled([...this.releases, ...[...this.posting].map((journal) => journal.drain())]);
     for (const journal of this.behind) {
       if (!journal.isEmpty) {
         // A run must not wait for the journal's lock while this call times out.
@@ -78,7 +81,7 @@ export class Journals implements JournalOwner {
     const journals = [...this.cached.values()];
     let excess = journals.reduce((sum, { log }) => sum + log.size, 0) - bytesMax;
     for (const journal of journals) {
-      if (excess > 0 && journal.log.size > 0 && !this.behind.has(journal)) {
+      if (excess > 0 && journal.log.size > 0 && !this.behind.has(journal) && !this.posting.has(journal)) {
         excess -= journal.log.size;
         this.cached.set(journal.id, new Journal(this, journal.id));
       }

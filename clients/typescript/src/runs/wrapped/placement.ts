@@ -62,7 +62,7 @@ function placeAlone(settings: Settings, given: Labels, request: ModelRequest): P
     const release = async (error?: unknown): Promise<void> => {
       if (error !== undefined) {
         // Nothing can continue this run, so it must not wait for a hold's end or for a worker.
-        await scope.runs()[0]?.ownership.release("failed", error, []);
+        await scope.runs()[0]?.ownership.release({ status: "failed", error });
       }
       await scope.end(error === undefined ? {} : { error });
     };
