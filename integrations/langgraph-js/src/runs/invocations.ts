@@ -31,6 +31,7 @@ import {
   isRerun,
   type ModelCall,
   type ModelRequest,
+  type Outbox,
   type Pause,
   patch,
   type Recorder,
@@ -48,6 +49,7 @@ import { FENCE } from "../saver/fence.js";
 import { boundInput, isAgentGraph, nameOfGraph, settingsOf } from "./declaration.js";
 import { type Attachment, attachments, type Graph, recordersOf } from "./graphs.js";
 import { continuation, EndListener, interruptsIn } from "./interrupts.js";
+import { openOutbox } from "./outbox.js";
 import { type Start, Starter } from "./start.js";
 import { catchToolErrors } from "./tool-errors.js";
 
@@ -323,6 +325,9 @@ class Invocation {
       if ("input" in start) {
         await this.starter?.noteReplies(start.input);
         const { fence, restored } = this.starter ?? {};
+        if (this.starter && fence) {
+          openOutbox(this.starter.invoked, fence);
+        }
         const fenced = fence && { configurable: { ...config.configurable, ...restored, [FENCE]: fence } };
         yield* this.asking(original.call(this.graph, start.input, { ...config, ...fenced }));
         await this.requireTruthfulEnd();
@@ -331,7 +336,9 @@ class Invocation {
       }
       ending = { isInterrupted: this.listener.isInterrupted };
     } catch (thrown) {
-      const error = this.stop.signal.reason instanceof StatehouseError ? this.stop.signal.reason : thrown;
+      const { reason } = this.stop.signal;
+      // A step that a failed checkpoint has stopped throws that error, but the framework wraps it.
+      const error = reason instanceof StatehouseError ? reason : (this.outbox?.failure ?? thrown);
       ending = isGraphInterrupt(error) || isParentCommand(error) ? { isInterrupted: isGraphInterrupt(error) } : { error };
       this.throwUnlessReplayed(error);
     } finally {
@@ -345,11 +352,21 @@ class Invocation {
       this.scope.dialog.result = this.listener.result;
       await this.end(isLeft && !ending.isInterrupted && (await this.hasFinalAnswer()) ? {} : ending);
     }
+    this.outbox?.check();
   }
 
-  private end(ending: Ending): Promise<void> {
+  private get outbox(): Outbox | undefined {
+    return this.starter?.fence?.outbox;
+  }
+
+  private async end(ending: Ending): Promise<void> {
     this.hasFailed = "error" in ending && (this.hasRun || this.recorders.length > 0);
-    return this.scope.end(ending);
+    try {
+      await this.scope.end(ending);
+    } finally {
+      this.outbox?.seal();
+      await this.outbox?.drain();
+    }
   }
 
   /** After a recorded stop, a rerun continues with its next turn. */

@@ -57,7 +57,7 @@ export class Starter {
   private beginning: Promise<unknown> | undefined;
   private deliveryCheck: Promise<void> | undefined;
 
-  constructor(private readonly invoked: Invoked) {
+  constructor(readonly invoked: Invoked) {
     this.isContinuation = invoked.scope.options.isContinuation === true;
     this.runId = invoked.scope.options.runId;
   }

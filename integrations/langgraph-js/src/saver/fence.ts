@@ -8,6 +8,7 @@
  */
 
 import type { RunnableConfig } from "@langchain/core/runnables";
+import type { Outbox } from "statehouse-client/runs";
 
 /** The configuration in which a run passes its fence to the saver. Its subgraphs inherit it. */
 export const FENCE = "__statehouse_fence";
@@ -21,6 +22,10 @@ export class Fence {
   since: number | undefined;
   /** Rejects if the invocation has lost its run. */
   confirm: ((onlyIfLate?: boolean) => Promise<void>) | undefined;
+  /** Set if the invocation's checkpoints share the commits of its steps. */
+  outbox: Outbox | undefined;
+  /** Whether the application learns of the graph's end before the run's, so that the final checkpoint cannot wait for that. */
+  isObserved = false;
 
   constructor(
     readonly threadId: string,

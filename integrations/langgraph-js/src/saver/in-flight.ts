@@ -1,5 +1,5 @@
 /**
- * Tracks the writes that this process has in flight.
+ * Tracks the writes that this process has in flight, until they are stored or posted.
  *
  * LangGraph stores checkpoints in the background. A caller that leaves a stream and resumes at once would otherwise read an old
  * checkpoint and then conflict with its own earlier run.
@@ -42,9 +42,9 @@ export async function stored(saver: unknown, place: Place): Promise<void> {
 }
 
 /** Waits until no write to the checkpoint namespace is in flight. */
-export async function settled(place: Place): Promise<void> {
+export async function settled(place: Place, waitMs = WAIT_MS_MAX): Promise<void> {
   const { name } = place.at("");
-  const deadline = performance.now() + WAIT_MS_MAX;
+  const deadline = performance.now() + waitMs;
   for (let pending = writes.get(name); pending !== undefined && performance.now() < deadline; pending = writes.get(name)) {
     let timer: ReturnType<typeof setTimeout> | undefined;
     const timeout = new Promise((resolve) => {

@@ -12,12 +12,17 @@ const KEYS = ["h/*", TAKEN, DELETED, "c/*/*", "v/*/*/*", "w/*/*/*/*", "s/*"];
  *
  * An interrupt or an error may be stored before or after its checkpoint, so the marker names the keys that they would have.
  */
-export function markerOf(place: Place, { channel_values: values }: Checkpoint): Operation[] {
+export function markerOf(place: Place, checkpoint: Checkpoint): Operation[] {
   if (place.namespace !== "") {
     return [];
   }
-  const step = Object.entries(values ?? {}).some(startsNode) && { pending: true, failed: `${place.writes}*/-1` };
+  const step = !isFinal(checkpoint) && { pending: true, failed: `${place.writes}*/-1` };
   return [put(place.agent, MARKER, { head: place.head, keys: KEYS, waiting: `${place.writes}*/-3`, ...step })];
+}
+
+/** Returns whether no node is left to run after a checkpoint. */
+export function isFinal({ channel_values: values }: Checkpoint): boolean {
+  return !Object.entries(values ?? {}).some(startsNode);
 }
 
 /** LangGraph empties a channel in the step that it has started, so one that has a value is still waiting. */

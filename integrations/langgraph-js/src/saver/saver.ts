@@ -33,6 +33,7 @@ import { candidates } from "./listing.js";
 import { Loader } from "./loader.js";
 import { asOf } from "./paging.js";
 import { agentOf, Place, TAKEN } from "./places.js";
+import { drainThread, outboxOf, POSTING_CLIENT } from "./posting.js";
 import { type CheckpointRecord, Reader } from "./reader.js";
 import { Runs } from "./runs.js";
 import { Snapshot } from "./snapshot.js";
@@ -67,6 +68,7 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
   private readonly db: Statehouse;
   private readonly index: ThreadIndex;
   private readonly runsNamespace: string;
+  private readonly singleWriter: boolean;
   private readonly runs = new Runs();
   private readonly cache: CheckpointCache;
   private readonly loader: Loader;
@@ -85,6 +87,7 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
     this.defaultSerde = serde ? undefined : this.serde;
     this.db = connect(options, "langgraph-js").with({ role: "history" });
     this.runsNamespace = runsNamespace(options);
+    this.singleWriter = singleWriter;
     const codec = (): Codec => this.codec;
     this.index = new ThreadIndex(this.db, codec);
     this.cache = new CheckpointCache(cacheBytes);
@@ -104,6 +107,7 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
       return undefined;
     }
     await settled(place);
+    await drainThread(place.agent);
     const opened = await this.loader.open(place);
     const { head, epoch } = opened;
     const seen = { head: head.version, since: head.readTs, epoch };
@@ -133,6 +137,7 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
     }
     if (thread !== undefined) {
       await settled(thread);
+      await drainThread(thread.agent);
     }
     const before = options.before === undefined ? "" : getCheckpointId(options.before);
     const query = { agent: thread?.agent, namespace, id: checkpoint_id || "", before, filter, limit };
@@ -162,6 +167,7 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
     channels,
   }: HistoryOptions): Promise<{ [channel: string]: DeltaChannelHistory }> {
     const place = Place.require(config);
+    await drainThread(place.agent);
     const head = await this.db.get<Head>(place.agent, place.head);
     const reader = this.reader(place, head.readTs);
     const keys = head.value === undefined ? [] : [place.at(place.id || head.value.id).checkpoint];
@@ -171,6 +177,9 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
 
   /**
    * Atomically stores a checkpoint as a child of the one that the config selects, with the channels in `newVersions`.
+   *
+   * In a recorded run with the durability "async", it may resolve before the checkpoint is durable. The checkpoint is then
+   * committed with the run's next step or within about 50 ms, and the run's invocation throws its errors.
    *
    * @throws ThreadTakenOver if another run has stored a checkpoint since this run read or wrote the parent.
    * @throws ThreadDeleted if the thread has been deleted since then.
@@ -193,7 +202,7 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
    * background writes only at the end of a run, so a rejected promise would let the remaining nodes execute.
    */
   putWrites(config: RunnableConfig, writes: PendingWrite[], taskId: string, taskPath = ""): Promise<void> {
-    const failure = this.runs.failure(config);
+    const failure = this.runs.failure(config) ?? outboxOf(config)?.failure;
     if (failure !== undefined) {
       throw failure;
     }
@@ -205,13 +214,15 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
   /** Deletes a thread. Runs that are still executing it fail with `ThreadDeleted`. */
   async deleteThread(threadId: string): Promise<void> {
     const agent = agentOf(threadId);
+    await drainThread(agent);
     this.cache.deleteThread(agent);
     const deletion = await deleteKeys(this.db, agent);
     await this.index.remove(agent, deletion.commitTs);
   }
 
   /** Erases a thread and its recorded runs from all history. Needs the operator role, and cannot be undone. */
-  forgetThread(threadId: string, options: ForgetOptions): Promise<Erasure[]> {
+  async forgetThread(threadId: string, options: ForgetOptions): Promise<Erasure[]> {
+    await drainThread(agentOf(threadId));
     this.cache.deleteThread(agentOf(threadId));
     const targets = [{ agent: agentOf(threadId), all: true } as const, INDEX_ENTRIES];
     const runsNamespace = options.runsNamespace ?? this.runsNamespace;
@@ -246,6 +257,12 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
     } catch (error) {
       await (error instanceof Conflict ? this[TAKE_OVER](fence) : Promise.reject(error));
     }
+  }
+
+  /** @internal A subclass that overrides the writes may rely on their being durable when they resolve. */
+  get [POSTING_CLIENT](): Statehouse | undefined {
+    const { put, putWrites } = StatehouseSaver.prototype;
+    return this.singleWriter && this.put === put && this.putWrites === putWrites ? this.db : undefined;
   }
 
   private get codec(): Codec {

@@ -23,13 +23,15 @@ import {
 } from "statehouse-client";
 import { bytesOf, type Codec } from "../common/codec.js";
 import type { Cached, CheckpointCache } from "./cache.js";
-import { type Change, Commits } from "./commits.js";
+import { type Change, Commits, type Outcome } from "./commits.js";
 import { type Draft, draftOf } from "./draft.js";
 import { ThreadDeleted, ThreadTakenOver } from "./errors.js";
 import { Fence } from "./fence.js";
 import { type Head, type Reference, referencesOf } from "./heads.js";
-import { markerOf } from "./marker.js";
+import type { SegmentItems } from "./lists.js";
+import { isFinal, markerOf } from "./marker.js";
 import { DELETED, Place, TAKEN, threadOf } from "./places.js";
+import { outboxOf, postOrStore } from "./posting.js";
 import type { CheckpointRecord, Write, Written } from "./reader.js";
 import type { Runs } from "./runs.js";
 import { indexing, type ThreadIndex, termsOf } from "./thread-index.js";
@@ -53,6 +55,8 @@ const VALUE_LIMITS = ["valueBytesMax", "largeValueBytesMax"];
 export class Writer {
   /** The last queued checkpoint of each namespace. Parallel calls of a subgraph take turns instead of retrying. */
   private readonly queues = new Map<string, Promise<unknown>>();
+  /** The segments of each invocation's last posted checkpoint, which the cache gets only once it is committed. */
+  private readonly unconfirmed = new WeakMap<Fence, SegmentItems>();
   private readonly commits: Commits;
 
   constructor(
@@ -84,27 +88,51 @@ export class Writer {
     };
     const terms = await termsOf((await codec.load(record.metadata)) as object);
     const newTerms = terms.filter((term) => !seen?.terms?.includes(term));
-    const cached = this.cache.get(place);
+    const fence = place.namespace === "" ? Fence.of(config) : undefined;
     const draft = await draftOf(codec, place, record, checkpoint, newVersions, {
       lists: seen?.lists,
-      segments: cached?.segments,
+      segments: (fence && this.unconfirmed.get(fence)) ?? this.cache.get(place)?.segments,
     });
     if (parent.id === "") {
       await this.index.initialize();
     }
-    // A fork starts from an old checkpoint on purpose.
-    const expected = metadata.source === "fork" ? undefined : seen?.head;
     const change = { operations: [...draft.operations, ...(await indexing(place, newTerms))], require, bytes: draft.bytes };
     const keys = referencesOf(place, checkpoint.channel_versions ?? {}, draft.lists.values());
     const marker = markerOf(place, checkpoint);
-    const head = await this.inTurn(place, () => this.advance(config, place, change, keys, marker, expected));
-    const epoch = seen?.epoch;
-    const stored = { head: isImport(config) && !head.isLatest ? undefined : head.version, since: head.commitTs };
-    this.runs.record(config, place, { ...stored, epoch, lists: draft.lists, terms });
-    if (head.isLatest) {
-      // Any checkpoint in between could have overwritten the values that this one shares with the cached one.
-      const isNext = cached?.place.id === parent.id && cached.head.version + 1 === head.version && cached.epoch === epoch;
-      this.cache.set({ place, head, epoch, segments: draft.segments, ...valuesOf(draft, isNext ? cached : undefined) });
+    const known = { epoch: seen?.epoch, lists: draft.lists, terms };
+    const onStored = (head: Advanced): void => {
+      const version = isImport(config) && !head.isLatest ? undefined : head.version;
+      this.runs.record(config, place, { ...known, head: version, since: head.commitTs });
+      this.remember(parent, place, head, known.epoch, draft);
+    };
+    const store = async (): Promise<void> => {
+      // The version of a posted parent was only a prediction.
+      const version = (fence?.outbox ? this.runs.seenBy(config, parent) : seen)?.head;
+      // A fork starts from an old checkpoint on purpose.
+      const expected = metadata.source === "fork" ? undefined : version;
+      onStored(await this.inTurn(place, () => this.advance(config, place, change, keys, marker, expected)));
+    };
+    const isOfRun = !isImport(config) && (metadata.source === "input" || metadata.source === "loop");
+    if (fence?.outbox === undefined || seen?.head === undefined || !isOfRun) {
+      return postOrStore(this.db, config, place, { change: undefined, store });
+    }
+    const [outbox, writer, predicted] = [fence.outbox, this.runs.writer(config, place), seen.head + 1];
+    const confirm = ({ commitTs, versions: [version = 0] }: Outcome): void => {
+      onStored({ version, commitTs, writer, isLatest: true });
+      if (version !== predicted) {
+        outbox.diverge();
+      }
+    };
+    const onPosted = (): void => {
+      this.runs.record(config, place, { ...known, head: predicted, since: seen.since });
+      this.unconfirmed.set(fence, draft.segments);
+    };
+    this.unconfirmed.delete(fence);
+    const whole = withHead(place, change, { id: place.id, writer, keys }, marker, seen.head);
+    await postOrStore(this.db, config, place, { change: { ...whole, confirm }, store, onPosted });
+    if (fence.isObserved && isFinal(checkpoint)) {
+      await outbox.drain();
+      outbox.check();
     }
   }
 
@@ -126,19 +154,39 @@ export class Writer {
         special.set(index, [place.write(task, index), write]);
       }
     }
-    const store = (once: readonly KeyedWrite[]): Promise<unknown> => {
+    const changeOf = (once: readonly KeyedWrite[]): Change => {
       const replaced = [...special.values()];
       const operations = [
         ...replaced.map(([key, write]) => put(place.agent, key, write)),
         ...once.map(([key, write]) => putIfAbsent(place.agent, key, write)),
       ];
-      return this.commits.commit(this.groupOf(config, place), { operations, require, bytes: bytesOf([replaced, once]) });
+      return { operations, require, bytes: bytesOf([replaced, once]) };
     };
-    try {
-      await store(regular).catch((error: unknown) => store([bundle(regular, error)]));
-    } catch (error) {
-      this.throwIfLost(config, error);
-      throw error instanceof Conflict ? this.runs.fail(config, new ThreadDeleted(threadOf(place.agent), error)) : error;
+    const [change, group] = [changeOf(regular), this.groupOf(config, place)];
+    const store = async (): Promise<void> => {
+      try {
+        await this.commits
+          .commit(group, change)
+          .catch((error: unknown) => this.commits.commit(group, changeOf([bundle(regular, error)])));
+      } catch (error) {
+        this.throwIfLost(config, error);
+        throw error instanceof Conflict ? this.runs.fail(config, new ThreadDeleted(threadOf(place.agent), error)) : error;
+      }
+    };
+    if (special.size > 0) {
+      // An interrupt or an error is reported to the caller, who may then read the thread from another process.
+      outboxOf(config)?.seal();
+    }
+    await postOrStore(this.db, config, place, { change: regular.length > 0 ? change : undefined, store });
+  }
+
+  /** Caches a checkpoint that has been committed. */
+  private remember(parent: Place, place: Place, head: Advanced, epoch: number | undefined, draft: Draft): void {
+    if (head.isLatest) {
+      const cached = this.cache.get(place);
+      // Any checkpoint in between could have overwritten the values that this one shares with the cached one.
+      const isNext = cached?.place.id === parent.id && cached.head.version + 1 === head.version && cached.epoch === epoch;
+      this.cache.set({ place, head, epoch, segments: draft.segments, ...valuesOf(draft, isNext ? cached : undefined) });
     }
   }
 
@@ -177,18 +225,9 @@ export class Writer {
       const version = head?.version ?? (this.settings.singleWriter ? expected : undefined);
       const { id, keys } =
         head?.value !== undefined && head.value.id > place.id ? head.value : { id: place.id, keys: references };
-      const operations = [
-        put(place.agent, place.head, { id, writer, keys }),
-        ...change.operations,
-        ...(id === place.id ? marker : []),
-      ];
-      const require = version === undefined ? change.require : [...change.require, versionIs(place.agent, place.head, version)];
+      const whole = withHead(place, change, { id, writer, keys }, id === place.id ? marker : [], version);
       try {
-        const { commitTs, versions } = await this.commits.commit(this.groupOf(config, place), {
-          ...change,
-          operations,
-          require,
-        });
+        const { commitTs, versions } = await this.commits.commit(this.groupOf(config, place), whole);
         return { version: versions[0] as number, commitTs, writer, isLatest: id === place.id };
       } catch (error) {
         if (!(error instanceof Conflict)) {
@@ -229,6 +268,15 @@ export class Writer {
 
 /** Returns whether a call belongs to no run. */
 const isImport = (config: RunnableConfig): boolean => config.metadata === undefined;
+
+/** Adds the head and the marker to a checkpoint's change. `version` is the one that the head must have, if any. */
+function withHead(place: Place, change: Change, head: Head, marker: readonly Operation[], version: number | undefined): Change {
+  return {
+    ...change,
+    operations: [put(place.agent, place.head, head), ...change.operations, ...marker],
+    require: version === undefined ? change.require : [...change.require, versionIs(place.agent, place.head, version)],
+  };
+}
 
 /** Returns the values to cache for a stored checkpoint: its own, and those that it shares with its parent. */
 function valuesOf({ written, unwritten }: Draft, parent: Cached | undefined): Pick<Cached, "values" | "unchecked"> {
