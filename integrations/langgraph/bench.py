@@ -14,6 +14,7 @@ import bench_recovery
 import bench_runs
 import bench_servers
 import bench_steps
+import bench_windows
 
 if __name__ == "__main__":
     # Unwinds the stack, which stops the servers.
@@ -31,6 +32,8 @@ if __name__ == "__main__":
             bench_profile.main(arguments)
         case ["recovery", *arguments]:
             bench_recovery.main(arguments)
+        case ["windows", *arguments]:
+            bench_windows.main(arguments)
         case ["runs", *turns]:
             bench_runs.main([int(count) for count in turns])
         case ["serve", *names]:
