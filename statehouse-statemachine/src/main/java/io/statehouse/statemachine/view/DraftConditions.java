@@ -29,6 +29,13 @@ final class DraftConditions {
         }
         Key key = condition.key();
         List<KeyOperation> operations = draft.operationsOn(key);
+        if (condition instanceof CommitCondition.UnchangedSince && draft.writes(key)) {
+            throw new DraftException("the number of a draft's commit is not known");
+        }
+        boolean isOnValue = !(condition instanceof CommitCondition.VersionEquals);
+        if (isOnValue && operations.stream().anyMatch(operation -> operation.lifetime() instanceof Lifetime.Until)) {
+            throw new DraftException("a deadline may pass before the commit");
+        }
         Key list = draft.appendedList(key);
         if (list != null) {
             // Which item an append writes depends on the length of its list.
@@ -39,17 +46,12 @@ final class DraftConditions {
         if (operations.isEmpty()) {
             return List.of(condition);
         }
-        boolean isOnValue = !(condition instanceof CommitCondition.VersionEquals
-                || condition instanceof CommitCondition.UnchangedSince);
         if (isOnValue && operations.stream().anyMatch(DraftConditions::replacesValue)) {
             return List.of();
         }
         if (condition instanceof CommitCondition.SumAtMost bound
                 && operations.stream().allMatch(DraftConditions::isAdd)) {
             return List.of(lowered(bound, operations));
-        }
-        if (condition instanceof CommitCondition.UnchangedSince) {
-            throw new DraftException("the number of a draft's commit is not known");
         }
         return unchanged(key, draft.base());
     }
@@ -64,9 +66,6 @@ final class DraftConditions {
     }
 
     private static boolean replacesValue(KeyOperation operation) {
-        if (operation.lifetime() instanceof Lifetime.Until) {
-            throw new DraftException("a deadline may pass before the commit");
-        }
         return operation instanceof KeyOperation.Put || operation instanceof KeyOperation.Delete;
     }
 

@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The drafted versions have the commit number after {@link #at}, which another commit may take. They are computed by
  * the decider, and only for the keys that are read. The base may be another draft. Reads of keys throw a {@link
  * DraftException} if the operations cannot be applied; the listings of agents and namespaces ignore the draft.
+ * Unlike a stored view, a draft is not thread-safe.
  */
 public final class DraftView extends StateView {
     private static final TxnId ID = new TxnId("draft");
@@ -49,7 +49,7 @@ public final class DraftView extends StateView {
     private final Set<Key> lists = new HashSet<>();
 
     /** The drafted versions of the keys that were read, newest first. */
-    private final Map<Key, List<StoredEntry>> drafted = new ConcurrentHashMap<>();
+    private final Map<Key, List<StoredEntry>> drafted = new HashMap<>();
 
     public DraftView(StateView base, List<KeyOperation> operations) {
         super(base);
@@ -92,10 +92,17 @@ public final class DraftView extends StateView {
      * commit, it holds after the drafted operations.
      */
     public List<CommitCondition> rebase(CommitCondition condition) {
-        List<CommitCondition> onBase = DraftConditions.before(condition, this);
-        return base instanceof DraftView beneath
-                ? onBase.stream().flatMap(one -> beneath.rebase(one).stream()).toList()
-                : onBase;
+        List<CommitCondition> conditions = List.of(condition);
+        StateView view = this;
+        while (view instanceof DraftView draft) {
+            // A layer may turn each condition into two, so duplicates would double with every layer.
+            conditions = conditions.stream()
+                    .flatMap(one -> DraftConditions.before(one, draft).stream())
+                    .distinct()
+                    .toList();
+            view = draft.base;
+        }
+        return conditions;
     }
 
     StateView base() {
@@ -128,10 +135,12 @@ public final class DraftView extends StateView {
 
     @Override
     public @Nullable StoredEntry findVersion(Key key, long version) {
-        return drafted(key).stream()
-                .filter(entry -> entry.version() == version)
-                .findFirst()
-                .orElseGet(() -> base.findVersion(key, version));
+        for (StoredEntry entry : drafted(key)) {
+            if (entry.version() == version) {
+                return entry;
+            }
+        }
+        return base.findVersion(key, version);
     }
 
     @Override
