@@ -180,7 +180,7 @@ final class CommitLoop {
             JsonBytes value = first instanceof KeyEvent.EntryPut put ? put.value() : null;
             boolean isErased = first instanceof KeyEvent.EntryErased
                     || (first instanceof KeyEvent.EntryDeleted deleted && deleted.isErasedPut());
-            CompactedException erased = isErased
+            CompactedException erased = first != null && isErased
                     ? new CompactedException(
                             request.namespace(),
                             past.floor(
@@ -193,8 +193,11 @@ final class CommitLoop {
         return new Found.Conflicted<>(requireConflict(state.redact(request.caller(), id, Refusals.of(id, fate))));
     }
 
-    /** Returns the commit's first event in the namespace. Fails if a different request committed under this id. */
-    private static KeyEvent firstOwn(Request request, CommittedTransaction whole) {
+    /**
+     * Returns the commit's first event in the namespace, or null for a compound request, which may have skipped all its operations
+     * there. Fails if a different request committed under this id.
+     */
+    private static @Nullable KeyEvent firstOwn(Request request, CommittedTransaction whole) {
         // A compound request's own labels follow those of its request.
         List<CommitOrigin.Label> labels = whole.origin().labels().stream()
                 .takeWhile(label -> !label.name().equals(Decisions.ITEMS_LABEL))
@@ -206,6 +209,9 @@ final class CommitLoop {
                 .toList();
         if (!labels.equals(request.labels()) && !labels.equals(afterErasure)) {
             throw TransactionRefusals.reused(request.txnId());
+        }
+        if (labels.size() < whole.origin().labels().size()) {
+            return null;
         }
         return whole.events().stream()
                 .filter(event -> event.key().agent().namespace().equals(request.namespace()))

@@ -176,7 +176,7 @@ public final class CompoundCall {
     }
 
     private void commitParts() {
-        if (parts.isEmpty()) {
+        if (items.isEmpty()) {
             failure = notShared(String.valueOf(obstacle));
             return;
         }
@@ -184,6 +184,11 @@ public final class CompoundCall {
         var latest = new AtomicReference<SharedCommit>();
         var decision = new Decisions.Decision<Done>(
                 view -> {
+                    // Only now is it known that no earlier attempt has committed the first item, which failed in this
+                    // one.
+                    if (all.isEmpty()) {
+                        throw notShared(String.valueOf(obstacle));
+                    }
                     latest.set(new SharedCommit(decisions, view, all));
                     return Objects.requireNonNull(latest.get()).proposal();
                 },

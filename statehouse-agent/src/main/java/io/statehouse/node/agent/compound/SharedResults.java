@@ -62,7 +62,7 @@ final class SharedResults {
                 .toList();
         if (counts.stream().mapToInt(Count::operations).sum()
                         != whole.versions().size()
-                || commit.events().stream().anyMatch(KeyEvent.EntryErased.class::isInstance)) {
+                || commit.events().stream().anyMatch(SharedResults::isErased)) {
             throw TransactionRefusals.alreadyCommitted(commit.txnId(), commit.commitTs());
         }
         List<Done> results = new ArrayList<>();
@@ -86,5 +86,10 @@ final class SharedResults {
             event = end;
         }
         return results;
+    }
+
+    private static boolean isErased(KeyEvent event) {
+        return event instanceof KeyEvent.EntryErased
+                || (event instanceof KeyEvent.EntryDeleted deleted && deleted.isErasedPut());
     }
 }

@@ -20,6 +20,7 @@ import io.statehouse.proto.agent.GuardContract.GuardDecision;
 import io.statehouse.proto.agent.GuardContract.GuardFinished;
 import io.statehouse.proto.agent.RunContract.Recorded;
 import io.statehouse.proto.agent.ToolContract.ToolStatus;
+import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.StateView;
 import java.util.ArrayList;
@@ -101,11 +102,12 @@ public final class GuardMethods {
         RunFences.require(state, request.call().run());
         GuardedCall known = GuardedCall.find(state, request.call().step());
         String key = known == null ? null : known.ledgerKey();
-        StoredEntry entry = key == null ? null : present.find(ToolRecord.ledgerKey(call, key));
+        Key ledger = key == null ? null : ToolRecord.ledgerKey(call, key);
+        StoredEntry entry = ledger == null ? null : present.find(ledger);
         ToolRecord record = ToolRecord.of(entry);
-        return entry != null
+        return ledger != null
                         && record != null
-                        && entry.commitTs().equals(done.commitTs())
+                        && done.wrote(ledger, entry)
                         && record.current(call, present).status() == ToolStatus.RUNNING
                 ? Optional.of(new Verdict.Execute(record.key(), record.token(), record.idempotencyKey()))
                 : Optional.empty();

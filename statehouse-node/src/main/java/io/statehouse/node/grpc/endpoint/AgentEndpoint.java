@@ -87,12 +87,15 @@ record AgentEndpoint(Calls calls, AgentEngine engine, JsonGuard guard, ApiMapper
             throw Refusals.invalid("params", "a compound request takes items instead");
         }
         LimitGuard.atMost("compoundItemsMax", CompoundRequest.ITEMS_MAX, request.getItemsCount());
+        String namespace = ApiMapper.namespace(request.getNamespace());
+        // The id may belong to the namespace of a transaction, so it does not imply that of the methods.
         byte[] contents = AgentRequest.newBuilder()
+                .setNamespace(namespace)
                 .addAllItems(request.getItemsList())
                 .build()
                 .toByteArray();
         return new CompoundRequest(
-                ApiMapper.namespace(request.getNamespace()),
+                namespace,
                 id,
                 IdempotencyKey.ofBytes(contents),
                 request.getItemsList().stream().map(item -> item(item, id)).toList());
