@@ -6,6 +6,7 @@ import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.reserved.LayerKeys;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.proto.agent.RunContract;
+import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.command.CommitCondition;
@@ -16,6 +17,7 @@ import io.statehouse.statemachine.view.DraftException;
 import io.statehouse.statemachine.view.DraftView;
 import io.statehouse.statemachine.view.StateView;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -34,6 +36,9 @@ final class SharedCommit {
 
     /** The event lists to which the joined parts append. */
     private final Set<Key> eventLists = new LinkedHashSet<>();
+
+    /** The sessions to which the joined parts write. */
+    private final Set<Agent> sessions = new HashSet<>();
 
     private StateView view;
     private String actor = "";
@@ -90,6 +95,15 @@ final class SharedCommit {
         if (countsCalls(own) && countsCalls(operations)) {
             return "a commit has only one item of the call log";
         }
+        // Erasure attributes the other keys of a commit to its one session. A reservation names one without recording
+        // in it.
+        List<Agent> ownSessions = own.stream()
+                .map(operation -> operation.key().agent())
+                .filter(LayerKeys::isOfSession)
+                .toList();
+        if (!sessions.isEmpty() && !sessions.containsAll(ownSessions)) {
+            return "it belongs to another session";
+        }
         String ownActor = proposed.origin().actor();
         if (!(actor.isEmpty() || ownActor.isEmpty() || actor.equals(ownActor))) {
             return "a commit has only one actor";
@@ -114,7 +128,11 @@ final class SharedCommit {
                 || reads.size() + stored.size() > Limits.DEFAULT.readSetMax()) {
             return "it exceeds the limits of a transaction";
         }
+        if (!isMethod) {
+            requireApplicable(own);
+        }
         joined.add(own);
+        sessions.addAll(ownSessions);
         operations.addAll(own);
         conditions.addAll(rebased);
         reads.addAll(stored);
@@ -125,6 +143,16 @@ final class SharedCommit {
                         && LayerKeys.isOfSession(operation.key().agent()))
                 .forEach(append -> eventLists.add(append.key()));
         return null;
+    }
+
+    /** Throws for an edit that the commit would refuse, together with the items before it. */
+    private void requireApplicable(List<KeyOperation> own) {
+        List<KeyOperation> edits =
+                own.stream().filter(KeyOperation.Edit.class::isInstance).toList();
+        if (!edits.isEmpty()) {
+            DraftView after = new DraftView(view, own);
+            edits.forEach(edit -> after.find(edit.key()));
+        }
     }
 
     /** A method stores the numbers of the events that it has read, so no other commit may shift those of the draft. */
