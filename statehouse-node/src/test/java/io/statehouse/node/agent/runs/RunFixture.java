@@ -91,6 +91,11 @@ abstract class RunFixture {
         node = next.get();
     }
 
+    /** Creates a token with one grant. */
+    final String token(AccessRole role, String where) {
+        return node.token(operator, "t-" + UUID.randomUUID(), role, where);
+    }
+
     final Channel admin() {
         return node.as(operator);
     }
@@ -220,12 +225,12 @@ abstract class RunFixture {
             return "pay@" + session + "-" + step;
         }
 
-        private String at(String step) {
+        String at(String step) {
             return "'session_id':'%s','run':%s,'agent':'a','step':'%s','call_id':'%s'"
                     .formatted(session, fence(), step, step);
         }
 
-        private String fence() {
+        String fence() {
             return "{'id':'%s','invocation':'%s'}".formatted(id, token);
         }
     }
@@ -447,6 +452,11 @@ abstract class RunFixture {
         return post(writer, path, "'txnId':'" + UUID.randomUUID() + "'," + members);
     }
 
+    /** Like {@link #connect}, under a given id. */
+    String connect(String txnId, String path, String members) {
+        return post(writer, path, "'txnId':'" + txnId + "'," + members);
+    }
+
     /** Like {@link #connect}, for a method that only reads. */
     DocumentBuilder query(String path, String members) {
         return parse(post(writer, path, members));
@@ -458,7 +468,13 @@ abstract class RunFixture {
                 .text("status");
     }
 
-    private String post(String token, String path, String members) {
+    /** Commits a transaction as a writer. */
+    String commitTransaction(String txnId, String transaction) {
+        return postBody(
+                writer, "StatehouseService/Commit", "{'txnId':'%s','transaction':%s}".formatted(txnId, transaction));
+    }
+
+    final String post(String token, String path, String members) {
         return postBody(token, path, "{'namespace':'" + namespace + "'," + members + "}");
     }
 
