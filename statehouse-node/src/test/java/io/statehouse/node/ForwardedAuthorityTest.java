@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.BlockingClientCall;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.statehouse.node.config.Setting;
 import io.statehouse.proto.v1.AccessGrant;
@@ -20,8 +24,13 @@ import io.statehouse.proto.v1.AccessServiceGrpc;
 import io.statehouse.proto.v1.AgentRequest;
 import io.statehouse.proto.v1.AgentServiceGrpc;
 import io.statehouse.proto.v1.CommitRequest;
+import io.statehouse.proto.v1.CommitStreamServiceGrpc;
+import io.statehouse.proto.v1.CompoundItem;
 import io.statehouse.proto.v1.CreateTokenRequest;
+import io.statehouse.proto.v1.RevokeTokenRequest;
 import io.statehouse.proto.v1.StatehouseServiceGrpc;
+import io.statehouse.proto.v1.StreamedAnswer;
+import io.statehouse.proto.v1.StreamedCommit;
 import io.statehouse.proto.v1.Transaction;
 import io.statehouse.proto.v1.TransactionOperation;
 import java.nio.charset.StandardCharsets;
@@ -29,8 +38,10 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -174,6 +185,176 @@ class ForwardedAuthorityTest {
         for (String key : new String[] {"0000000000000000", "not a key"}) {
             assertThat(commit(with(forwarded, "statehouse-forwarding-key", key), "@leases"))
                     .isEqualTo(Status.Code.UNAVAILABLE);
+        }
+    }
+
+    @Test
+    void followerAndLeaderServeEveryStreamedMethod() throws Exception {
+        String writer = token("streams", AccessRole.ACCESS_ROLE_WRITER);
+        var unused = AgentServiceGrpc.newBlockingStub(as(leader, token("owner", AccessRole.ACCESS_ROLE_OPERATOR)))
+                .execute(request("budget.set", "{'budget':'agent:a','period':'day'}"));
+        await().atMost(SOON).until(() -> commit(as(follower, writer)) == Status.Code.OK);
+        for (Channel node : List.of(follower, leader)) {
+            try (var stream = new MethodStream(as(node, writer))) {
+                await().atMost(SOON).until(() -> stream.outcome(compound("own", "ada")), "OK"::equals);
+                String session = "'session_id':'" + UUID.randomUUID() + "'";
+                String run = "'id':'r','invocation':'i'";
+                String start = "'start':{'agent':'a','input':'x','worker':'w','lease_ms':60000}";
+
+                for (AgentRequest request : List.of(
+                        request("events.record", "{%s,'create':{},'run':{%s,%s}}".formatted(session, run, start)),
+                        request("budget.settle", "{'id':'" + stream.reserve() + "'}"),
+                        request("budget.release", "{'id':'" + stream.reserve() + "'}"),
+                        request(
+                                "guard.finish",
+                                "{%s,'run':{%s},'agent':'a','step':'t','call_id':'t','key':'k','record':{%s,'events':[{'key':'t/result','type':'tool_result','payload':{}}]}}"
+                                        .formatted(session, run, session)),
+                        request("runs.release", "{%s,%s,'status':'completed'}".formatted(session, run)))) {
+                    assertThat(stream.outcome(request)).as(request.getMethod()).isEqualTo("OK");
+                }
+                assertThat(stream.outcome(compound("own", "@leases"))).startsWith("PERMISSION_DENIED");
+                assertThat(stream.outcome(compound("other", "ada"))).startsWith("PERMISSION_DENIED");
+            }
+        }
+    }
+
+    @Test
+    void streamedMethodsNeedTheWriterRoleInTheirNamespace() throws Exception {
+        String reader = token("stream-reader", AccessRole.ACCESS_ROLE_READER);
+        String writer = token("stream-writer", AccessRole.ACCESS_ROLE_WRITER);
+        await().atMost(SOON).until(() -> commit(as(follower, writer)) == Status.Code.OK);
+        try (var reading = new MethodStream(as(follower, reader));
+                var writing = new MethodStream(as(follower, writer))) {
+            List<String> methods =
+                    writing.send(StreamedCommit.getDefaultInstance()).getMethodsList();
+            assertThat(methods).contains("compound", "budget.reserve");
+
+            for (String method : methods) {
+                AgentRequest request = method.equals("compound") ? compound("own", "ada") : request(method, "{}");
+                assertThat(reading.outcome(request)).as(method).startsWith("PERMISSION_DENIED");
+                assertThat(writing.outcome(
+                                request.toBuilder().setNamespace("other").build()))
+                        .as(method)
+                        .startsWith("PERMISSION_DENIED");
+            }
+        }
+    }
+
+    @Test
+    void revokedTokenFailsOnAnOpenStream() throws Exception {
+        String writer = token("revoked", AccessRole.ACCESS_ROLE_WRITER);
+        await().atMost(SOON).until(() -> commit(as(follower, writer)) == Status.Code.OK);
+        try (var atLeader = new MethodStream(as(leader, writer));
+                var atFollower = new MethodStream(as(follower, writer))) {
+            assertThat(atLeader.outcome(compound("own", "ada"))).isEqualTo("OK");
+            assertThat(atFollower.outcome(compound("own", "ada"))).isEqualTo("OK");
+
+            var unused = AccessServiceGrpc.newBlockingStub(as(leader, BOOTSTRAP))
+                    .revokeToken(RevokeTokenRequest.newBuilder()
+                            .setName("revoked")
+                            .setTxnId(UUID.randomUUID().toString())
+                            .build());
+
+            for (MethodStream stream : List.of(atLeader, atFollower)) {
+                assertThat(stream.outcome(compound("own", "ada"))).startsWith("PERMISSION_DENIED");
+                assertThat(stream.outcome(request("events.record", newEvent()))).startsWith("PERMISSION_DENIED");
+            }
+        }
+    }
+
+    @Test
+    void streamedMethodsCountTowardTheCallsOfTheirToken() throws Exception {
+        String greedy = token("stream-greedy", AccessRole.ACCESS_ROLE_WRITER);
+        String modest = token("stream-modest", AccessRole.ACCESS_ROLE_WRITER);
+        await().atMost(SOON).until(() -> commit(as(follower, modest)) == Status.Code.OK);
+        try (var crowded = new MethodStream(as(leader, greedy));
+                var other = new MethodStream(as(leader, modest))) {
+            for (int call = 0; call < CALLS_MAX; call++) {
+                assertThat(crowded.outcome(request("budget.settle", "{"))).startsWith("INVALID_REQUEST");
+                assertThat(crowded.outcome(compound("own", "ada"))).isEqualTo("OK");
+            }
+            try (var crowd = new Crowd(cluster.leader().address(), greedy)) {
+                crowd.waitForReads(2 * CALLS_MAX);
+                await().atMost(SOON).until(() -> !crowd.ends().isEmpty());
+
+                for (AgentRequest request : List.of(compound("own", "ada"), request("events.record", newEvent()))) {
+                    assertThat(crowded.outcome(request))
+                            .startsWith("OVERLOADED")
+                            .contains("callsMax");
+                    assertThat(other.outcome(request)).isEqualTo("OK");
+                }
+            }
+            await().atMost(SOON).until(() -> crowded.outcome(compound("own", "ada")), "OK"::equals);
+        }
+    }
+
+    private static String newEvent() {
+        return "{'session_id':'s','create':{},'events':[{'key':'" + UUID.randomUUID()
+                + "','type':'note','payload':{}}]}";
+    }
+
+    private static AgentRequest request(String method, String params) {
+        return AgentRequest.newBuilder()
+                .setNamespace("own")
+                .setMethod(method)
+                .setParams(ByteString.copyFromUtf8(params.replace('\'', '"')))
+                .setTxnId(UUID.randomUUID().toString())
+                .build();
+    }
+
+    /** Returns a request that records an event, which only a method may write, and puts a key. */
+    private static AgentRequest compound(String namespace, String agent) {
+        Transaction.Builder put = Crowd.commit("k", "1").getTransaction().toBuilder();
+        put.getOperationsBuilder(0).setNamespace(namespace).setAgentId(agent);
+        return request("compound", "").toBuilder()
+                .addItems(CompoundItem.newBuilder()
+                        .setMethod("events.record")
+                        .setParams(request("", newEvent()).getParams()))
+                .addItems(CompoundItem.newBuilder().setTransaction(put))
+                .build();
+    }
+
+    /** A commit stream with one request in flight. */
+    private static final class MethodStream implements AutoCloseable {
+        private final BlockingClientCall<StreamedCommit, StreamedAnswer> call;
+
+        MethodStream(Channel channel) {
+            call = ClientCalls.blockingBidiStreamingCall(
+                    channel,
+                    CommitStreamServiceGrpc.getCommitStreamMethod(),
+                    CallOptions.DEFAULT.withDeadlineAfter(2, TimeUnit.MINUTES));
+        }
+
+        StreamedAnswer send(StreamedCommit message) throws InterruptedException, StatusException {
+            boolean unused = call.write(message);
+            return call.read();
+        }
+
+        /** Returns OK, or the error of the request or of the stream. */
+        String outcome(AgentRequest request) throws InterruptedException {
+            try {
+                StreamedAnswer answer = execute(request);
+                return answer.hasExecuted() ? "OK" : answer.getError().getCode() + " " + answer.getError();
+            } catch (StatusException e) {
+                return e.getMessage();
+            }
+        }
+
+        /** Returns the id of a new reservation. */
+        String reserve() throws InterruptedException, StatusException {
+            StreamedAnswer answer = execute(request("budget.reserve", "{'agent':'a'}"));
+            assertThat(answer.hasExecuted()).as("%s", answer).isTrue();
+            return answer.getExecuted().getResult().toStringUtf8().replaceFirst("^.*?\"id\":\"([^\"]+)\".*$", "$1");
+        }
+
+        private StreamedAnswer execute(AgentRequest request) throws InterruptedException, StatusException {
+            return send(
+                    StreamedCommit.newBuilder().setNumber(1).setExecute(request).build());
+        }
+
+        @Override
+        public void close() {
+            call.cancel("the test has ended", null);
         }
     }
 }
