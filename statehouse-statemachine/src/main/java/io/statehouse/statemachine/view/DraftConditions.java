@@ -32,8 +32,8 @@ final class DraftConditions {
         if (condition instanceof CommitCondition.UnchangedSince && draft.writes(key)) {
             throw new DraftException("the number of a draft's commit is not known");
         }
-        boolean isOnValue = !(condition instanceof CommitCondition.VersionEquals);
-        if (isOnValue && operations.stream().anyMatch(operation -> operation.lifetime() instanceof Lifetime.Until)) {
+        // Even a version depends on it, because a later operation may be skipped.
+        if (operations.stream().anyMatch(operation -> operation.lifetime() instanceof Lifetime.Until)) {
             throw new DraftException("a deadline may pass before the commit");
         }
         Key list = draft.appendedList(key);
@@ -46,6 +46,7 @@ final class DraftConditions {
         if (operations.isEmpty()) {
             return List.of(condition);
         }
+        boolean isOnValue = !(condition instanceof CommitCondition.VersionEquals);
         if (isOnValue && operations.stream().anyMatch(DraftConditions::replacesValue)) {
             return List.of();
         }
