@@ -19,7 +19,7 @@ _log = logging.getLogger("statehouse.runs")
 LINGER_SECONDS = 0.05
 """Covers a framework's work between two steps in a long conversation. A crash loses what has waited."""
 
-Flush = Callable[[], None]
+Flush = Callable[[], object]
 
 
 class _Timer:
