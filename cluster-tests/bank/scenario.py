@@ -28,6 +28,8 @@ Decision = Literal["approve", "reject", "ignore"]
 Pace = Literal["at-once", "after-acceptance", "after-end"]
 
 _FAULTS_PER_OUTBOX_KILL = 4
+_POSTS_PER_TURN = 5
+"""The checkpoints and task writes that any turn posts, up to its first response."""
 STEPS = ("store-request", "store-response", "model", "tool-start", "tool-end", "late-payment", "reconcile", "answer")
 """The points at which a worker signals itself. At `late-payment`, the bank has a request that takes effect later."""
 SIGNALS = ("SIGKILL", "SIGTERM", "SIGSTOP")
@@ -228,7 +230,9 @@ class _Generator:
         scenario.faults[name] = [self._fault(0.7 * number / faults) for number in range(faults)]
         if binding.module == "langchain_agent":
             kills = range(math.ceil(faults / _FAULTS_PER_OUTBOX_KILL))
-            scenario.faults[name][:0] = [Fault("SIGKILL", "outbox", (scenario.seed + one) % 4, 0, 0) for one in kills]
+            scenario.faults[name][:0] = [
+                Fault("SIGKILL", "outbox", (scenario.seed + 2 * one) % _POSTS_PER_TURN, 0, 0) for one in kills
+            ]
         scenario.deployments[name] = self._deployments()
 
     def _conversation(self, binding: Binding, number: int) -> Conversation:

@@ -8,6 +8,7 @@ from contextvars import ContextVar
 from typing import Any
 
 from statehouse.aio._calls import AsyncCalls
+from statehouse.runs import binding
 from statehouse.sync._calls import Calls
 
 from ..logs import Record
@@ -66,12 +67,10 @@ def reach(step: str) -> None:
 
 
 def watch_store_requests() -> None:
-    """Makes a step of each request that the clients send to the store, of each response, and of each outbox."""
+    """Makes a step of each request that the clients send to the store, and of each response."""
     send, async_send = Calls.send, AsyncCalls.send
 
     def watched(*arguments: Any, **options: Any) -> Any:
-        if isinstance(request := arguments[2], dict) and request.get("method") == "compound":
-            reach("outbox")
         reach("store-request")
         response = send(*arguments, **options)
         reach("store-response")
@@ -85,3 +84,18 @@ def watch_store_requests() -> None:
 
     Calls.send = watched  # type: ignore[method-assign]
     AsyncCalls.send = async_watched  # type: ignore[method-assign]
+
+
+def watch_outbox() -> None:
+    """Makes a step of each checkpoint that is left in an outbox. The last release has none."""
+    if not hasattr(binding, "Outbox"):
+        return
+    post = binding.Outbox.post
+
+    def watched(*arguments: Any, **options: Any) -> bool:
+        is_posted = post(*arguments, **options)
+        if is_posted:
+            reach("outbox")
+        return is_posted
+
+    binding.Outbox.post = watched  # type: ignore[method-assign]
