@@ -44,7 +44,7 @@ class DraftViewTest {
     private static final List<Key> PLAIN =
             Stream.of("a", "a/1", "z", "\uFF5E", "\uD83D\uDE00").map(ADA::key).toList();
 
-    private static final int TICK_MILLIS = 10;
+    private static final long TICK_MILLIS = 10;
 
     private final Random random = RandomSeed.random(DraftViewTest.class);
     private StateMachine machine = open();
@@ -62,7 +62,7 @@ class DraftViewTest {
             for (Key key : keys()) {
                 assertThat(text(draft.find(key))).as("%s in %s", key, all).isEqualTo(text(real.find(key)));
                 assertThat(draft.createdAt(key)).isEqualTo(real.createdAt(key));
-                long version = 1 + random.nextInt(6);
+                long version = 1L + random.nextInt(6);
                 int count = 1 + random.nextInt(6);
                 assertThat(text(draft.findVersion(key, version))).isEqualTo(text(real.findVersion(key, version)));
                 assertThat(versions(draft, key, version, count)).isEqualTo(versions(real, key, version, count));
