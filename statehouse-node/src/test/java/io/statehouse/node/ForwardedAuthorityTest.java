@@ -336,7 +336,7 @@ class ForwardedAuthorityTest {
                 StreamedAnswer answer = execute(request);
                 return answer.hasExecuted() ? "OK" : answer.getError().getCode() + " " + answer.getError();
             } catch (StatusException e) {
-                return e.getMessage();
+                return String.valueOf(e.getMessage());
             }
         }
 
