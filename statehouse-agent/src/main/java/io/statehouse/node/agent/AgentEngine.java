@@ -257,22 +257,26 @@ public final class AgentEngine {
         decisions.policy().require(caller, Role.WRITER, request.namespace());
         decisions.requireId("txn_id", request.txnId().value());
         CompoundCall compound = new CompoundCall(decisions, caller, request);
-        for (CompoundRequest.Item item : request.items()) {
-            switch (item) {
-                case CompoundRequest.Transaction transaction -> compound.add(transaction.transaction());
-                case CompoundRequest.Invocation invocation -> {
-                    var call = new Call(
-                            TimelineId.MAIN,
-                            request.namespace(),
-                            invocation.method(),
-                            compound.nextId(),
-                            invocation.params());
-                    Admitted admitted = admit(caller, call, authorize(caller, call, true));
-                    compound.add(call.method(), admitted.method(), admitted.context(), admitted.params());
-                }
+        for (int index = 0; index < request.items().size(); index++) {
+            try {
+                addItem(compound, caller, request.namespace(), request.items().get(index));
+            } catch (ServiceException e) {
+                throw CompoundRequest.inItem(index, e);
             }
         }
         return CompletableFuture.supplyAsync(compound::run, waiters);
+    }
+
+    private void addItem(CompoundCall compound, CallContext caller, String namespace, CompoundRequest.Item item) {
+        switch (item) {
+            case CompoundRequest.Transaction transaction -> compound.add(transaction.transaction());
+            case CompoundRequest.Invocation invocation -> {
+                var call = new Call(
+                        TimelineId.MAIN, namespace, invocation.method(), compound.nextId(), invocation.params());
+                Admitted admitted = admit(caller, call, authorize(caller, call, true));
+                compound.add(call.method(), admitted.method(), admitted.context(), admitted.params());
+            }
+        }
     }
 
     /** A call that passed authorization. */

@@ -1,6 +1,7 @@
 package io.statehouse.node.agent.compound;
 
 import io.statehouse.node.error.Refusals;
+import io.statehouse.node.error.ServiceException;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.json.JsonNode;
@@ -23,6 +24,11 @@ public record CompoundRequest(String namespace, TxnId txnId, String hash, List<I
         if (items.isEmpty()) {
             throw Refusals.invalid("items", "empty");
         }
+    }
+
+    /** Returns an error that fails the whole request, with the position of the item that caused it. */
+    public static ServiceException inItem(int index, ServiceException error) {
+        return new ServiceException(error.kind(), "items[" + index + "]: " + error.text(), error.details());
     }
 
     /** One part of the request. */

@@ -10,6 +10,7 @@ import io.statehouse.node.agent.method.MethodResult;
 import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.decision.WaiterThreads;
 import io.statehouse.node.error.Refusals;
+import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.failure.Failures;
 import io.statehouse.node.grpc.call.Calls;
 import io.statehouse.node.grpc.mapping.ApiMapper;
@@ -21,6 +22,8 @@ import io.statehouse.proto.v1.AgentServiceGrpc;
 import io.statehouse.proto.v1.CompoundItem;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.json.JsonNode;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -94,11 +97,19 @@ record AgentEndpoint(Calls calls, AgentEngine engine, JsonGuard guard, ApiMapper
                 .addAllItems(request.getItemsList())
                 .build()
                 .toByteArray();
-        return new CompoundRequest(
-                namespace,
-                id,
-                IdempotencyKey.ofBytes(contents),
-                request.getItemsList().stream().map(item -> item(item, id)).toList());
+        return new CompoundRequest(namespace, id, IdempotencyKey.ofBytes(contents), items(request, id));
+    }
+
+    private List<CompoundRequest.Item> items(AgentRequest request, TxnId id) {
+        List<CompoundRequest.Item> items = new ArrayList<>();
+        for (CompoundItem item : request.getItemsList()) {
+            try {
+                items.add(item(item, id));
+            } catch (ServiceException e) {
+                throw CompoundRequest.inItem(items.size(), e);
+            }
+        }
+        return items;
     }
 
     private CompoundRequest.Item item(CompoundItem item, TxnId id) {

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 class CompoundTest extends ReviewFixture {
     private static final String EXECUTE = "AgentService/Execute";
     private static final String SECRET = "ada-lovelace";
+    private static final String HASH = "'" + "A".repeat(43) + "='";
 
     /** A method call, or with an empty method a transaction. */
     private record Item(String method, String json) {
@@ -140,6 +141,7 @@ class CompoundTest extends ReviewFixture {
                 with(put("k"), condition("", "'agentUnchangedSince':1000000")),
                 transaction(operation("tool-results", "k", "'json':1")),
                 transaction(operation("k", "'deletePrefix':{}")),
+                transaction(operation("k", "'parts':{'bytes':1200000,'sha256':" + Collections.nCopies(5, HASH) + "}")),
                 transaction(operation("k", "'json':1,'timeline':1")))) {
             assertStopsAt(put(newId()), item);
             assertNotShared(item);
@@ -173,7 +175,9 @@ class CompoundTest extends ReviewFixture {
                 new Item("guard.begin", run.beginning("t1", "'wait_ms':1")),
                 new Item("budget.settle", "{'unknown':1}"),
                 put(""))) {
-            assertThat(send(newId(), List.of(put("k"), item))).as(item.text()).contains("invalid_argument");
+            assertThat(send(newId(), List.of(put("k"), item)))
+                    .as(item.text())
+                    .contains("invalid_argument", "items[1]: ");
         }
         String valid = members(List.of(put("k")));
         for (String request : List.of(
@@ -410,7 +414,7 @@ class CompoundTest extends ReviewFixture {
             for (Item first : List.of(note("s"), release(new Attempt("s", "r")))) {
                 assertThat(sendAs(writer, first, forbidden))
                         .as(forbidden.text())
-                        .contains("permission_denied");
+                        .contains("permission_denied", "items[1]: ");
             }
         }
         assertThat(sendAs(reader, allowed)).contains("permission_denied");
