@@ -3,13 +3,14 @@
 import asyncio
 import uuid
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import aclosing
+from contextlib import aclosing, closing
 from dataclasses import dataclass
+from itertools import cycle
 from types import SimpleNamespace
 
 import pytest
 from langchain.agents import create_agent
-from langchain.agents.middleware import HumanInTheLoopMiddleware, wrap_model_call
+from langchain.agents.middleware import HumanInTheLoopMiddleware, after_agent, wrap_model_call
 from langchain_core.language_models import GenericFakeChatModel
 from langchain_core.messages import AIMessage, HumanMessage, SystemMessage
 from langchain_core.runnables import RunnableConfig
@@ -230,6 +231,43 @@ def test_a_stream_that_is_dropped_after_its_answer_has_completed(shop, options, 
             if repr(chunk).count("Done: sent") > earlier:
                 break
     assert (statuses(house), shop.payments) == (["completed"] * 2, ["A 5"] * 2)
+
+
+@pytest.mark.parametrize("mode", ["values", "updates", "messages"])
+@pytest.mark.parametrize("shape", ["node", "subgraph", "hook"])
+def test_a_stream_that_is_dropped_between_a_reply_and_a_payment_can_be_delivered_again(shop, shape, mode):
+    house, model = StatehouseMiddleware(shop.db, "support"), GenericFakeChatModel(messages=cycle(["Paying"]))
+    paid = []
+
+    @house.guard(key=lambda a: a["order"])
+    def pay(order: str) -> None:
+        paid.append(order)
+
+    def reply(state):
+        return {"messages": [model.invoke(state["messages"])]}
+
+    def settle(state, runtime):
+        pay("A")
+
+    if shape == "hook":
+        graph = create_agent(model, middleware=[after_agent(settle)], checkpointer=InMemorySaver())
+    else:
+        graph = chain(reply if shape == "node" else create_agent(model), settle)
+    graph, call = house.attach(graph), named("r")
+    with closing(graph.stream(said("hi"), call, stream_mode=mode, subgraphs=True)) as chunks:
+        next(chunk for chunk in chunks if "Paying" in repr(chunk))
+    assert (statuses(house), paid) == (["failed"], [])
+    graph.invoke(said("hi"), call)
+    assert (statuses(house), paid) == (["completed"], ["A"])
+
+
+@pytest.mark.parametrize("mode", ["values", "updates", "messages"])
+def test_a_stream_that_is_dropped_after_the_reply_of_the_last_node_has_completed(shop, mode):
+    house, model = StatehouseMiddleware(shop.db, "support"), GenericFakeChatModel(messages=iter(["Paid"]))
+    graph = house.attach(chain(lambda state: {"messages": [model.invoke(state["messages"])]}))
+    with closing(graph.stream(said("hi"), thread("s"), stream_mode=mode)) as chunks:
+        next(chunk for chunk in chunks if "Paid" in repr(chunk))
+    assert statuses(house) == ["completed"]
 
 
 @pytest.mark.parametrize(("last", "status"), [("the", "failed"), ("answer", "completed")])

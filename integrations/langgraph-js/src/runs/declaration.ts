@@ -22,6 +22,11 @@ export function isAgentGraph(graph: Graph): boolean {
   return "model_request" in graph.nodes;
 }
 
+/** Whether a response without tool calls is a graph's last action. In a hand-built graph, any node may follow it. */
+export function endsWithAnswer(graph: Graph): boolean {
+  return isAgentGraph(graph) && !Object.keys(graph.nodes).some((name) => name.endsWith(".after_agent"));
+}
+
 /** Returns the application's own `configurable` values, apart from those that are bound to the graph. */
 export function settingsOf(configurable: Values = {}, graph?: Graph): Values {
   const bound = graph?.config?.configurable ?? {};

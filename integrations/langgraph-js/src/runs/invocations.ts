@@ -46,7 +46,7 @@ import {
   toolSession,
 } from "statehouse-client/runs";
 import { FENCE } from "../saver/fence.js";
-import { boundInput, isAgentGraph, nameOfGraph, settingsOf } from "./declaration.js";
+import { boundInput, endsWithAnswer, nameOfGraph, settingsOf } from "./declaration.js";
 import { type Attachment, attachments, type Graph, recordersOf } from "./graphs.js";
 import { continuation, EndListener, interruptsIn } from "./interrupts.js";
 import { openOutbox } from "./outbox.js";
@@ -452,7 +452,7 @@ class Invocation {
   /** A consumer that leaves after the final answer has not made the run fail. */
   private async hasFinalAnswer(): Promise<boolean> {
     const { graph, scope, starter } = this;
-    if (!scope.isAnswered || isAgentGraph(graph)) {
+    if (!scope.isAnswered || endsWithAnswer(graph)) {
       return scope.isAnswered;
     }
     const state = graph.checkpointer ? await starter?.state().catch(() => undefined) : undefined;

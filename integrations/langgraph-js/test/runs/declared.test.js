@@ -1,5 +1,6 @@
 // Attached graphs, and the shapes of programs whose runs the middleware must infer.
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { BaseChatModel } from "@langchain/core/language_models/chat_models";
@@ -16,7 +17,7 @@ import {
 } from "@langchain/langgraph";
 import { ToolNode, toolsCondition } from "@langchain/langgraph/prebuilt";
 import { Pregel } from "@langchain/langgraph/pregel";
-import { createAgent, humanInTheLoopMiddleware, tool } from "langchain";
+import { createAgent, createMiddleware, humanInTheLoopMiddleware, tool } from "langchain";
 import { resume, StatehouseMiddleware } from "langgraph-checkpoint-statehouse/middleware";
 import { NOT_DONE, Recording } from "statehouse-client/runs";
 import { z } from "zod";
@@ -276,6 +277,30 @@ for (const streamMode of ["values", "updates"]) {
     }
   });
 }
+
+test("a stream that is left between the answer and a hook that pays can be delivered again", async () => {
+  const { house, paid } = await office(StatehouseMiddleware);
+  const pay = house.guard({ name: "pay", key: ({ order }) => order }, ({ order }) => paid.push(order));
+  const left = new AbortController();
+  const settle = async () => {
+    if (!left.signal.aborted) {
+      await once(left.signal, "abort");
+      throw new Error("the consumer has left");
+    }
+    await pay({ order: "A" });
+  };
+  const middleware = [house, createMiddleware({ name: "settle", afterAgent: settle })];
+  const agent = agentOf({ answer: () => ({ text: "Paying" }), middleware, ...saved() });
+  const config = thread("s", { runId: "r" });
+  for await (const _ of await agent.stream(input("hi"), { ...config, streamMode: "updates" })) {
+    break;
+  }
+  await house.flush();
+  left.abort();
+  assert.deepEqual([paid, await statuses(house)], [[], ["failed"]]);
+  await agent.invoke(input("hi"), config);
+  assert.deepEqual([paid, await statuses(house)], [["A"], ["completed"]]);
+});
 
 test("a rerun does not run the tool of a sibling agent without a recorder", async () => {
   const { db, house, paid } = await office(StatehouseMiddleware);

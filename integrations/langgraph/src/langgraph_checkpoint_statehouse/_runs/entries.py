@@ -42,3 +42,8 @@ def own_name(graph: Graph) -> str | None:
 def is_agent(graph: Graph) -> bool:
     """Whether a graph's input is the user's messages."""
     return (graph.config or {}).get("metadata", {}).get("ls_integration") in _AGENTS
+
+
+def ends_with_answer(graph: Graph) -> bool:
+    """Whether a response without tool calls is a graph's last action. In a hand-built graph, any node may follow it."""
+    return is_agent(graph) and not any(name.endswith(".after_agent") for name in graph.nodes)

@@ -41,7 +41,7 @@ from .chat_models import require_installed
 from .conversion import decode
 from .delivery import Delivery, EventDelivery
 from .discovery import entry_of, survey
-from .entries import ATTACH, Graph, is_agent
+from .entries import ATTACH, Graph, ends_with_answer, is_agent
 from .inputs import (
     CONTEXT,
     INPUT,
@@ -205,7 +205,7 @@ class Invocation:
                     yield from self.note_interrupts()
             elif is_dropped and (self._has_events or isinstance(error, GeneratorExit)):
                 with suppress(Exception):
-                    error = None if self.delivery.is_answered or (yield from self._has_no_step_left()) else error
+                    error = None if (yield from self._has_delivered_all()) else error
         finally:
             deferral = self._fence.deferral
             try:
@@ -485,9 +485,12 @@ class Invocation:
             return scope.answered is not None
         return len((yield from self._thread.latest({_RUN: scope.info.id, "source": "input"}, 2))) != 1
 
-    def _has_no_step_left(self) -> Plan[bool]:
-        """Whether the last state that the stream has delivered is final."""
-        if not (self.delivery.has_state and self._thread and (self._entry or self._is_admitted)):
+    def _has_delivered_all(self) -> Plan[bool]:
+        """Whether the last response or state that the stream has delivered is final."""
+        delivery = self.delivery
+        if delivery.is_answered and ends_with_answer(self._graph):
+            return True
+        if not ((delivery.is_answered or delivery.has_state) and self._thread and (self._entry or self._is_admitted)):
             return False
         if (yield from self._thread.state()).next:
             return False
