@@ -10,7 +10,7 @@ from refunds import freeze, isolated
 
 from statehouse import AsyncClient, Client, Put, QuotaExceeded, Unavailable
 from statehouse.runs import NOT_DONE, Guard, GuardError, Recorder, Recording, Usage, current_call
-from statehouse.runs._events import journal
+from statehouse.runs._events import journals as cache
 from statehouse.runs.binding import ModelReply, ModelRequest, RunScope, ToolResult, call_part, text_part
 from statehouse.runs.messages import tool_message
 
@@ -61,7 +61,7 @@ def outage(monkeypatch):
 
 
 def test_events_and_outcomes_are_buffered_in_order_and_retried_in_the_background(db, outage, monkeypatch):
-    monkeypatch.setattr(journal, "RETRY_SECONDS", 0.01)
+    monkeypatch.setattr(cache, "RETRY_SECONDS", 0.01)
     house = recorder(db, guards={"refund": Guard()})
     assert tool(house, lambda: outage.set() or "sent") == "sent"
     model(house, [said("user", "hi")], said("assistant", "hello"))
@@ -76,7 +76,7 @@ def test_events_and_outcomes_are_buffered_in_order_and_retried_in_the_background
 
 
 def test_a_full_buffer_leaves_a_gap(db, outage, monkeypatch):
-    monkeypatch.setattr(journal, "BUFFER_BYTES_MAX", 10_000)
+    monkeypatch.setattr(cache, "BUFFER_BYTES_MAX", 10_000)
     house = recorder(db)
     outage.set()
     model(house, [said("user", "hi")], said("assistant", "x" * 10_000))
@@ -123,7 +123,7 @@ def test_large_events_and_results(db):
 
 
 def test_storage_is_linear_even_if_sessions_are_evicted(db, monkeypatch):
-    monkeypatch.setattr(journal, "CACHED_SESSIONS_MAX", 1)
+    monkeypatch.setattr(cache, "CACHED_SESSIONS_MAX", 1)
     house, messages = recorder(db), []
     for turn in range(12):
         messages.append(said("user", f"question {turn:02}"))
@@ -135,7 +135,7 @@ def test_storage_is_linear_even_if_sessions_are_evicted(db, monkeypatch):
 
 
 def test_cached_logs_are_bounded_by_bytes_and_eviction_replays_no_response(db, monkeypatch):
-    monkeypatch.setattr(journal, "CACHED_BYTES_MAX", 250_000)
+    monkeypatch.setattr(cache, "CACHED_BYTES_MAX", 250_000)
     house, question = recorder(db), [said("user", "x" * 100_000)]
     plan = {"role": "assistant", "parts": [call_part("c", "refund", {})]}
     for session_id in "sabcd":
@@ -151,7 +151,7 @@ def test_cached_logs_are_bounded_by_bytes_and_eviction_replays_no_response(db, m
 
 
 def test_an_outage_loses_no_event_of_a_call_whose_log_was_evicted(db, outage, monkeypatch):
-    monkeypatch.setattr(journal, "CACHED_BYTES_MAX", 0)
+    monkeypatch.setattr(cache, "CACHED_BYTES_MAX", 0)
     house = recorder(db)
 
     def evict_and_record():

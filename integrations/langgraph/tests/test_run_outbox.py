@@ -3,10 +3,12 @@
 import subprocess
 import sys
 import time
+from collections import deque
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
-from langchain.agents.middleware import after_model, before_model
+from langchain.agents.middleware import after_model, before_model, wrap_model_call
 from langchain_core.callbacks import BaseCallbackHandler
 from refund_agent import Agent, AsyncAgent, Graph, Scripted, chain, said, thread
 from refunds import isolated
@@ -26,7 +28,7 @@ GUARDED = {"guards": {"refund": Guard()}, "reserve": "0.05", "lease": 600}
 def no_timer(monkeypatch):
     """Leaves the outbox to the run's requests, however slow the machine is."""
     monkeypatch.setattr("statehouse.runs._events.journal.flush_later", lambda *_: None)
-    monkeypatch.setattr(barrier, "LINGER_SECONDS", 60)
+    monkeypatch.setattr(barrier, "linger_seconds", lambda: 60)
 
 
 @pytest.fixture
@@ -103,7 +105,7 @@ def test_claim_and_reservation_are_durable_before_they_are_used(funded):
 
 @pytest.mark.parametrize("kind", [Agent, AsyncAgent])
 def test_no_checkpoint_precedes_the_response_that_it_contains(funded, kind, monkeypatch):
-    monkeypatch.setattr(linger, "LINGER_SECONDS", 0.001)
+    monkeypatch.setattr(linger, "linger_seconds", lambda: 0.001)
     agent = kind(funded, **GUARDED)
     agent.say("s", "pay A,B 5")
     events = [
@@ -147,6 +149,41 @@ def test_response_waits_only_beside_asynchronous_checkpoints_of_our_saver(funded
 
     Agent(funded, build={"before": [look]}, **GUARDED, **options).say("s", "hi", **call)
     assert seen == [is_durable]
+
+
+@pytest.mark.parametrize(
+    ("requests", "seconds"),
+    [([], 0.05), ([0.01] * 8, 0.05), ([0.01, 3.0], 0.05), ([0.01, *[0.3] * 8], 0.6), ([5.0] * 8, 2.0)],
+)
+def test_items_wait_longer_only_while_all_requests_are_slow(monkeypatch, requests, seconds):
+    monkeypatch.setattr(linger, "_recent", deque(requests, linger._recent.maxlen))
+    assert linger.linger_seconds() == seconds
+
+
+def test_slow_step_adds_no_commit_while_requests_are_slower(funded, monkeypatch):
+    agent = Agent(funded, build={"before": [after_model(lambda state, runtime: time.sleep(0.2))]}, **GUARDED)
+    agent.say("warm", "hi")
+    execute = Calls._execute
+    monkeypatch.setattr(Calls, "_execute", lambda *given: time.sleep(1) or execute(*given))
+    monkeypatch.setattr(linger, "_recent", deque([1.0], 1))
+    before = len(commits_of(funded, agent))
+    agent.say("s", "pay A 5")
+    assert len(commits_of(funded, agent)) - before == 4
+    assert linger._recent[0] > 1
+
+
+@pytest.mark.usefixtures("no_timer")
+def test_response_waits_although_the_run_started_late(funded, monkeypatch):
+    seen, later = [], SimpleNamespace(monotonic=lambda: time.monotonic() + GUARDED["lease"])
+
+    @wrap_model_call
+    def wait(request, handler):
+        monkeypatch.setattr("statehouse.runs._core.run.time", later)
+        return handler(request)
+
+    look = after_model(lambda state, runtime: seen.append("llm_response" in funded.types("s")))
+    Agent(funded, build={"before": [wait, look]}, **GUARDED).say("s", "hi")
+    assert seen == [False]
 
 
 @pytest.mark.usefixtures("no_timer")

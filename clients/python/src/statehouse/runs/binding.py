@@ -56,7 +56,7 @@ from ._costs.meter import Metering, current_metering
 from ._costs.provider_usage import hosted_tool_units, member, provider_bill, with_provider_usage
 from ._events.dangling import UNKNOWN_OUTCOME, MissingResult
 from ._events.interrupts import Question, Reply
-from ._events.linger import LINGER_SECONDS
+from ._events.linger import linger_seconds
 from ._events.outbox import Outbox
 from ._guards.guard import signaled_pause
 from ._reruns.rerun import current_rerun
@@ -64,7 +64,6 @@ from ._serving.loop import ServeLoop
 from .recorder import Recorder, RecorderOptions
 
 __all__ = [
-    "LINGER_SECONDS",
     "UNKNOWN_OUTCOME",
     "Abort",
     "Answer",
@@ -107,6 +106,7 @@ __all__ = [
     "hosted_tool_units",
     "in_thread",
     "is_intercepting",
+    "linger_seconds",
     "locate_node_with",
     "locate_session_with",
     "location_of",

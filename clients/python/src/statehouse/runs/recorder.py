@@ -31,7 +31,8 @@ from ._core.tool import PlannedCall, ToolCall
 from ._costs.prices import list_price
 from ._declared.decorators import Declaring
 from ._events.dangling import MissingResult, current_result, dangling_calls, shown_result, step_of_call
-from ._events.journal import Journals, is_run_event
+from ._events.journal import is_run_event
+from ._events.journals import Journals
 from ._events.log import step_of
 from ._events.reads import entry_of
 from ._guards.guard import CALL_SESSION_PREFIX, Guard, GuardError

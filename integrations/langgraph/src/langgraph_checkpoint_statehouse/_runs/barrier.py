@@ -16,7 +16,7 @@ from langchain_core.runnables.config import var_child_runnable_config
 from langgraph._internal._constants import CONFIG_KEY_CHECKPOINTER, CONFIG_KEY_DURABILITY
 from langgraph.checkpoint.base import BaseCheckpointSaver
 
-from statehouse.runs.binding import LINGER_SECONDS
+from statehouse.runs.binding import linger_seconds
 
 from .._common.fence import Fence
 
@@ -63,7 +63,7 @@ def wait_for_input() -> None:
     if stored and stored.done() and (failure := stored.result()):
         raise failure
     if not _is_in_event_loop() and (arrival := _checkpoint_arrival()):
-        wait([arrival], LINGER_SECONDS)
+        wait([arrival], linger_seconds())
 
 
 async def await_input() -> None:
@@ -73,7 +73,7 @@ async def await_input() -> None:
         await asyncio.wait([asyncio.wrap_future(stored)], timeout=_WAIT_SECONDS_MAX)
     wait_for_input()
     if arrival := _checkpoint_arrival():
-        await asyncio.wait([asyncio.wrap_future(arrival)], timeout=LINGER_SECONDS)
+        await asyncio.wait([asyncio.wrap_future(arrival)], timeout=linger_seconds())
 
 
 def _checkpoint_arrival() -> Future[None] | None:

@@ -30,7 +30,7 @@ from .._common.info import (
 from .._common.messages import Json, error_text
 from .._common.threads import holding, long_wait, waiting
 from .._events.journal import UNREACHABLE, WAIT_SECONDS, Journal
-from .._events.linger import LINGER_SECONDS
+from .._events.linger import linger_seconds
 from .._events.log import Track
 from .._events.outbox import Outbox
 from .._events.write import Chain, Write
@@ -122,8 +122,7 @@ class Run:
         self._options, self._supersede, self._is_dropped = options, supersede, is_dropped
         self._invocation = secrets.token_hex(12)
         self._worker = settings.workers.get(self.db, settings.lease)
-        # A run's start does not renew a lease of which two thirds are left.
-        self._owned_until = self.began + self.settings.lease * 2 / 3
+        self._owned_until = 0.0
         self._identity: Json = {}
         self.declare(declared or Declaration())
         self._answer = declared.answer if declared and self.is_named else None
@@ -158,7 +157,7 @@ class Run:
 
     def may_post(self, journal: Journal) -> bool:
         """Whether a response or a result may wait in the outbox. A worker that may have a rival must see whose came first."""
-        is_owner = time.monotonic() + LINGER_SECONDS < self._owned_until
+        is_owner = time.monotonic() + linger_seconds() < self._owned_until
         is_shared = self.outbox and self.outbox.journal is journal and self.outbox.accepts
         return bool(is_shared and is_owner and self.previous is None and not self.end)
 
@@ -166,6 +165,10 @@ class Run:
         """A heartbeat that follows a gap does not prove that nobody has taken the run over."""
         if time.monotonic() < self._owned_until:
             self._owned_until = sent + self.settings.lease
+
+    def _note_start(self) -> None:
+        """Precedes a request that may start the run. That does not renew a lease of which two thirds are left."""
+        self._owned_until = self._owned_until or time.monotonic() + self.settings.lease * 2 / 3
 
     def checkpoints(self, outer: EnclosingTool | None) -> Chain | None:
         """Returns the checkpoints whose loss stops a step. A tool that has started may finish."""
@@ -191,6 +194,7 @@ class Run:
         with self._lock:
             self.require_open()
             self._may_own = True
+            self._note_start()
             self._worker.own(self)
         return self.fence | {"start": self._spec() | ({"force": True} if is_forced else {})}
 
@@ -209,6 +213,7 @@ class Run:
                 self.outbox.chain.require_intact()
             self._may_own = False
             self._worker.disown(self)
+            self._note_start()
             self.mode, settings = mode, self.settings
             is_optional = not (settings.has_guards or settings.reserve or settings.journals.is_strict or self._answer)
             try:

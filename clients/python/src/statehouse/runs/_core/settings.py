@@ -7,7 +7,7 @@ from typing import Any, Protocol
 
 from .._common.masker import Masker
 from .._common.usage import Usage
-from .._events.journal import Journals
+from .._events.journals import Journals
 from .._guards.guard import Guard
 from .worker import PROCESS, Workers
 

@@ -7,7 +7,8 @@ from typing import Any
 
 from .._common.digest import digest
 from .._common.messages import Json, ToolResult
-from .journal import UNREACHABLE, Journals
+from .journal import UNREACHABLE
+from .journals import Journals
 from .log import Log, RunEvent
 
 UNKNOWN_OUTCOME = "The outcome of this call is unknown. It may have taken effect."

@@ -1,13 +1,11 @@
-"""Writes the events of sessions in order, and buffers them while the cluster is unreachable."""
+"""Writes the events of one session in order, and buffers them while the cluster is unreachable."""
 
 import logging
 import threading
 import time
-from collections import OrderedDict, deque
-from collections.abc import Mapping
+from collections import deque
 from contextlib import suppress
-from typing import Any
-from weakref import WeakValueDictionary
+from typing import Any, Protocol
 
 from ... import _json
 from ..._ambient import Reads
@@ -16,7 +14,7 @@ from ..._placing import MAIN
 from ...exceptions import NotFound, OutcomeUnknown, Refused, StatehouseError, Unavailable
 from ...sync.client import Client
 from .._common.messages import Json
-from .linger import flush_later
+from .linger import flush_later, timed_request
 from .log import Log, RunEvent, new_event
 from .requests import compound_items, request_of
 from .seen import SeenMessages
@@ -26,10 +24,6 @@ _log = logging.getLogger("statehouse.runs")
 
 UNREACHABLE = (Unavailable, OutcomeUnknown)
 
-CACHED_SESSIONS_MAX = 256
-CACHED_BYTES_MAX = 128 << 20
-BUFFER_BYTES_MAX = 32 << 20
-RETRY_SECONDS = 5.0
 WAIT_SECONDS = 1.0
 """How long the server may hold a request whose verdict is to wait."""
 READS_PER_COMMIT = 900
@@ -38,101 +32,25 @@ _RUN_REASONS = ("run_exists", "run_lost", "run_missing", "session_restarted", "h
 _OLD_NODE_SECONDS = 60.0
 
 
-class Journals:
-    """The recently used sessions of one agent, and the background thread that retries their buffered writes."""
+class Owner(Protocol):
+    """The state that the journals of one agent share; see `Journals`."""
 
-    def __init__(self, db: Client, agent: str, labels: Mapping[str, str], is_strict: bool) -> None:
-        self.db: Client = db
-        self.agent: str = agent
-        self.is_strict: bool = is_strict
-        self.labels: dict[str, str] = {**labels, "agent": agent}
-        self._cached: OrderedDict[str, Journal] = OrderedDict()
-        self._behind: dict[Journal, None] = {}
-        """The journals with buffered writes, in order. A session can have two: a running call keeps an evicted one."""
-        self._buffered = 0
-        self._retrying: threading.Thread | None = None
-        self.is_down: bool = False
-        """Whether the last attempt failed. Runs do not wait for the cluster then, unless a guard or a budget needs it."""
-        self.shares_from: float = 0.0
-        """The monotonic time before which no compound request is sent, because a node did not know them."""
-        self._shared: WeakValueDictionary[str, Journal] = WeakValueDictionary()
-        """The journals whose outbox a checkpointer shares. A second one for the session could overtake it."""
-        self._lock = threading.RLock()
+    db: Client
+    agent: str
+    labels: dict[str, str]
+    is_strict: bool
+    is_down: bool
+    shares_from: float
 
-    def share(self, session_id: str) -> "Journal":
-        """Returns a session's journal, which is not replaced for as long as it is in use."""
-        with self._lock:
-            journal = self._shared[session_id] = self.get(session_id)
-            return journal
+    def defer(self, journal: "Journal", size: int) -> bool: ...
 
-    def get(self, session_id: str) -> "Journal":
-        with self._lock:
-            journal = (
-                self._cached.pop(session_id, None)
-                or self._shared.get(session_id)
-                or next((one for one in reversed(self._behind) if one.id == session_id), None)
-                or Journal(self, session_id)
-            )
-            self._evict_logs(CACHED_BYTES_MAX - journal.log.size)
-            self._cached[session_id] = journal
-            if len(self._cached) > CACHED_SESSIONS_MAX:
-                self._cached.popitem(last=False)
-            return journal
-
-    def _evict_logs(self, bytes_max: int) -> None:
-        """Drops the least recently used logs, which can be read again."""
-        excess = sum(journal.log.size for journal in self._cached.values()) - bytes_max
-        for journal in list(self._cached.values()):
-            if excess <= 0:
-                return
-            if journal.log.size and journal not in self._behind:
-                excess -= journal.log.size
-                del self._cached[journal.id]
-
-    def defer(self, journal: "Journal", size: int) -> bool:
-        """Schedules a retry for a journal whose buffer grew by `size` bytes. Returns False if the buffers are full."""
-        with self._lock:
-            self._behind[journal] = None
-            self._buffered += size
-            self.is_down = True
-            if not (self._retrying and self._retrying.is_alive()):
-                _log.warning("Statehouse is unreachable; buffering the events of %s", self.agent)
-                self._retrying = threading.Thread(target=self._retry, name="statehouse-runs-retry", daemon=True)
-                self._retrying.start()
-            return self._buffered <= BUFFER_BYTES_MAX
-
-    def release(self, size: int) -> None:
-        with self._lock:
-            self._buffered -= size
-
-    def flush(self) -> None:
-        """Writes all buffered events, or raises the error that prevents it."""
-        while True:
-            with self._lock:
-                journal = next(iter(self._behind), None)
-                if journal is None:
-                    self._retrying, self.is_down = None, False
-                    return
-            if not journal.is_empty:
-                # A run must not wait for the journal's lock while this call times out.
-                with suppress(Refused):
-                    self.db.health()
-            with journal.lock:
-                journal.flush()
-                with self._lock:
-                    self._behind.pop(journal, None)
-
-    def _retry(self) -> None:
-        while self._retrying is threading.current_thread() and not self.db._calls.connections.is_closed:
-            time.sleep(RETRY_SECONDS)
-            with suppress(StatehouseError):
-                self.flush()
+    def release(self, size: int) -> None: ...
 
 
 class Journal:
     """One session's log and its unsent writes. Callers hold `lock`, except for `commit`, `call` and `post_checkpoint`."""
 
-    def __init__(self, owner: Journals, session_id: str) -> None:
+    def __init__(self, owner: Owner, session_id: str) -> None:
         self.id: str = session_id
         self.lock: threading.RLock = threading.RLock()
         self.log: Log = Log()
@@ -331,7 +249,8 @@ class Journal:
         if not items:
             return {}
         try:
-            result = self._db._calls.compound(list(items.values()))
+            with timed_request():
+                result = self._db._calls.compound(list(items.values()))
         except Refused as refusal:
             if refusal.details.get("field") == "method":
                 self._owner.shares_from = time.monotonic() + _OLD_NODE_SECONDS
@@ -463,7 +382,8 @@ class Journal:
     def _execute(self, method: str, params: Json, id: str | None, wait: float = 0.0) -> Json:
         if wait:
             return dict(self._db._calls.execute(method, params | {"wait_ms": int(wait * 1000)}, id, wait))
-        return dict(self._db.execute(method, params, id=id))
+        with timed_request():
+            return dict(self._db.execute(method, params, id=id))
 
     def _fold(self, write: Write, response: Json) -> None:
         """Notes where the events were stored, and reads those that another worker stored before them."""

@@ -5,8 +5,9 @@ import logging
 import os
 import threading
 import time
-from collections.abc import Callable
-from contextlib import suppress
+from collections import deque
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
 from functools import cache, partial
 from queue import Empty, SimpleQueue
 
@@ -18,8 +19,31 @@ _log = logging.getLogger("statehouse.runs")
 
 LINGER_SECONDS = 0.05
 """Covers a framework's work between two steps in a long conversation. A crash loses what has waited."""
+LINGER_SECONDS_MAX = 2.0
+_REQUESTS_PER_LINGER = 2
+
+_recent: deque[float] = deque(maxlen=8)
+"""The durations of this process's last requests."""
 
 Flush = Callable[[], object]
+
+
+@contextmanager
+def timed_request() -> Iterator[None]:
+    """Encloses a request that the server does not hold."""
+    sent = time.monotonic()
+    yield
+    _recent.append(time.monotonic() - sent)
+
+
+def linger_seconds() -> float:
+    """Returns how long an item waits.
+
+    Under load, the next step takes longer too, and commits of the timer would add to the load. The shortest recent request
+    measures it, so that a single slow one, as in a failover, has no effect.
+    """
+    shortest = min(_recent.copy(), default=0.0)
+    return max(LINGER_SECONDS, min(_REQUESTS_PER_LINGER * shortest, LINGER_SECONDS_MAX))
 
 
 class _Timer:
@@ -37,13 +61,13 @@ class _Timer:
         while True:
             self._await_next(*self.queue.get())
 
-    def _await_next(self, due: float, item: Write | Checkpoint, flush: Flush) -> None:
+    def _await_next(self, posted: float, item: Write | Checkpoint, flush: Flush) -> None:
         self._next = item, flush
-        if item.is_posted and (seconds := due - time.monotonic()) > 0:
-            time.sleep(seconds)
+        while item.is_posted and (seconds := posted + linger_seconds() - time.monotonic()) > 0:
+            time.sleep(min(seconds, LINGER_SECONDS))
         if item.is_posted and flush in self._in_flight:
             # A stalled outbox takes one thread of the pool, not one for each item.
-            self.queue.put((time.monotonic() + LINGER_SECONDS, item, flush))
+            self.queue.put((time.monotonic(), item, flush))
         elif item.is_posted:
             self._in_flight.add(flush)
             try:
@@ -80,5 +104,5 @@ def _timer(pid: int) -> _Timer:
 
 
 def flush_later(item: Write | Checkpoint, flush: Flush) -> None:
-    """Calls `flush` in another thread if the item is still posted after `LINGER_SECONDS`."""
-    _timer(os.getpid()).queue.put((time.monotonic() + LINGER_SECONDS, item, flush))
+    """Calls `flush` in another thread if the item is still posted after `linger_seconds`."""
+    _timer(os.getpid()).queue.put((time.monotonic(), item, flush))

@@ -22,7 +22,7 @@ from .._common.masker import Masker
 from .._common.masking import MASK
 from .._common.messages import Json
 from .._common.placeholders import has_placeholder
-from .._events.journal import Journals
+from .._events.journals import Journals
 from .arguments import Arguments
 from .blocking import types_of
 from .guard import Guard, GuardError
