@@ -31,9 +31,11 @@ from bench_payments import AGENT, LIMIT, MODEL_CALLS_PER_TURN, PRICE, guarded_ag
 from bench_servers import nodes, server_cpu
 from bench_turns import text
 from langgraph_checkpoint_statehouse import StatehouseSaver
-from statehouse import Client
+from statehouse import Client, Retry
 
 TIMEOUT_SECONDS = 300
+RETRY = Retry(try_timeout=60)
+"""The workload overloads the nodes. With the default, requests that only wait there are sent again, and none completes."""
 BUDGET = f"agent:{AGENT}"
 RATE = "turns per second"
 WORKLOAD_OPTIONS = ("conversations", "workers", "model_seconds", "seconds", "warmup")
@@ -93,7 +95,7 @@ def await_start(start: Barrier) -> None:
 
 
 def work(addresses: str, namespace: str, number: int, options: argparse.Namespace) -> Tally:
-    with Client(addresses, namespace=namespace, timeout=TIMEOUT_SECONDS) as db:
+    with Client(addresses, namespace=namespace, timeout=TIMEOUT_SECONDS, retry=RETRY) as db:
         return asyncio.run(hold_conversations(db, range(number, options.conversations, options.workers), options))
 
 
