@@ -12,7 +12,7 @@ import { PACKAGE, ROOT } from "./nodes.js";
 const STRICT =
   "--strict --exactOptionalPropertyTypes --skipLibCheck --module nodenext --target es2022 --lib es2023,dom,dom.asynciterable";
 
-/** What the example of the client's page prints; each platform has its own way of printing objects. */
+/** The expected output of the example in the client's manual page. Each platform formats objects differently. */
 export const PRINTED =
   /^book a flight is version 1\ntrue\n.*it had read plan \{\s*"?goal"?: ?['"]book a flight['"],\s*"?budget"?: ?400,?\s*\}\nhello \d+\nada plan false\n0\.018\n0\n$/s;
 

@@ -1,4 +1,4 @@
-/** What the plugin's page shows: its configuration names what there is, and the model that it starts plays its part. */
+/** Checks the configuration and the scripted model that the plugin's manual page shows. */
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
