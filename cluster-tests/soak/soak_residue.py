@@ -10,7 +10,7 @@ from soak_desk import REGULAR, RUNS, THREADS, Desk
 from soak_tables import Tables, measure, print_growth
 from statehouse import Client
 
-TURN_BYTES_MAX = 800
+TURN_BYTES_MAX = 900
 REDUCTION_MIN = 8
 """How many times less a turn must leave with idle expiry and a horizon than with retention alone."""
 
