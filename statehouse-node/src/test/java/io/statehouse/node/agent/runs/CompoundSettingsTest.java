@@ -52,11 +52,14 @@ class CompoundSettingsTest {
 
     /** Sends a compound request with one put for each actor, and returns the response. */
     private static String putAs(Rpc rpc, String... actors) {
-        String put = "{'transaction':{'origin':{'actor':'%s'},'operations':[{'agentId':'a','key':'%s','json':1}]}}";
-        List<String> items = Arrays.stream(actors)
-                .map(actor -> put.formatted(actor, UUID.randomUUID()))
-                .toList();
+        List<String> items =
+                Arrays.stream(actors).map(CompoundSettingsTest::put).toList();
         String request = "{'method':'compound','txnId':'%s','items':%s}".formatted(UUID.randomUUID(), items);
         return rpc.connect("AgentService/Execute", request.replace('\'', '"'));
+    }
+
+    private static String put(String actor) {
+        return "{'transaction':{'origin':{'actor':'%s'},'operations':[{'agentId':'a','key':'%s','json':1}]}}"
+                .formatted(actor, UUID.randomUUID());
     }
 }
