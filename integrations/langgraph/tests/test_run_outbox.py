@@ -4,6 +4,7 @@ import subprocess
 import sys
 import time
 from collections import deque
+from contextlib import suppress
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -16,7 +17,7 @@ from refunds import isolated
 from langgraph_checkpoint_statehouse import StatehouseSaver, ThreadDeleted, ThreadTakenOver
 from langgraph_checkpoint_statehouse._runs import barrier
 from langgraph_checkpoint_statehouse.middleware import StatehouseMiddleware
-from statehouse import InvalidRequest, Put, QuotaExceeded, Unavailable
+from statehouse import Conflict, InvalidRequest, QuotaExceeded, Unavailable
 from statehouse.runs import Guard
 from statehouse.runs._events import linger
 from statehouse.sync._calls import Calls
@@ -58,7 +59,12 @@ def stored_checkpoints(shop):
 def move_head(shop, **changes):
     """Writes the thread's head without a read of the saver, which would drain the outbox."""
     db = other_saver(shop)._db
-    db.commit(Put("s", "h//", db.get("s", "h//").value | changes))
+    while True:
+        head = db.get("s", "h//")
+        # A checkpoint that is stored in the background must not be overwritten.
+        with suppress(Conflict):
+            db.put("s", "h//", head.value | changes, if_version=head.version)
+            return
 
 
 def statuses(agent):
