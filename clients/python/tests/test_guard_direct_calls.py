@@ -78,11 +78,12 @@ def test_serve_does_not_log_a_rejection_as_a_failure(db, caplog):
     assert [one.getMessage() for one in own if one.name == "statehouse.runs"] == []
 
 
-@pytest.mark.parametrize("nothing", [False, []])
-def test_a_lookup_that_finds_nothing_is_not_taken_for_the_result(db, nothing):
+@pytest.mark.parametrize("nothing", [None, False, []])
+def test_a_lookup_that_finds_nothing_is_not_taken_for_the_result(db, nothing, caplog):
     @Recorder(db, "payments").guard(key=lambda a: a["invoice"], reconcile=lambda _: nothing)
     def pay(invoice):
         raise TimeoutError
 
     with pytest.raises(RunPaused, match="unknown"):
         pay("A")
+    assert f"reconcile returned {nothing!r} for pay/A;" in caplog.text

@@ -88,13 +88,15 @@ test("guard: outside a run, a call runs once per key and only with approval", as
   assert.deepEqual(paid, ["A", "B"]);
 });
 
-test("guard: a lookup that finds nothing is not taken for the result", async () => {
-  const { house } = await office();
-  for (const [at, nothing] of [false, []].entries()) {
+test("guard: a lookup that finds nothing is not taken for the result", async (t) => {
+  const [{ house }, warn] = [await office(), t.mock.method(process, "emitWarning", () => undefined)];
+  for (const [at, nothing] of [undefined, null, false, []].entries()) {
     const send = house.guard({ key, name: `send${at}`, reconcile: () => nothing }, (_: Bill) =>
       Promise.reject(new Error("timeout")),
     );
     await assert.rejects(send(SMALL), RunPaused);
+    const expected = `reconcile returned ${JSON.stringify(nothing)} for send${at}/`;
+    assert.ok(warn.mock.calls.some((call) => String(call.arguments[0]).startsWith(expected)));
   }
 });
 

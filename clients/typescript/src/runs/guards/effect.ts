@@ -96,9 +96,13 @@ export class Effect {
   /** Returns the answer of the guard's `reconcile`. */
   async lookUp(key: string, args: unknown = this.args.real): Promise<unknown> {
     try {
-      const found: unknown = await this.guard.reconcile?.(args);
+      const found: unknown = this.guard.reconcile ? await this.guard.reconcile(args) : UNKNOWN;
       // A search without a match returns these, which must not pass for the result of a payment.
-      return found === false || (Array.isArray(found) && found.length === 0) ? UNKNOWN : (found ?? UNKNOWN);
+      if (found === undefined || found === null || found === false || (Array.isArray(found) && found.length === 0)) {
+        warn(`reconcile returned ${JSON.stringify(found)} for ${key}; return the result, NOT_DONE or UNKNOWN`);
+        return UNKNOWN;
+      }
+      return found;
     } catch (error) {
       warn(`reconcile failed for ${key}: ${this.settings.masked<string>(errorText(error))}`);
       return UNKNOWN;

@@ -474,14 +474,16 @@ class ToolCall:
         key = blocking["idempotency_key"] if blocking else effect.idempotency_key
         step.info = replace(step.info, call_id=call_id, idempotency_key=key)
         found = yield Invoke(step, partial(effect.guard.reconcile, values))
+        name = blocking["key"] if blocking else effect.key
         if isinstance(found.error, Exception):
-            _log.warning(
-                "reconcile failed for %s: %s", blocking["key"] if blocking else effect.key, self._text(found.error)
-            )
+            _log.warning("reconcile failed for %s: %s", name, self._text(found.error))
             return Outcome(UNKNOWN)
         # A search without a match returns these, which must not pass for the result of a payment.
         is_empty = found.value is None or (isinstance(found.value, bool | list | tuple) and not found.value)
-        return Outcome(UNKNOWN) if found.error is None and is_empty else found
+        if found.error is None and is_empty:
+            _log.warning("reconcile returned %r for %s; return the result, NOT_DONE or UNKNOWN", found.value, name)
+            return Outcome(UNKNOWN)
+        return found
 
     def _reuse(self, content: Any) -> ToolResult:
         """Prefers the event of a worker that ran this same call, since it has the framework's whole result."""
