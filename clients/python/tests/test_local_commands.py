@@ -18,6 +18,8 @@ PROGRAMS = {**os.environ, **SMALL_JVM, "PATH": f"{ROOT / 'scripts'}:{os.environ[
 DEFAULT_PORTS = """
 import os, signal, subprocess, sys, urllib.request, statehouse
 
+# A background job ignores SIGINT, and the node would inherit that.
+signal.signal(signal.SIGINT, signal.default_int_handler)
 try:
     statehouse.Client(timeout=5).get("ada", "plan")
     sys.exit("a node answered")

@@ -18,6 +18,14 @@ CONSOLE = re.compile(r"(?ms)^```console\n(.*?)^```$")
 TIMEOUT_SECONDS = 300
 
 
+@pytest.fixture(autouse=True)
+def interruptible():
+    """A background job ignores SIGINT, and the guides' programs would inherit that."""
+    previous = signal.signal(signal.SIGINT, signal.default_int_handler)
+    yield
+    signal.signal(signal.SIGINT, previous)
+
+
 @pytest.fixture
 def project(tmp_path):
     shutil.copy(ROOT / "examples/plain-loop/scripted_model.py", tmp_path)
