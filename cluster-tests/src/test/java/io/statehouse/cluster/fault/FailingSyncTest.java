@@ -29,6 +29,10 @@ class FailingSyncTest {
     private static final Duration END_MAX = Duration.ofSeconds(20);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
 
+    /** The periodic flush of RocksDB would also fail, and could halt the node before its Raft log meets the fault. */
+    private static final String NO_STATE_FLUSH =
+            "-Dstatehouse.soak.flushMillis=" + Duration.ofHours(1).toMillis();
+
     @TempDir
     Path directory;
 
@@ -41,7 +45,8 @@ class FailingSyncTest {
 
     @Test
     void aNodeWhoseLogCannotBeForcedAcknowledgesNothingMoreAndEnds() {
-        try (var node = SingleNode.in(directory, Map.of()).found()) {
+        var options = Map.of("STATEHOUSE_JVM_OPTS", NO_STATE_FLUSH);
+        try (var node = SingleNode.in(directory, options).found()) {
             int acknowledged = 0;
             try (var client = hasty(node)) {
                 putBefore(node);
@@ -64,7 +69,7 @@ class FailingSyncTest {
     /** The control: what Ratis's asynchronous flush makes of the same fault. */
     @Test
     void underAsynchronousFlushTheSameNodeAcknowledgesWhatNoDiskHas() {
-        var options = Map.of("STATEHOUSE_JVM_OPTS", MutantAgent.flag(directory, "M8"));
+        var options = Map.of("STATEHOUSE_JVM_OPTS", NO_STATE_FLUSH + " " + MutantAgent.flag(directory, "M8"));
         try (var node = SingleNode.in(directory, options).found();
                 var client = hasty(node)) {
             putBefore(node);
