@@ -1,4 +1,5 @@
 /** The provenance graph of a transaction: the versions that it read, and the transactions that read its writes. */
+import { listsRead } from "../conversations/events.js";
 import { conversationOf } from "../conversations/reads.js";
 import { explained, lateness } from "../explain.js";
 import { useRequest, useSize } from "../hooks.js";
@@ -65,7 +66,7 @@ function SourceNode({ source, event }) {
 
 /** @param {{ reader: import("../explain.js").Reader, event: any }} props */
 function ReaderNode({ reader, event }) {
-    const { data: conversation, isStale } = useRequest(reader.txnId, signal => conversationOf(reader.commit, signal));
+    const { data: conversation, isStale } = useRequest(reader.txnId, signal => conversationOf(reader.commit, payload => listsRead(payload, reader.ref), signal));
     const versions = reader.commit?.versions ?? [];
     const written = (versions.find((/** @type {any} */ { ref }) => !ref.agentId.startsWith("@")) ?? versions[0])?.ref;
     const actor = reader.commit?.origin?.actor;

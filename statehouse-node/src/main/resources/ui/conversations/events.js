@@ -1,6 +1,7 @@
 /** Reads the events of a session. */
 import { query } from "../api.js";
 import { parsePlain } from "../json.js";
+import { asList } from "./messages.js";
 import { PARTS_BYTES_MAX, joinParts } from "./store.js";
 import { isScore } from "./turns.js";
 
@@ -11,6 +12,10 @@ export const EVENTS_AGENT = "@events:";
 
 /** Whether a recorder wrote an event. Any session can have scores. */
 export const isRecorded = (/** @type {StoredEvent} */ event) => event.payload?.v === 1 && !isScore(event);
+
+/** Whether an event's payload lists a VersionRef among its reads. */
+export const listsRead = (/** @type {any} */ payload, /** @type {any} */ ref) =>
+    asList(payload?.reads).some(one => one?.namespace === ref.namespace && one.agent === ref.agentId && one.key === ref.key && String(one.version) === String(ref.version));
 
 /** Returns the number of a session's first event, which is above 1 if the session started again after a purge. */
 export const firstSequenceOf = (/** @type {any} */ session) => Number(session?.first_sequence ?? 1);

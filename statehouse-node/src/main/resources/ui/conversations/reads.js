@@ -1,9 +1,9 @@
 /** Provenance for conversations: the values that a step read, and the conversations that read or wrote a value. */
 import { eachOf, orNull, read } from "../api.js";
 import { commitOf, isBookkeeping } from "../explain.js";
-import { brief, briefStart, isWhole, parseValue } from "../json.js";
+import { brief, briefStart, isWhole, parsePlain, parseValue } from "../json.js";
 import { href } from "../router.js";
-import { EVENTS_AGENT } from "./events.js";
+import { EVENTS_AGENT, listsRead } from "./events.js";
 import { asList, firstText, isObject } from "./messages.js";
 import { sha256 } from "./sha256.js";
 import { isMessageWrite, threadsAmong } from "./threads.js";
@@ -25,7 +25,7 @@ import { isMessageWrite, threadsAmong } from "./threads.js";
  */
 
 const START = "VALUE_FORMAT_START";
-const NAMESPACES_MAX = 100;
+const GETS_MAX = 100;
 const READERS_PAGE = 100;
 const VALUE_CHARS = 400;
 
@@ -110,14 +110,35 @@ export async function withOutcome(one, signal) {
 }
 
 /**
+ * Chooses among the events of one commit, which several steps can share: the first with a wanted payload, or else the last.
+ *
+ * @param {any[]} refs their VersionRefs, in order
+ * @param {(payload: any) => boolean} isWanted
+ * @param {AbortSignal} signal
+ */
+async function eventAmong(refs, isWanted, signal) {
+    const earlier = refs.slice(0, -1);
+    for (let from = 0; from < earlier.length; from += GETS_MAX) {
+        const gets = earlier.slice(from, from + GETS_MAX).map(({ namespace, agentId, key }) => ({ namespace, agentId, key }));
+        const states = await orNull(read("states", { gets, options: { timeline: refs[0].timeline ?? 0 } }, signal));
+        const index = asList(states?.gets).findIndex(state => state.exists && isWanted(parsePlain(state.json)?.payload));
+        if (index >= 0) {
+            return earlier[from + index];
+        }
+    }
+    return refs.at(-1);
+}
+
+/**
  * Returns the conversation that a commit belongs to, or null.
  *
  * @param {any} commit a GetCommitResponse
+ * @param {(payload: any) => boolean} isLinked selects the event whose step the link opens
  * @param {AbortSignal} signal
  */
-export async function conversationOf(commit, signal) {
+export async function conversationOf(commit, isLinked, signal) {
     const refs = asList(commit?.versions).map(written => written.ref);
-    const event = refs.findLast(ref => ref.agentId.startsWith(EVENTS_AGENT) && ref.key.startsWith("events/"));
+    const event = await eventAmong(refs.filter(ref => ref.agentId.startsWith(EVENTS_AGENT) && ref.key.startsWith("events/")), isLinked, signal);
     const ref = event ?? refs.find(one => isMessageWrite(one.agentId, one.key));
     if (!ref) {
         return null;
@@ -144,7 +165,7 @@ export async function influenced(ref, pages, signal) {
         token = nextDownstreamPageToken;
     }
     const commits = await eachOf(readers, ({ txnId }) => commitOf({ txnId }, signal));
-    const found = await eachOf(commits.filter(commit => !isBookkeeping(commit)), commit => conversationOf(commit, signal));
+    const found = await eachOf(commits.filter(commit => !isBookkeeping(commit)), commit => conversationOf(commit, payload => listsRead(payload, ref), signal));
     // A recorded run and its saver both report the read; the run can link to the step.
     const byId = Map.groupBy(found.filter(one => one !== null), one => one.id);
     return { conversations: [...byId.values()].map(all => all.find(one => one.isSession) ?? all[0]), others: found.filter(one => !one).length, hasMore: token !== "" };
@@ -163,13 +184,14 @@ export async function writerOf(version, signal) {
     }
     // The index is in the run's namespace, which is usually not the memory's.
     const key = `index/writer/${sha256(commit.txnId)}`;
-    for (let from = 0; from < namespaces.length; from += NAMESPACES_MAX) {
-        const names = asList(namespaces).slice(from, from + NAMESPACES_MAX).map(namespace => ({ namespace, agentId: "@run-review", key }));
+    for (let from = 0; from < namespaces.length; from += GETS_MAX) {
+        const names = asList(namespaces).slice(from, from + GETS_MAX).map(namespace => ({ namespace, agentId: "@run-review", key }));
         const { gets } = await read("states", { gets: names, options: { timeline: 0 } }, signal);
         const index = asList(gets).findIndex(entry => entry.exists);
         if (index >= 0) {
             const { session: id, tool } = JSON.parse(gets[index].json);
-            const step = await conversationOf(await commitOf({ version: { ...names[index], version: gets[index].version, timeline: 0 } }, signal), signal);
+            const recorded = await commitOf({ version: { ...names[index], version: gets[index].version, timeline: 0 } }, signal);
+            const step = await conversationOf(recorded, payload => asList(payload?.commits).includes(commit.txnId), signal);
             return { id, tool, link: step?.id === id ? step?.link : href("conversation", { ns: names[index].namespace, id, timeline: undefined }) };
         }
     }

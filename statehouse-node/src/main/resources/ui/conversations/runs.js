@@ -1,8 +1,8 @@
 /** Lists runs, and finds the unfinished ones that read a version. */
 import { eachOf, orNull, query, read } from "../api.js";
 import { parsePlain } from "../json.js";
+import { listsRead } from "./events.js";
 import { inputOf } from "./input.js";
-import { asList } from "./messages.js";
 
 /** Returns a run's status, in which queued and stopped runs differ from paused and cancelled ones. */
 export const statusOf = (/** @type {any} */ run) => (run.is_queued ? "queued" : run.cancellation?.is_stop ? "stopped" : run.status);
@@ -75,12 +75,11 @@ export async function listRuns(ns, filter, wanted, signal) {
  * @param {AbortSignal} signal
  */
 async function hasRead(ns, { session_id, id }, ref, signal) {
-    const matches = (/** @type {any} */ one) => one?.namespace === ref.namespace && one.agent === ref.agentId && one.key === ref.key && String(one.version) === String(ref.version);
     let isCertain = true;
     for (let after = 0; ; ) {
         /** @type {{ events: any[], after: number }} */
         const page = await query(ns, "runs.follow", { session_id, id, after }, signal);
-        if (page.events.some(event => asList(parsePlain(event.payload ?? "null")?.reads).some(matches))) {
+        if (page.events.some(event => listsRead(parsePlain(event.payload ?? "null"), ref))) {
             return true;
         }
         isCertain &&= !page.events.some(event => event.payload_parts);

@@ -171,4 +171,37 @@ class DashboardTurnsCase extends BrowserCase {
         open("influence?ns=memories&agent=store&key=taste");
         browser.await("No recorded tool call is known to have written this version");
     }
+
+    @Test
+    void linksOpenTheStepThatReadOrWroteWhenStepsShareACommit() {
+        try (var client = connect()) {
+            client.commit(Commit.builder()
+                    .id("noting")
+                    .put(new StateKey("notes", "store", "size"), Json.of("large"))
+                    .build());
+            client.agentLayer().execute("events.record", Json.parse("""
+                {"session_id": "shared", "create": {},
+                 "reads": [{"namespace": "notes", "agent_id": "store", "key": "size", "version": 1}],
+                 "events": [
+                  {"key": "0", "type": "tool_result", "payload": {"call_id": "a", "name": "greet"}},
+                  {"key": "1", "type": "tool_result", "payload": {"call_id": "b", "name": "note", "commits": ["noting"]}},
+                  {"key": "2", "type": "tool_result", "payload": {"call_id": "c", "name": "recall",
+                   "reads": [{"namespace": "notes", "agent": "store", "key": "size", "version": 1}]}},
+                  {"key": "3", "type": "llm_response", "payload": {"content": "Large."}}]}
+                """).toMap());
+        }
+        String influence = "influence?ns=notes&agent=store&key=size";
+
+        assertThat(stepOpenedFrom(influence, ".writer a")).isEqualTo("Why: Tool note");
+        assertThat(stepOpenedFrom(influence, ".row-conversation b")).isEqualTo("Why: Tool recall");
+        assertThat(stepOpenedFrom("agent?ns=notes&agent=store&key=size", ".why a.node > :first-child"))
+                .isEqualTo("Why: Tool recall");
+    }
+
+    private String stepOpenedFrom(String page, String link) {
+        open(page);
+        browser.click(link, "shared");
+        browser.await("Why: ");
+        return textOf(".explanation h2").strip();
+    }
 }
