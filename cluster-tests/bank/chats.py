@@ -92,7 +92,7 @@ def answered_in_order(logs: Logs) -> Iterator[str]:
 
 
 def no_unknown_outcome_after_a_stop(logs: Logs) -> Iterator[str]:
-    """A stopped run reports the result of each claim, unless the bank timed out or the worker died or lost the cluster."""
+    """A stopped run reports the result of each claim, unless something else had left its outcome unknown."""
     for turn, claim in _claims_of_stopped_runs(logs):
         is_reported = _has_result(logs, claim) or _was_released_unused(logs, turn, claim)
         if claim["was_reported_unknown"] or not (claim["is_settled"] and is_reported):
@@ -157,6 +157,7 @@ def _claims_of_stopped_runs(logs: Logs) -> Iterator[tuple[_Turn, Record]]:
         runs, jobs = ({(run["session_id"], run["id"]) for run in turn.runs}, {job["job"]: job for job in turn.jobs})
         claims = [claim for claim in logs.store.of("claim") if (claim["session"], claim["run"]) in runs]
         payments = [payment for payment in logs.bank.of("payment") if payment["job"] in jobs]
+        lookups = [lookup for lookup in logs.bank.of("lookup") if lookup["job"] in jobs]
         # A run that claims a key again has reconciled its lapsed claim, and has done both before the stop.
         for claim in {one["key"]: one for one in claims}.values():
             sent = [payment for payment in payments if payment["arguments"]["order"] == claim["order"]]
@@ -166,7 +167,9 @@ def _claims_of_stopped_runs(logs: Logs) -> Iterator[tuple[_Turn, Record]]:
             has_timed_out = any(payment["outcome"] not in ("paid", "declined") for payment in sent)
             has_died = any(job["status"] in ("crashed", "unavailable", "unfinished") for job in holders)
             is_cut_off = any(job["at"] < one["at"] < job["ended_at"] for job in holders for one in outages)
-            if not (has_timed_out or has_died or (is_cut_off and not claim["was_reported_unknown"])):
+            # A claim lapses if its response takes longer than the lease. Only a run that is not yet stopped looks it up.
+            has_lapsed = any(one["order"] == claim["order"] and one["at"] > claim["began_at"] for one in lookups)
+            if not (has_timed_out or has_died or has_lapsed or (is_cut_off and not claim["was_reported_unknown"])):
                 yield turn, claim
 
 

@@ -1,6 +1,7 @@
 """The driver's reads of the store."""
 
 import json
+import time
 from collections.abc import Iterable
 from hashlib import sha256
 from typing import Any
@@ -97,11 +98,13 @@ class Store:
         """Returns the claims in the ledger's history, each with its fate."""
         claims: list[Record] = []
         settled, unknown = {}, set()
+        to_monotonic = time.monotonic() - time.time()
         async for commit in self.db.replay("@tools"):
             for record in (one.value for one in commit.operations if isinstance(one.value, dict)):
                 # A record without a session is one that a restore has carried.
                 if record.get("status") == "running" and "session" in record:
                     place = {"commit": commit.commit_ts, "run": (record.get("guard") or {}).get("run")}
+                    place["began_at"] = commit.time.timestamp() + to_monotonic
                     claims.append(place | {name: record[name] for name in ("tool", "session", "key", "token")})
                 elif record.get("status") in ("succeeded", "failed"):
                     settled[record.get("key"), record.get("token")] = record.get("error")

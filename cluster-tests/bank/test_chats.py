@@ -117,6 +117,17 @@ def test_only_the_last_claim_of_a_key_can_be_left_by_a_stop() -> None:
     assert violated(logs) == UNKNOWN
 
 
+@pytest.mark.parametrize(
+    ("change", "expected"),
+    [({}, set()), ({"at": 0}, UNKNOWN), ({"job": 3}, UNKNOWN), ({"order": "order-2"}, UNKNOWN)],
+)
+def test_claim_that_its_own_run_looked_up_had_lapsed_before_the_stop(change: Record, expected: set[str]) -> None:
+    logs = history()
+    logs.store.of("claim")[0].update(is_settled=False, began_at=1)
+    logs.bank.add("lookup", **{"job": 1, "at": 2, **ARGUMENTS} | change)
+    assert violated(logs) == expected
+
+
 def test_one_stop_finds_only_one_turn_started() -> None:
     logs = history()
     respond(logs, 2, "t0 answer t2", {"tool_calls": [{}]})
