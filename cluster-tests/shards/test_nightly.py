@@ -49,5 +49,15 @@ def test_jobs_call_existing_scripts_with_documented_options() -> None:
 def test_newest_java_release_is_compared_by_number_and_is_no_milestone() -> None:
     versions = "".join(f"<version>{one}</version>" for one in ("1.9.0", "1.10.2", "2.0.0-M1", "1.10.0"))
     assert newest_release(versions) == "1.10.2"
-    for name in FRAMEWORKS:
-        assert f"${{{name}.version}}" in (ROOT / "integrations" / name / "pom.xml").read_text()
+
+
+def test_newest_java_release_is_one_that_all_artifacts_have() -> None:
+    both = "<version>1.22.0</version><version>1.24.0</version>"
+    assert newest_release(f"{both}<version>1.25.0</version>", both) == "1.24.0"
+
+
+@pytest.mark.parametrize("name", FRAMEWORKS)
+def test_newest_java_checks_every_artifact_with_the_frameworks_version(name: str) -> None:
+    pom = (ROOT / "integrations" / name / "pom.xml").read_text()
+    versioned = re.findall(rf"<artifactId>([^<]+)</artifactId>\s*<version>\${{{name}\.version}}", pom)
+    assert set(versioned) == {artifact.rpartition("/")[2] for artifact in FRAMEWORKS[name]}
