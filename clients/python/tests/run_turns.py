@@ -103,22 +103,29 @@ class Desk:
 
     def leave_and_serve(self, agent, text):
         """Returns the served answer or error of a second message whose caller has left the queue."""
-        ends = queue.Queue()
 
         async def run():
-            caller = asyncio.create_task(agent.say(text))
-            await asyncio.to_thread(eventually, lambda: self.statuses()[1:] == ["queued"])
-            caller.cancel()
-            await asyncio.wait([caller])
-            self.proceed.set()
-            async with agent.house.serving(
-                agent.served,
-                on_result=lambda run, result: ends.put(agent.text_of(result)),
-                on_error=lambda run, error: ends.put(error),
-            ):
-                return await asyncio.to_thread(ends.get, timeout=WAIT)
+            await self.leave(agent, text, 1)
+            return await self.serve_one(agent)
 
         return asyncio.run(run())
+
+    async def leave(self, agent, text, place):
+        """Queues a message behind `place` others, cancels its caller and lets the payment end."""
+        caller = asyncio.create_task(agent.say(text))
+        await asyncio.to_thread(eventually, lambda: self.statuses()[place:] == ["queued"])
+        caller.cancel()
+        await asyncio.wait([caller])
+        self.proceed.set()
+
+    async def serve_one(self, agent):
+        ends = queue.Queue()
+        async with agent.house.serving(
+            agent.served,
+            on_result=lambda run, result: ends.put(agent.text_of(result)),
+            on_error=lambda run, error: ends.put(error),
+        ):
+            return await asyncio.to_thread(ends.get, timeout=WAIT)
 
     def statuses(self):
         return [run.status for run in self.operator.runs("s")]
@@ -254,3 +261,21 @@ class Turns:
         desk.send(agent, "pay A")
         desk.operator.stop("s")
         assert (desk.leave_and_serve(agent, "pay A"), desk.paid) == ("pay A, paid A, pay A, paid A", ["A"])
+
+    @pytest.mark.parametrize("failing", ["prepare", "on_result"])
+    def test_queued_repetition_is_a_turn_of_its_own_after_a_failed_attempt(self, desk, failing):
+        def fail(*arguments):
+            raise RuntimeError("not ready")
+
+        async def fail_once():
+            await desk.leave(agent, "yes", 2)
+            async with agent.house.serving(agent.served, **{failing: fail}):
+                await asyncio.to_thread(eventually, lambda: desk.statuses()[2] == "failed")
+
+        agent = self.agent(desk, on_message="queue")
+        desk.send(agent, "pay A")
+        desk.send(agent, "yes")
+        asyncio.run(fail_once())
+        agent.house.retry("s", agent.house.runs("s")[2].id)
+        assert asyncio.run(desk.serve_one(agent)) == "pay A, paid A, yes, yes"
+        assert asyncio.run(agent.say("bye")) == "pay A, paid A, yes, yes, bye"

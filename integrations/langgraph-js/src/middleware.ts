@@ -29,6 +29,7 @@ import { withResults } from "./runs/dangling.js";
 import { nameOfGraph } from "./runs/declaration.js";
 import { requireFramework } from "./runs/framework.js";
 import { mark, recordersOf, register, soleRecorder } from "./runs/graphs.js";
+import { originalSaver } from "./runs/input-mark.js";
 import {
   configurable,
   currentBranch,
@@ -245,7 +246,7 @@ export class StatehouseMiddleware extends Recorder {
     const thread = Place.of({ configurable: { thread_id: id } });
     if (thread !== undefined && messages.at(-1)?.type === "human") {
       // LangGraph stores the input in the background. A run that was recorded before it could not be resumed.
-      await stored(configurable().__pregel_checkpointer, thread);
+      await stored(originalSaver(configurable().__pregel_checkpointer), thread);
     }
     const asGiven = describe(messages);
     const all = await withResults(this, id, messages, asGiven);

@@ -127,3 +127,4 @@ class TestBlocking(GraphTurns):
     test_queued_message_is_served_after_its_caller_has_gone = None
     test_queued_message_is_served_with_nothing_stored_before_it = None
     test_served_message_that_repeats_a_stopped_one_is_a_new_turn = None
+    test_queued_repetition_is_a_turn_of_its_own_after_a_failed_attempt = None

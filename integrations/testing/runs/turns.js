@@ -296,6 +296,27 @@ export function testTurns(label, binding) {
     assert.equal(await served(agent), seen(a, b));
   });
 
+  for (const [fate, fault] of Object.entries({
+    "made no step": { prepare: () => Promise.reject(new Error("not ready")) },
+    "lost its answer": { onResult: () => Promise.reject(new Error("undelivered")) },
+  })) {
+    scenario(`a queued repetition is a turn of its own if its first attempt ${fate}`, async (desk) => {
+      const agent = await desk.agent({ onMessage: "queue" });
+      await desk.send(agent, "pay A");
+      const second = await desk.send(agent, "yes");
+      await desk.leave(agent, "yes");
+      desk.proceed();
+      await second.answer;
+      const failed = new AbortController();
+      const serving = agent.house.serve(agent.served, { ...fault, signal: failed.signal, onError: () => undefined });
+      await until(async () => (await desk.statuses())[2] === "failed");
+      failed.abort();
+      await serving;
+      await agent.house.retry("s", (await agent.house.runs("s"))[2].id);
+      assert.deepEqual([await served(agent), await agent.say("bye")], [seen(a, "yes", "yes"), seen(a, "yes", "yes", "bye")]);
+    });
+  }
+
   scenario("a shutdown hands back a queued message, which is applied once however often it is served", async (desk) => {
     const [one, other] = [await desk.agent(), await desk.agent()];
     await desk.send(one, "pay A");

@@ -328,7 +328,9 @@ class Invocation {
         if (this.starter && fence) {
           openOutbox(this.starter.invoked, fence);
         }
-        const fenced = fence && { configurable: { ...config.configurable, ...restored, [FENCE]: fence } };
+        const saver = this.starter?.markingSaver(start.input);
+        const added = { ...restored, [FENCE]: fence, ...(saver && { __pregel_checkpointer: saver }) };
+        const fenced = fence && { configurable: { ...config.configurable, ...added } };
         yield* this.asking(original.call(this.graph, start.input, { ...config, ...fenced }));
         await this.requireTruthfulEnd();
       } else {

@@ -1,19 +1,15 @@
 /** Relates the input of a queued run to its thread, which earlier turns have changed since that input arrived. */
 
 import { isDeepStrictEqual } from "node:util";
-import { type BaseCheckpointSaver, START } from "@langchain/langgraph";
-import { type AcquiredRun, type Recorder, toJson } from "statehouse-client/runs";
-import { AFTER, boundInput, isAgentGraph } from "./declaration.js";
+import type { BaseCheckpointSaver } from "@langchain/langgraph";
+import type { AcquiredRun, Recorder } from "statehouse-client/runs";
+import { AFTER, isAgentGraph } from "./declaration.js";
 import type { Graph } from "./graphs.js";
+import { markedRun } from "./input-mark.js";
 import { storedTurn } from "./stored-turn.js";
 
-/** Returns whether a run was queued, and no attempt has stored its input. `input` is undefined if it cannot be restored. */
-export async function lacksQueuedInput(
-  graph: Graph,
-  recorder: Recorder,
-  acquired: AcquiredRun,
-  input: unknown,
-): Promise<boolean> {
+/** Returns whether a run was queued, and no attempt has stored its input. */
+export async function lacksQueuedInput(graph: Graph, recorder: Recorder, acquired: AcquiredRun): Promise<boolean> {
   const { run, previous, settings } = acquired;
   if (run.attempt === 1 || previous === "completed" || previous === "paused") {
     return run.attempt === 1;
@@ -28,19 +24,18 @@ export async function lacksQueuedInput(
     return false;
   }
   const thread = { configurable: { thread_id: run.sessionId, checkpoint_ns: "" } };
-  const inputs =
-    input === undefined ? [] : (graph.checkpointer as BaseCheckpointSaver).list(thread, { filter: { source: "input" } });
+  const inputs = (graph.checkpointer as BaseCheckpointSaver).list(thread, { filter: { source: "input" } });
   let hasInputs = false;
-  for await (const { checkpoint } of inputs) {
+  for await (const { checkpoint, metadata } of inputs) {
     hasInputs = true;
     if (checkpoint.id <= String(settings?.values[AFTER])) {
       break;
     }
-    if (isDeepStrictEqual(toJson(boundInput(graph, checkpoint.channel_values[START])), toJson(boundInput(graph, input)))) {
+    if (markedRun(metadata) === run.id) {
       return false;
     }
   }
-  // With the durability "exit", no checkpoint has an input. A run that has made steps may have had another from `prepare`.
+  // With the durability "exit", no checkpoint has an input. A run that began during an outage has no mark.
   const isUnbegun = hasInputs && (await recorder.progress(run, [])).isBlank;
   return isUnbegun || (await storedTurn(graph, {}, recorder, acquired)).kind === "missing";
 }

@@ -1,7 +1,7 @@
 /** Decides whether an outermost invocation acquires its run before the graph starts, and with which input it starts. */
 
 import type { RunnableConfig } from "@langchain/core/runnables";
-import { isCommand, type StateSnapshot } from "@langchain/langgraph";
+import { type BaseCheckpointSaver, isCommand, type StateSnapshot } from "@langchain/langgraph";
 import {
   type AcquiredRun,
   cannotRestore,
@@ -22,6 +22,7 @@ import { Place } from "../saver/places.js";
 import { decode, encode, requestOf } from "./conversion.js";
 import { AFTER, INPUT, isAgentGraph, messagesIn, settingsOf } from "./declaration.js";
 import { type Graph, liveRecorders } from "./graphs.js";
+import { markingInput } from "./input-mark.js";
 import { repliesOf } from "./interrupts.js";
 import { lacksQueuedInput, withCurrentState } from "./queued.js";
 import { storedTurn } from "./stored-turn.js";
@@ -99,7 +100,7 @@ export class Starter {
     const { values = {} } = acquired.settings ?? {};
     if (!isCommand(input) && AFTER in values) {
       const own = input ?? (INPUT in values ? decode(values[INPUT]) : undefined);
-      if (values[AFTER] === checkpointOf(await this.state()) || (await lacksQueuedInput(graph, recorder, acquired, own))) {
+      if (values[AFTER] === checkpointOf(await this.state()) || (await lacksQueuedInput(graph, recorder, acquired))) {
         return {
           input: input ?? (await withCurrentState(graph, session, own ?? cannotRestore(acquired.run, "input"), values[AFTER])),
         };
@@ -108,6 +109,15 @@ export class Starter {
     return (this.isContinuation ? hasBrokenOff && !input : this.runId !== undefined)
       ? this.continueTurn(recorder, acquired)
       : { input };
+  }
+
+  /** Returns the checkpointer for an invocation whose input a later attempt may have to recognize. */
+  markingSaver(input: unknown): BaseCheckpointSaver | undefined {
+    const { graph, config, declared } = this.invoked;
+    const saver = config.configurable?.__pregel_checkpointer ?? graph.checkpointer;
+    const isDeclared = AFTER in { ...declared.settings, ...this.acquired?.settings?.values };
+    const isMarked = isDeclared && input != null && !isCommand(input) && typeof saver === "object";
+    return isMarked && this.acquired ? markingInput(saver, this.acquired.run.id) : undefined;
   }
 
   /** Begins the run at a model call that precedes the first recorded step, so that a crash after it can be recovered. */

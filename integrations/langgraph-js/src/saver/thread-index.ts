@@ -17,8 +17,8 @@ const AGENT = "%index";
 export const INDEX_ENTRIES = { index: AGENT };
 /** Exists once all threads are indexed, including those stored by version 0.1. */
 const READY = "ready";
-/** Fields that every thread has, so they select nothing. */
-const UNINDEXED = ["source", "step", "parents"];
+/** Fields that every thread has, so they select nothing, and the mark of a run's input, which would add an entry for each turn. */
+const UNINDEXED = ["source", "step", "parents", "statehouse_run"];
 const OPERATIONS_PER_COMMIT = 1000;
 const THREADS_AT_ONCE = 8;
 /** How many threads are read per filter field to find the most selective field. */
