@@ -61,7 +61,8 @@ class Shop:
         self.connection: Record = {"namespace": settings["namespace"], "timeout": settings["timeout"]}
         self.addresses: str = settings["grpc_addresses"]
         self.provider: Record = {"base_url": f"http://127.0.0.1:{settings['model_port']}/v1", "api_key": "unused"}
-        self.provider["max_retries"] = 0
+        # Pydantic AI loads its price tables on the event loop, which on a busy machine outlasts a connect timeout.
+        self.provider |= {"max_retries": 0, "timeout": None}
         self._settings = settings
 
     def recorders(self, kind: Callable[..., R]) -> tuple[R, R | None]:
