@@ -29,7 +29,6 @@ import { withResults } from "./runs/dangling.js";
 import { nameOfGraph } from "./runs/declaration.js";
 import { requireFramework } from "./runs/framework.js";
 import { mark, recordersOf, register, soleRecorder } from "./runs/graphs.js";
-import { originalSaver } from "./runs/input-mark.js";
 import {
   configurable,
   currentBranch,
@@ -45,6 +44,7 @@ import { protectTools } from "./runs/nested-tools.js";
 import { nodePath } from "./runs/node-path.js";
 import { checkPatches, patchFramework, requiringCharges } from "./runs/patches.js";
 import { RecordedModel } from "./runs/recorded-model.js";
+import { originalSaver } from "./runs/saver-views.js";
 import { type Prepared, resumeServed, type ServedGraph } from "./runs/serve.js";
 import { interceptTool, isControlFlow, type ToolOutput } from "./runs/tool-calls.js";
 import { showAsRecorded, throwOrShow } from "./runs/tool-errors.js";

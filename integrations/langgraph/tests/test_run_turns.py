@@ -97,6 +97,44 @@ class TestAttached(GraphTurns):
         other.served.checkpointer.aget_tuple = read_and_wait
         assert asyncio.run(other.say("hello")) == "think, hello"
 
+    def test_redelivery_ignores_a_turn_that_begins_before_it_reads_the_thread(self, desk):
+        agent, other = Attached(desk), Attached(desk)
+        named = {"configurable": {"thread_id": "s", "statehouse": {"run_id": "first"}}}
+        agent.served.invoke({"messages": "hello"}, named)
+        saver, reads = agent.served.checkpointer, []
+        listing = saver.list
+
+        def list_and_begin(config, **options):
+            found = list(listing(config, **options))
+            if not reads:
+                reads.append(options)
+                other.served.update_state(CONFIG, {"messages": "pay A"}, as_node="__start__")
+            return found
+
+        saver.list, before = list_and_begin, len(other.served.get_state(CONFIG).values["messages"])
+        desk.proceed.set()
+        assert (agent.text_of(agent.served.invoke({"messages": "hello"}, named)), desk.paid) == ("hello", [])
+        assert len(other.served.get_state(CONFIG).values["messages"]) == before + 1
+
+    def test_served_redelivery_gets_the_answer_of_its_own_turn(self, desk):
+        slow, other = Attached(desk, lease=2), Attached(desk)
+        isolated(slow.house)
+        named = {"configurable": {"thread_id": "s", "statehouse": {"run_id": "first"}}}
+        other.served.invoke({"messages": "hello"}, named)
+        asyncio.run(other.say("thanks"))
+
+        def hang(config, **options):
+            desk.busy.set()
+            assert desk.proceed.wait(WAIT)
+            return []
+
+        slow.served.checkpointer.list = hang
+        desk.pool.submit(slow.served.invoke, {"messages": "hello"}, named)
+        assert desk.busy.wait(WAIT)
+        desk.lose_lease(slow)
+        assert asyncio.run(desk.serve_one(other)) == "hello"
+        assert asyncio.run(other.say("bye")) == "hello, thanks, bye"
+
     def test_rerun_ignores_the_kept_text_of_an_aborted_response(self, desk):
         agent = Attached(desk)
         answer = desk.send(agent, "ramble")

@@ -328,7 +328,7 @@ class Invocation {
         if (this.starter && fence) {
           openOutbox(this.starter.invoked, fence);
         }
-        const saver = this.starter?.markingSaver(start.input);
+        const saver = this.starter?.saverFor(start.input);
         const added = { ...restored, [FENCE]: fence, ...(saver && { __pregel_checkpointer: saver }) };
         const fenced = fence && { configurable: { ...config.configurable, ...added } };
         yield* this.asking(original.call(this.graph, start.input, { ...config, ...fenced }));

@@ -5,7 +5,7 @@ import type { BaseCheckpointSaver } from "@langchain/langgraph";
 import type { AcquiredRun, Recorder } from "statehouse-client/runs";
 import { AFTER, isAgentGraph } from "./declaration.js";
 import type { Graph } from "./graphs.js";
-import { markedRun } from "./input-mark.js";
+import { markedRun } from "./saver-views.js";
 import { storedTurn } from "./stored-turn.js";
 
 /** Returns whether a run was queued, and no attempt has stored its input. */

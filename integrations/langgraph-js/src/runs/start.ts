@@ -22,10 +22,10 @@ import { Place } from "../saver/places.js";
 import { decode, encode, requestOf } from "./conversion.js";
 import { AFTER, INPUT, isAgentGraph, messagesIn, settingsOf } from "./declaration.js";
 import { type Graph, liveRecorders } from "./graphs.js";
-import { markingInput } from "./input-mark.js";
 import { repliesOf } from "./interrupts.js";
 import { lacksQueuedInput, withCurrentState } from "./queued.js";
-import { storedTurn } from "./stored-turn.js";
+import { markingInput, readOnlyAt } from "./saver-views.js";
+import { endOfTurn, storedTurn } from "./stored-turn.js";
 
 /** How long the search for a recorder that the graph does not show waits for one cluster. */
 const LOOKUP_MS = 5000;
@@ -57,6 +57,8 @@ export class Starter {
   private owner: Recorder | undefined;
   private beginning: Promise<unknown> | undefined;
   private deliveryCheck: Promise<void> | undefined;
+  /** The last checkpoint of a run that has nothing left to do. */
+  private endedAt: string | undefined;
 
   constructor(readonly invoked: Invoked) {
     this.isContinuation = invoked.scope.options.isContinuation === true;
@@ -111,13 +113,18 @@ export class Starter {
       : { input };
   }
 
-  /** Returns the checkpointer for an invocation whose input a later attempt may have to recognize. */
-  markingSaver(input: unknown): BaseCheckpointSaver | undefined {
+  /** Returns the checkpointer to use in place of the graph's, if any. */
+  saverFor(input: unknown): BaseCheckpointSaver | undefined {
     const { graph, config, declared } = this.invoked;
     const saver = config.configurable?.__pregel_checkpointer ?? graph.checkpointer;
-    const isDeclared = AFTER in { ...declared.settings, ...this.acquired?.settings?.values };
-    const isMarked = isDeclared && input != null && !isCommand(input) && typeof saver === "object";
-    return isMarked && this.acquired ? markingInput(saver, this.acquired.run.id) : undefined;
+    if (typeof saver !== "object" || this.acquired === undefined || isCommand(input)) {
+      return undefined;
+    }
+    if (input == null) {
+      return this.endedAt === undefined ? undefined : readOnlyAt(saver, this.endedAt);
+    }
+    const isDeclared = AFTER in { ...declared.settings, ...this.acquired.settings?.values };
+    return isDeclared ? markingInput(saver, this.acquired.run.id) : undefined;
   }
 
   /** Begins the run at a model call that precedes the first recorded step, so that a crash after it can be recovered. */
@@ -242,6 +249,7 @@ export class Starter {
   private async continueTurn(recorder: Recorder, acquired: AcquiredRun): Promise<Start> {
     const { graph, input, config, session } = this.invoked;
     const turn = await storedTurn(graph, config, recorder, acquired, this.messages());
+    this.endedAt = turn.kind === "earlier" ? undefined : await endOfTurn(graph, turn.state, acquired);
     // The checkpoint of an attached graph is known to have the input.
     const isMissing = turn.kind === "missing" && !(AFTER in (acquired.settings?.values ?? {}));
     if (this.isContinuation && !(this.runId !== undefined && turn.kind === "earlier")) {

@@ -2,16 +2,19 @@
 
 import { AIMessage, BaseMessage, HumanMessage, SystemMessage, ToolMessage } from "@langchain/core/messages";
 import type { RunnableConfig } from "@langchain/core/runnables";
-import type { AcquiredRun, Message, Recorder } from "statehouse-client/runs";
+import type { BaseCheckpointSaver, CheckpointTuple, StateSnapshot } from "@langchain/langgraph";
+import { type AcquiredRun, type Message, type Recorder, RunSuperseded } from "statehouse-client/runs";
 import { requestOf } from "./conversion.js";
+import { AFTER } from "./declaration.js";
 import type { Graph } from "./graphs.js";
+import { markedRun } from "./saver-views.js";
 
 /** How much of a run the checkpoint holds. */
 export type StoredTurn =
   /** The thread ends before the run's input. `input` has the recorded user messages, if they can be restored. */
-  | { readonly kind: "missing"; readonly input: readonly BaseMessage[] | undefined }
+  | { readonly kind: "missing"; readonly state: StateSnapshot; readonly input: readonly BaseMessage[] | undefined }
   /** The thread ends in the run, or its state has no messages that could show otherwise. */
-  | { readonly kind: "latest" }
+  | { readonly kind: "latest"; readonly state: StateSnapshot }
   /** Later turns follow the run. `values` is the state without them. */
   | { readonly kind: "earlier"; readonly values: object; readonly isAnswered: boolean };
 
@@ -34,7 +37,7 @@ export async function storedTurn(
     const before = later && (messages as BaseMessage[]).slice(0, (messages as BaseMessage[]).indexOf(later));
     return later && previous !== "paused" && previous !== "ready"
       ? { kind: "earlier", values: { ...state.values, messages: before }, isAnswered: isAnswer(before?.at(-1)) }
-      : { kind: "latest" };
+      : { kind: "latest", state };
   }
   const last: BaseMessage | undefined = stored.at(-1);
   const isOwnInput = input === undefined || previous === "paused" || previous === "ready" || last?.text === input.at(-1)?.text;
@@ -45,8 +48,44 @@ export async function storedTurn(
   const isInDoubt = state.tasks.length > 0 ? followsUnfinished : isBlank;
   const mayBeOfEarlierRun = isInDoubt && hasBrokenOff && (input === undefined || isHidden);
   return !mayBeOfEarlierRun && (isHidden || (state.tasks.length > 0 && isOwnInput))
-    ? { kind: "latest" }
-    : { kind: "missing", input: restore(recorded) };
+    ? { kind: "latest", state }
+    : { kind: "missing", state, input: restore(recorded) };
+}
+
+/**
+ * Returns the id of a run's last checkpoint if the run has nothing left to do. A later turn may follow that checkpoint, or begin
+ * before the graph reads the thread. Throws `RunSuperseded` if one follows a run that is unfinished.
+ */
+export async function endOfTurn(graph: Graph, latest: StateSnapshot, acquired: AcquiredRun): Promise<string | undefined> {
+  const parent = (await nextInput(graph, acquired))?.parentConfig;
+  const state = parent ? await graph.getState(parent) : latest;
+  if (state.tasks.length === 0 || acquired.previous === "completed") {
+    return state.createdAt === undefined ? undefined : state.config.configurable?.checkpoint_id;
+  }
+  if (parent) {
+    throw new RunSuperseded(acquired.run);
+  }
+  return undefined;
+}
+
+/** Returns the input checkpoint that follows a run's own, if that is marked. */
+async function nextInput(graph: Graph, { run, settings }: AcquiredRun): Promise<CheckpointTuple | undefined> {
+  const after = settings?.values[AFTER];
+  if (typeof after !== "string") {
+    return undefined;
+  }
+  const thread = { configurable: { thread_id: run.sessionId, checkpoint_ns: "" } };
+  let next: CheckpointTuple | undefined;
+  for await (const one of (graph.checkpointer as BaseCheckpointSaver).list(thread, { filter: { source: "input" } })) {
+    if (markedRun(one.metadata) === run.id) {
+      return next;
+    }
+    if (one.checkpoint.id <= after) {
+      break;
+    }
+    next = one;
+  }
+  return undefined;
 }
 
 function isAnswer(message: BaseMessage | undefined): boolean {

@@ -1,7 +1,7 @@
 // Second messages and stops in graphs.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { MemorySaver, MessagesAnnotation, START, StateGraph } from "@langchain/langgraph";
+import { Annotation, MemorySaver, MessagesAnnotation, START, StateGraph } from "@langchain/langgraph";
 import { ChatOpenAI } from "@langchain/openai";
 import { createAgent, createMiddleware, tool } from "langchain";
 import { StatehouseSaver } from "langgraph-checkpoint-statehouse";
@@ -72,6 +72,62 @@ test("a worker that is overtaken before it reads the thread writes nothing", asy
   await assert.rejects(first, RunLost);
   desk.thoughts[0]();
   assert.deepEqual([await second, await other.say("thanks")], ["think", "think, thanks"]);
+});
+
+const named = { configurable: { thread_id: "s", statehouse: { runId: "first" } } };
+
+test("a redelivery ignores a turn that begins before it reads the thread", async (t) => {
+  const desk = await Desk.open(t, attached);
+  const [agent, other] = [await desk.agent(), await desk.agent()];
+  await agent.served.invoke({ messages: "hello" }, named);
+  const saver = agent.served.graph.checkpointer;
+  const read = saver.getTuple.bind(saver);
+  let begun;
+  saver.getTuple = async (given) => {
+    // Only the graph's own read has a signal.
+    begun ??= given.signal && other.served.graph.updateState(config, { messages: "pay A" }, START);
+    await begun;
+    return read(given);
+  };
+  desk.proceed();
+  assert.deepEqual([textOf(await agent.served.invoke({ messages: "hello" }, named)), desk.paid], ["hello", []]);
+  assert.equal(textOf((await other.served.graph.getState(config)).values), "pay A");
+});
+
+test("a served redelivery gets the answer of its own turn", async (t) => {
+  const desk = await Desk.open(t, attached);
+  let hasAcquired = false;
+  const slow = await desk.staleAgent(async (body) => {
+    await (hasAcquired && desk.gate);
+    hasAcquired ||= /runs\.acquire/.test(body);
+  });
+  const other = await desk.agent();
+  await other.served.invoke({ messages: "hello" }, named);
+  await other.say("thanks");
+  const late = slow.served.invoke({ messages: "hello" }, named).catch(() => undefined);
+  await until(async () => (await desk.statuses())[0] === "abandoned");
+  assert.deepEqual(
+    [textOf(await serveOne(other.house, other.served)), await other.say("bye")],
+    ["hello", "hello, thanks, bye"],
+  );
+  desk.proceed();
+  await late;
+});
+
+test("a redelivery to a graph without messages gets the state of its own turn", async (t) => {
+  const counting = (house, { checkpointer }) =>
+    house.attach(
+      new StateGraph(Annotation.Root({ given: Annotation(), doubled: Annotation() }))
+        .addNode("double", ({ given }) => ({ doubled: 2 * given }))
+        .addEdge(START, "double")
+        .compile({ checkpointer }),
+      { name: "doubler" },
+    );
+  const { served } = await (await Desk.open(t, binding(counting))).agent();
+  await served.invoke({ given: 1 }, named);
+  await served.invoke({ given: 2 }, config);
+  assert.deepEqual(await served.invoke({ given: 1 }, named), { given: 1, doubled: 2 });
+  assert.deepEqual((await served.getState(config)).values, { given: 2, doubled: 4 });
 });
 
 test("a queued turn keeps the state that its predecessor's middleware has written", async (t) => {

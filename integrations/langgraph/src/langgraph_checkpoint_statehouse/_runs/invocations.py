@@ -341,13 +341,18 @@ class Invocation:
         own = yield from thread.latest({_RUN: scope.info.id})
         if own or self._mode != "new":
             self.input = None
-        inputs = (yield from thread.latest({"source": "input"})) if own else []
-        if inputs and inputs[0] > own[0]:
-            if scope.previous != "completed":
-                raise RunSuperseded(f"thread {scope.session_id} has moved past run {scope.info.id}")
-            self._configure({"checkpoint_id": own[0], CONFIG_KEY_CHECKPOINTER: _read_only(thread.saver)})
-        elif self.input is None and scope.previous == "paused" and self._has_breakpoints:
+        if own:
+            yield from self._stay_in_turn(thread, own[0])
+        if self.input is None and scope.previous == "paused" and self._has_breakpoints:
             yield from self._stay_at_breakpoint(thread)
+
+    def _stay_in_turn(self, thread: Thread, own: str) -> Plan[None]:
+        """Another turn may follow `own`, the run's last checkpoint, or begin before the graph reads the thread."""
+        scope = self.scope
+        if scope.previous == "completed" or not (yield from thread.state(own)).tasks:
+            self._configure({"checkpoint_id": own, CONFIG_KEY_CHECKPOINTER: _read_only(thread.saver)})
+        elif any(one > own for one in (yield from thread.latest({"source": "input"}))):
+            raise RunSuperseded(f"thread {scope.session_id} has moved past run {scope.info.id}")
 
     @property
     def _has_breakpoints(self) -> bool:
@@ -395,8 +400,12 @@ class Invocation:
         """Sends the run's input again if the thread is still where the previous run left it."""
         scope, thread, served = self.scope, self._thread, self.scope.served
         is_broken = bool(served) or scope.previous in ("abandoned", "failed")
-        if INPUT in scope.settings.values and (is_broken or thread is None):
-            if thread is None or not (yield from thread.latest({_RUN: scope.info.id})):
+        has_input = INPUT in scope.settings.values and (is_broken or thread is None)
+        own = (yield from thread.latest({_RUN: scope.info.id})) if thread and (has_input or served) else []
+        if thread and own and served:
+            yield from self._stay_in_turn(thread, own[0])
+        elif has_input:
+            if not own:
                 given = served.input if served else None
                 self.input = decode(scope.settings.values[INPUT]) if given is None else given
         elif served and thread is None:

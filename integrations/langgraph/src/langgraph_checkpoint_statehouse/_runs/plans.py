@@ -61,8 +61,9 @@ class Thread:
         self.saver, self._graph = saver, graph
         self._config: RunnableConfig = {"configurable": {"thread_id": thread_id, "checkpoint_ns": ""}}
 
-    def state(self) -> Plan[StateSnapshot]:
-        config = {"configurable": {**self._config["configurable"], CONFIG_KEY_CHECKPOINTER: self.saver}}
+    def state(self, checkpoint_id: str | None = None) -> Plan[StateSnapshot]:
+        place = {"checkpoint_id": checkpoint_id} if checkpoint_id else {}
+        config = {"configurable": {**self._config["configurable"], **place, CONFIG_KEY_CHECKPOINTER: self.saver}}
         state: StateSnapshot = yield Call(self._graph.get_state, self._graph.aget_state, config)
         return state
 

@@ -1,0 +1,52 @@
+/** Views of a checkpointer that keep an invocation within its own turn of a thread. */
+
+import type { BaseCheckpointSaver, CheckpointMetadata } from "@langchain/langgraph";
+
+const RUN = "statehouse_run";
+
+const originals = new WeakMap<object, BaseCheckpointSaver>();
+
+/** Names the run in the checkpoint that stores its input, since two turns can have the same input. */
+export function markingInput(saver: BaseCheckpointSaver, runId: string): BaseCheckpointSaver {
+  return view(saver, {
+    put(config, checkpoint, metadata, versions) {
+      const isInput = metadata.source === "input" && !config.configurable?.checkpoint_ns;
+      return saver.put(config, checkpoint, isInput ? { ...metadata, ...{ [RUN]: runId } } : metadata, versions);
+    },
+  });
+}
+
+/** Returns the id of the run whose input a checkpoint stores, if it is marked. */
+export function markedRun(metadata: CheckpointMetadata | undefined): unknown {
+  return Object(metadata)[RUN];
+}
+
+/** Shows a checkpoint as the thread's latest, and ignores writes. */
+export function readOnlyAt(saver: BaseCheckpointSaver, id: string): BaseCheckpointSaver {
+  return view(saver, {
+    getTuple(config) {
+      const { checkpoint_ns: namespace, checkpoint_id: given } = config.configurable ?? {};
+      return saver.getTuple(
+        namespace || given ? config : { ...config, configurable: { ...config.configurable, checkpoint_id: id } },
+      );
+    },
+    put: (config) => Promise.resolve(config),
+    putWrites: () => Promise.resolve(),
+  });
+}
+
+/** Returns the checkpointer behind a view, and any other value unchanged. */
+export function originalSaver(saver: unknown): unknown {
+  return originals.get(Object(saver)) ?? saver;
+}
+
+function view(saver: BaseCheckpointSaver, overrides: Partial<BaseCheckpointSaver>): BaseCheckpointSaver {
+  const proxy = new Proxy(saver, {
+    get(_, name) {
+      const value: unknown = Reflect.get(Object.hasOwn(overrides, name) ? overrides : saver, name);
+      return typeof value === "function" && name !== "constructor" ? value.bind(saver) : value;
+    },
+  });
+  originals.set(proxy, saver);
+  return proxy;
+}
