@@ -1,22 +1,39 @@
 package io.statehouse.cluster.simulation;
 
+import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.apply.NaiveState;
 import io.statehouse.statemachine.command.Command;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.command.ResolveTransaction;
 import io.statehouse.statemachine.command.SystemCommand;
 import io.statehouse.statemachine.ledger.ReplyLedger;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /** What a replica may answer to a command that it has applied before. */
 final class RepeatedReplies {
     /** How ids begin that do not say when they were made, and that are used again when their replies are forgotten. */
     private static final String OPAQUE = "opaque";
 
-    private RepeatedReplies() {}
+    /** The model's replies to all commands, by their id without its owner. */
+    private final Map<TxnId, Set<Reply>> repliesById = new HashMap<>();
+
+    /** Records the model's replies to a new batch. */
+    void record(List<Command> commands, List<Reply> replies) {
+        for (int i = 0; i < commands.size(); i++) {
+            if (!(commands.get(i) instanceof SystemCommand)) {
+                repliesById
+                        .computeIfAbsent(commands.get(i).txnId().common(), id -> new HashSet<>())
+                        .add(ReplyLedger.repeated(replies.get(i)));
+            }
+        }
+    }
 
     /** Whether it is the first reply, or says that this is forgotten. */
-    static boolean isRight(NaiveState model, Command command, Reply first, Reply reply) {
+    boolean isRight(NaiveState model, Command command, Reply first, Reply reply) {
         if (command instanceof SystemCommand) {
             return reply.equals(new Reply.Done());
         }
@@ -25,21 +42,20 @@ final class RepeatedReplies {
                 || reply.equals(ReplyLedger.repeated(first))
                 || reply instanceof Reply.Aborted
                 || reply instanceof Reply.IdExpired
-                || isUsedAgain(first, reply)
+                || isUsedAgain(command.txnId(), first, reply)
                 || (model.hasForgottenRequest(command.txnId()) && isReuseDetectedLate(first, reply))
                 || isResolvedWithoutNumber(model, command, first, reply)
                 || isRecalled(first, reply);
     }
 
-    /** An id that did not commit may have been used again since, when its reply was forgotten. */
-    private static boolean isUsedAgain(Reply first, Reply reply) {
+    /**
+     * An id that did not commit may have been used again since, when its reply was forgotten. The ledger then has the reply
+     * to that use, or reports that it was another request.
+     */
+    private boolean isUsedAgain(TxnId id, Reply first, Reply reply) {
         return !(first instanceof Reply.Committed)
-                && (reply instanceof Reply.Committed
-                        || reply instanceof Reply.IdReused
-                        || reply instanceof Reply.Conflict
-                        || reply instanceof Reply.LimitExceeded
-                        || reply instanceof Reply.RetentionSet
-                        || reply instanceof Reply.NotApplicable);
+                && (reply instanceof Reply.IdReused
+                        || repliesById.getOrDefault(id.common(), Set.of()).contains(reply));
     }
 
     /**

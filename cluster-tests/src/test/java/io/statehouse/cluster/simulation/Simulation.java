@@ -57,6 +57,7 @@ final class Simulation {
     private final List<SimulatedReplica> replicas = new ArrayList<>();
     private final List<SimulatedWatcher> watchers = new ArrayList<>();
     private final Map<Long, List<Reply>> repliesByIndex = new HashMap<>();
+    private final RepeatedReplies repeatedReplies = new RepeatedReplies();
     private final Map<Long, Standing> standings = new HashMap<>();
     private final Map<String, Integer> events = new HashMap<>();
     private long term = 1;
@@ -153,6 +154,7 @@ final class Simulation {
         }
         workload.check(model, replies, this::count);
         repliesByIndex.put(log.end(), replies);
+        repeatedReplies.record(batch.commands(), replies);
         log.append(term, LogCodec.encode(batch));
     }
 
@@ -267,7 +269,7 @@ final class Simulation {
         List<Reply> first = repliesByIndex.getOrDefault(index, List.of());
         for (int i = 0; i < replies.size(); i++) {
             require(
-                    RepeatedReplies.isRight(model, commands.get(i), first.get(i), replies.get(i)),
+                    repeatedReplies.isRight(model, commands.get(i), first.get(i), replies.get(i)),
                     "a reply to an entry delivered again",
                     replies.get(i) + " after " + first.get(i));
             if (replies.get(i) instanceof Reply.Committed committed && !model.isHollow(committed.commitTs())) {

@@ -60,6 +60,13 @@ class SimulationTest {
         assertThat(events).containsKeys("hollow", "dropped", "install");
     }
 
+    /** In this run, a token's creation is repeated after its reply was forgotten, and its first entry is then delivered again. */
+    @Test
+    void aRedeliveredEntryMayGetTheReplyToALaterUseOfItsId() {
+        assertThat(Simulation.run(762_394_692, MemoryDisk::new, random -> new RandomWorkload(random, true)))
+                .containsKey("again");
+    }
+
     @Tag("cluster")
     @ParameterizedTest
     @EnumSource
