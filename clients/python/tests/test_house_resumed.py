@@ -2,6 +2,7 @@
 
 import asyncio
 import logging
+import time
 import uuid
 from contextlib import suppress
 from contextvars import ContextVar
@@ -124,7 +125,7 @@ def test_a_generated_key_is_not_paid_twice(db, is_default):
 
 
 @pytest.mark.parametrize("kind", [House, Recorder])
-def test_no_guarded_call_starts_after_a_pause(db, kind):
+def test_no_guarded_call_starts_after_a_pause_but_parallel_approvals_are_requested_together(db, kind):
     shop = Shop(db, kind)
     release = shop.step("release")
 
@@ -143,10 +144,36 @@ def test_no_guarded_call_starts_after_a_pause(db, kind):
 
     with pytest.raises(RunPaused):
         asyncio.run(settle())
-    # A parallel call that reaches its guard after the first pause requests nothing in this attempt.
-    requested = {one.arguments["order"] for one in db.approvals("").pending()}
-    assert set() < requested <= set("ABC")
+    assert sorted(one.arguments["order"] for one in db.approvals("").pending()) == ["A", "B", "C"]
     assert shop.done == []
+
+
+@pytest.mark.parametrize("slow", ["task", "request"])
+def test_a_pause_waits_for_the_calls_that_were_started_with_it(db, slow):
+    shop = Shop(db)
+
+    def delay(part, order):
+        time.sleep(0.2 if (part, order) in ((slow, "B"), (slow, "free")) else 0)
+
+    @shop.house.guard(key="order", approval=lambda order: delay("request", order) or order != "free")
+    async def pay(order: str):
+        shop.done.append(order)
+
+    async def handle(order):
+        delay("task", order)
+        await pay(order)
+
+    @shop.house.entry
+    async def settle():
+        try:
+            await asyncio.gather(*map(handle, ["A", "B", "free"]))
+        finally:
+            shop.done.append("paused")
+
+    with pytest.raises(RunPaused):
+        asyncio.run(settle())
+    assert sorted(one.arguments["order"] for one in db.approvals("").pending()) == ["A", "B"]
+    assert shop.done == ["free", "paused"]
 
 
 def test_is_pause_tells_our_pauses_from_the_interrupts_of_the_application():

@@ -1,5 +1,6 @@
 """The call of a guarded function."""
 
+import asyncio
 import json
 from collections.abc import Awaitable, Callable, Iterator, Mapping
 from contextlib import contextmanager
@@ -36,6 +37,8 @@ T = TypeVar("T")
 LOST = "lost"
 """The member of a result's native form that says why a repeated call cannot get the result."""
 
+_SIBLING_CHECK_SECONDS = 0.02
+
 OwnedGuard = tuple[StepRecorder, Guard]
 
 
@@ -63,6 +66,7 @@ class FunctionCall(ToolCall):
         super().__init__(recorder, session_id, PlannedCall(call_id, name, sent, None, control_flow, call_id), guard)
         self._is_started = self._is_safe = False
         self._labels, self._task = {**self._membership.added_labels, **labels}, self._membership.task()
+        self._undecided = self._scope._undecided[self._task] if self._scope and self._task is not None else set()
         self.error_forms: ErrorForms | None = None
         """Set if later attempts can get the call's safe errors again."""
         if self._scope and not self._outer and self._scope._plans.may_be_truncated(name, sent):
@@ -89,13 +93,28 @@ class FunctionCall(ToolCall):
         restore: Callable[[ToolResult], T],
     ) -> T:
         """Async version of `invoke`."""
-        start, restored = partial(self._start, execute), partial(self._restore, restore)
+        attempt = partial(self.arun, partial(self._start, execute), describe, partial(self._restore, restore))
         with self._reporting():
-            while isinstance(result := await self.arun(start, describe, restored), Pause):
+            while isinstance(result := await self._with_siblings(attempt), Pause):
                 self._interrupt(result)
             return result
 
+    async def _with_siblings(self, attempt: Callable[[], Awaitable[T | Pause]]) -> T | Pause:
+        """Decides the calls that were started together, as by `gather`, before the pause of one reaches their caller."""
+        self._undecided.add(self)
+        try:
+            # The siblings' tasks are already scheduled, so their calls begin before this one can open a pause.
+            await asyncio.sleep(0)
+            result = await attempt()
+        finally:
+            self._undecided.discard(self)
+        # The pause may end the run, which would then refuse their requests.
+        while isinstance(result, Pause) and self._undecided:
+            await asyncio.sleep(_SIBLING_CHECK_SECONDS)
+        return result
+
     def _start(self, execute: Callable[[], T]) -> T:
+        self._undecided.discard(self)
         self._is_started = True
         return execute()
 

@@ -3,6 +3,7 @@
 import threading
 import time
 import weakref
+from collections import defaultdict
 from collections.abc import AsyncIterator, Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import ExitStack, asynccontextmanager, contextmanager, suppress
 from contextvars import ContextVar
@@ -92,6 +93,8 @@ class RunScope:
         """Whether a later attempt executes all of the run's code again, as in a graph without a checkpointer."""
         self._task = node_task()
         self._plans = LoopPlans()
+        self._undecided: defaultdict[str, set[object]] = defaultdict(set)
+        """By task, the async calls of guarded functions that have neither started nor ended."""
         self._mode: Mode | None = "resume" if _RESUMING.get() and mode != "new" else mode
         self._declared, self._began = declared, time.monotonic()
         tool, self._outlived = starting_tool(), outlived_run(session_id)
