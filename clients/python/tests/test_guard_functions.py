@@ -33,8 +33,8 @@ from statehouse.runs import (
     outside_reruns,
 )
 from statehouse.runs._core import own_claims
+from statehouse.runs._core.guarded_call import GuardedCall
 from statehouse.runs._core.run import Run
-from statehouse.runs._core.tool import ToolCall
 from statehouse.runs._guards.ledger import Effect
 from statehouse.runs.binding import (
     UNKNOWN_OUTCOME,
@@ -531,8 +531,8 @@ def test_a_thread_may_leave_a_run_with_labels_only_if_its_guard_declares_labels(
 
 
 def test_a_call_without_a_key_is_refused_if_the_node_cannot_identify_it(db, monkeypatch):
-    decide = ToolCall._ask
-    monkeypatch.setattr(ToolCall, "_ask", lambda *given: decide(*given) | {"is_identified": None})
+    decide = GuardedCall._ask
+    monkeypatch.setattr(GuardedCall, "_ask", lambda *given: decide(*given) | {"is_identified": None})
     desk = Desk(db, {"refund": Guard()})
     with pytest.raises(NotStarted, match="upgrade the nodes"):
         desk.turn(lambda: desk.paid.append("refund"), "refund")

@@ -243,7 +243,7 @@ class BaseRecorder(Declaring, RunControl):
             )
         if declared := self._function_of(name, function):
             return DeclaredToolCall(self, session_id, planned, declared)
-        return ToolCall(self, session_id, planned, None)
+        return ToolCall(self, session_id, planned)
 
 
 def _amount(reserve: Decimal | int | str) -> Decimal:

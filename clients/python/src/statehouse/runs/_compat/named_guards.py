@@ -11,7 +11,7 @@ from .._core.scope import RunScope, ambient_scopes, is_inside_guarded, starting_
 from .._core.settings import StepRecorder
 from .._core.tool import PlannedCall
 from .._guards.guard import Guard, GuardError
-from .tool import StackedCall, ToolCall, combined
+from .tool import NamedCall, StackedCall, ToolCall, combined
 
 
 class _DeclaredToolCall(DeclaredToolCall, ToolCall):
@@ -57,12 +57,12 @@ class NamedGuards(BaseRecorder):
         if not owners and (declared := self._function_of(name, function)):
             return _DeclaredToolCall(self, session_id, planned, declared)
         if not owners:
-            return ToolCall(self, session_id, planned, None)
+            return ToolCall(self, session_id, planned)
         (owner, guard), further = combined([(one, one.guards[name]) for one in owners])
         recorder = self if owner._settings.namespace == self._settings.namespace else owner
         if further:
             return StackedCall(recorder, session_id, planned, guard, further)
-        return ToolCall(recorder, session_id, planned, guard)
+        return NamedCall(recorder, session_id, planned, guard)
 
 
 def guarding_recorder(tool: str) -> BaseRecorder | None:

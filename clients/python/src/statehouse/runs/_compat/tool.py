@@ -6,16 +6,16 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, TypeVar
 
-from .._common.messages import Json, ToolResult
+from .._common.messages import Json, ToolResult, error_text
 from .._common.threads import offload
 from .._core import tool
 from .._core.active_rerun import stray_check
 from .._core.function_call import FunctionCall, OwnedGuard
+from .._core.guarded_call import GuardedCall
 from .._core.settings import StepRecorder
-from .._core.steps import Flow, NotStarted
+from .._core.steps import Flow, NotStarted, Outcome
 from .._core.tool import Describe, PlannedCall
-from .._guards.arguments import Arguments
-from .._guards.guard import Guard, Pause
+from .._guards.guard import ErrorResult, Guard, GuardError, Pause
 from .._guards.ledger import Effect, is_boolean
 from .arguments import ToolArguments
 
@@ -27,13 +27,6 @@ _OLD_NODE = "a guard without a key needs nodes of release 0.4; upgrade the nodes
 class ToolCall(tool.ToolCall):
     """One tool call. `run` returns the framework's result, or a `Pause` that the binding turns into an interrupt."""
 
-    def __init__(self, recorder: StepRecorder, session_id: str, call: PlannedCall, guard: Guard | None) -> None:
-        super().__init__(recorder, session_id, call, guard)
-        shown = self._shown
-        # Such a tool has always been free to run beside a rerun, unless the recording has the same call.
-        self._refuse_stray = stray_check(call.name, lambda rerun: rerun._has_recorded(call.name, shown))
-        self._is_identified = False
-
     async def awaits_approval(self) -> Pause | None:
         """Requests the approval if the call needs one, and returns the pause while it is pending."""
         verdict = await offload(self._check)
@@ -44,30 +37,108 @@ class ToolCall(tool.ToolCall):
             return self._rerun._tool(self._digest, self._summary(), is_guarded=True, is_check=True)[1]
         self._run = self._membership.join()
         try:
-            if self._open() or self._result or not self._effect:
-                return None
-            verdict = self._decide(self._effect, {"check_only": True})
-            return self._pause("approval", verdict["id"]) if verdict.get("kind") == "approval" else None
+            return self._open() or self._request_approval()
         finally:
             self._membership.leave()
 
-    def _arguments(self) -> Arguments:
-        return ToolArguments(self._call.name, self._call.arguments, self._call.validate, self._settings.mask)
+    def _request_approval(self) -> Pause | None:
+        return None
+
+
+class _ErrorStatus(Exception):
+    """Has the value of a tool that has returned an error, and its description."""
+
+
+class _GuardedTool(GuardedCall):
+    """Guards a framework's tool, which gets its arguments from the binding, and may report an error in its result."""
+
+    _validated: ToolArguments
+
+    def _execute(self, effect: Effect, claim: Json, describe: Describe) -> Flow:
+        def checked(value: Any) -> ToolResult:
+            if (result := describe(value)).is_error:
+                raise _ErrorStatus(value, result)
+            return result
+
+        try:
+            self.arguments = self._validated.for_tool
+        except GuardError as refusal:
+            return (yield from self._failed(effect, claim, NotStarted(str(refusal))))
+        try:
+            return (yield from super()._execute(effect, claim, checked))
+        except _ErrorStatus as status:
+            value, result = status.args
+        error = ErrorResult(result.content)
+        if claim and result.status == "error" and not self.guard.is_safe(error):
+            return (yield from self._failed(effect, claim | {"is_error_result": True}, error))
+        safe = {"is_safe_error": True} if result.status == "error" else {}
+        self._done(result, claim and claim | {"outcome": "failed", "error": self._text(error)} | safe)
+        return Outcome(value)
+
+
+class NamedCall(_GuardedTool, ToolCall):
+    """A planned call whose tool is guarded by its name. It always ends with a result for the model, and keeps that."""
+
+    def __init__(self, recorder: StepRecorder, session_id: str, call: PlannedCall, guard: Guard) -> None:
+        super().__init__(recorder, session_id, call, guard)
+        shown = self._shown
+        # Such a tool has always been free to run beside a rerun, unless the recording has the same call.
+        self._refuse_stray = stray_check(call.name, lambda rerun: rerun._has_recorded(call.name, shown))
+        self._result: ToolResult | None = None
+        """The recorded result. A different one would change the next request, and so the run's path."""
+        self._is_identified = False
+
+    def _open(self) -> ToolResult | None:
+        super()._open()
+        call = self._call
+        try:
+            self._validated = ToolArguments(call.name, call.arguments, call.validate, self._settings.mask)
+        except GuardError:
+            raise
+        except ValueError as error:
+            return self._result or self._done(ToolResult(f"Not executed: invalid arguments: {error}", "error"))
+        return None
+
+    def _recorded(self) -> None:
+        recorded = self._journal.log.events.get(f"{self._key}/result")
+        self._result = recorded.result if recorded else None
+
+    def _request_approval(self) -> Pause | None:
+        if self._result:
+            return None
+        verdict = self._decide(self._new_effect(), {"check_only": True})
+        return self._pause("approval", verdict["id"]) if verdict.get("kind") == "approval" else None
 
     def _ask(self, request: Json, wait: float) -> Json:
         if "check_only" in request and "key" in request and not (request["approval"] or self._run.previous):
             return {"verdict": "execute"}
-        verdict = super()._ask(request, wait)
+        verdict = super()._ask(request | ({"has_result": True} if self._result else {}), wait)
         self._is_identified = bool(verdict.get("is_identified"))
         return verdict
 
     def _execute(self, effect: Effect, claim: Json, describe: Describe) -> Flow:
-        if not (effect.guard.key or self._is_identified):
+        if not (self.guard.key or self._is_identified):
             return (yield from self._failed(effect, claim, NotStarted(_OLD_NODE)))
         return (yield from super()._execute(effect, claim, describe))
 
+    def _reuse(self, content: Any, is_masked: bool) -> ToolResult:
+        """Prefers the event of a worker that ran this same call, since it has the framework's whole result."""
+        if self._result:
+            return self._result
+        with self._journal.lock:
+            self._journal.catch_up()
+            self._recorded()
+        return self._done(self._result or ToolResult(content, "reused"), {})
 
-class StackedCall(ToolCall):
+    def _report(self, error: BaseException, finish: Json) -> Outcome:
+        return Outcome(self._done(ToolResult(error_text(error), "error"), finish))
+
+
+class _InnerCall(_GuardedTool, FunctionCall):
+    """Claims a further key for a `StackedCall`."""
+
+
+class StackedCall(NamedCall):
     """A tool call whose further guards have keys of their own. Each is applied inside the one before it."""
 
     def __init__(
@@ -103,7 +174,7 @@ class StackedCall(ToolCall):
         call = self._call
         if self._effect is None:
             raise NotStarted(f"{call.name} has no validated arguments")
-        inner = FunctionCall(
+        inner = _InnerCall(
             self._further[level],
             self._journal.id,
             call.name,

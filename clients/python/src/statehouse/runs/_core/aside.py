@@ -46,10 +46,7 @@ class AsideCall(ModelCall):
         try:
             self._send(Write(self._events(setup), labels=labels, run=fence, first_sequence=journal.first_sequence))
         except Refused as refusal:
-            reason = refusal.details.get("reason")
-            if reason == "run_lost":
-                raise self._run.lost(refusal, self._outer) from None
-            if reason not in ("session_restarted", "run_missing"):
+            if refusal.details.get("reason") not in ("session_restarted", "run_missing"):
                 raise
             journal.reset()
             journal.catch_up()

@@ -28,7 +28,7 @@ class DeclaredToolCall(ToolCall):
     """A planned call that the framework will pass to the guarded function `origin`, and to nothing else."""
 
     def __init__(self, recorder: StepRecorder, session_id: str, call: PlannedCall, origin: object) -> None:
-        super().__init__(recorder, session_id, call, None)
+        super().__init__(recorder, session_id, call)
         self._function, self._lends_step = origin, False
         self._given: str | None = None
         """The digest of the arguments with which the function has used the step."""
@@ -54,9 +54,9 @@ class DeclaredToolCall(ToolCall):
             self._lends_step = not (is_released and any(one.payload["name"] == self._call.name for one in inner))
         return None if self._lends_step else super()._record_start()
 
-    def _unguarded(self, describe: Describe) -> Flow:
+    def _perform(self, describe: Describe) -> Flow:
         try:
-            outcome = yield from super()._unguarded(describe)
+            outcome = yield from super()._perform(describe)
         finally:
             if self._step:
                 self._step.lender = None

@@ -7,6 +7,7 @@ from contextlib import contextmanager
 from functools import partial
 from typing import Any, TypeVar
 
+from ..._contract import GuardDecision
 from .._common.digest import digest, to_json
 from .._common.hints import warn_once
 from .._common.masking import MASK
@@ -25,12 +26,13 @@ from .._guards.guard import (
 from .._guards.keys import key_of
 from .._guards.ledger import UNAVAILABLE, Effect
 from .enclosing_tool import is_in_guarded, outward
+from .guarded_call import GuardedCall
 from .replay import ENTRY, ErrorForms
 from .scope import current_scope
 from .settings import StepRecorder
 from .shared_call import SharedCall, new_token
 from .steps import Flow, Outcome
-from .tool import Describe, PlannedCall, ToolCall
+from .tool import Describe, PlannedCall
 
 T = TypeVar("T")
 
@@ -42,7 +44,7 @@ _SIBLING_CHECK_SECONDS = 0.02
 OwnedGuard = tuple[StepRecorder, Guard]
 
 
-class FunctionCall(ToolCall):
+class FunctionCall(GuardedCall):
     """A guarded call that no response has planned. Its run, its enclosing call, its key and its arguments identify it.
 
     It ends as a function does: with a value or an exception.
@@ -171,9 +173,6 @@ class FunctionCall(ToolCall):
                 shared.token = new_token()
             shared.turn.release()
 
-    def _arguments(self) -> Arguments:
-        return self._validated
-
     def _ask(self, request: Json, wait: float) -> Json:
         added = dict(self._labels.items() - self._run.info.labels.items())
         return super()._ask(request | ({"labels": added} if added else {}), wait)
@@ -181,7 +180,7 @@ class FunctionCall(ToolCall):
     def _locate(self) -> None:
         run, guard = self._run, self.guard
         self._load()
-        key = guard and guard.key and key_of(guard.key, self._call.name, self._validated.values(), run.info)
+        key = guard.key and key_of(guard.key, self._call.name, self._validated.values(), run.info)
         self._key = f"tool/{self._digest}/{int(digest([run.info.id, self._lane[1], key])[:12], 16)}"
 
     def _load(self) -> None:
@@ -189,16 +188,13 @@ class FunctionCall(ToolCall):
         if not self._journal.is_loaded:
             self._journal.catch_up(is_required=True)
 
-    def _recorded(self) -> None:
-        """Leaves every repetition to the ledger, which knows whether the result is still kept."""
-
     def _replayed(self) -> Json | None:
         if self._task is None or self.error_forms is None or is_in_guarded(self._outer):
             return super()._replayed()
         own = {"is_own": True, "errors": self._run.errors.count(self._key, self._task)}
         return own | ({} if self._task == ENTRY else {"task": self._task})
 
-    def _refuse(self, verdict: Json) -> Outcome:
+    def _refuse(self, verdict: GuardDecision) -> Outcome:
         if "raised" not in verdict or self.error_forms is None:
             return super()._refuse(verdict)
         error = self.error_forms.rebuild(verdict["raised"]) or CallRefused(

@@ -200,8 +200,6 @@ class ModelCall:
                     return None
                 except Refused as refusal:
                     reason = refusal.details.get("reason")
-                    if reason == "run_lost":
-                        raise run.lost(refusal, self._outer) from None
                     if reason == "session_restarted":
                         journal.reset()
                         journal.catch_up(is_required=True)
@@ -292,7 +290,7 @@ class ModelCall:
         write.run = write.run and write.run | {"agent": self._lane[0]}
         if write.run and is_in_guarded(self._outer):
             write.run["is_in_guarded_call"] = True
-        with self._pausing_if_held(write):
+        with self._run.fenced(self._outer), self._pausing_if_held(write):
             if self._settings.reserve:
                 try:
                     reservation = self._reserve(write, self._request.model)

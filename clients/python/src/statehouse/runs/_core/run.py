@@ -5,8 +5,8 @@ import logging
 import secrets
 import threading
 import time
-from collections.abc import Callable, Sequence
-from contextlib import suppress
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 from functools import partial
 from itertools import pairwise, takewhile
@@ -357,6 +357,16 @@ class Run:
         """Delays a stop until parallel tool calls have ended, since a framework cancels them when one step raises."""
         while self.stop and parent in self.calls.copy().values():
             await asyncio.sleep(_SIBLING_CHECK_SECONDS)
+
+    @contextmanager
+    def fenced(self, outer: EnclosingTool | None) -> Iterator[None]:
+        """Encloses a step's request, and raises `RunLost` if the server refuses its fence."""
+        try:
+            yield
+        except Refused as refusal:
+            if refusal.details.get("reason") == "run_lost":
+                raise self.lost(refusal, outer) from None
+            raise
 
     def lost(self, refusal: Refused | None = None, outer: EnclosingTool | None = None) -> RunLost:
         if refusal and refusal.details.get("cause") == "cancelled":

@@ -56,11 +56,6 @@ class Arguments(ABC):
         """The digest that equal calls share."""
         return digest(without(self.identity, self._defaults))
 
-    @property
-    def for_tool(self) -> Any:
-        """The arguments that a framework must pass to its tool."""
-        return self.sent
-
     def describe(self, needs_approval: bool) -> Json:
         """Returns the members of `guard.begin` that identify the arguments."""
         members = {"digest": digest(self.identity), "given": self.given}

@@ -10,7 +10,7 @@ from inspect import iscoroutine
 from typing import Any
 
 from ... import _json
-from ..._contract import RESULT_NOT_STORED, TOOLS_RENEW
+from ..._contract import RESULT_NOT_STORED, TOOLS_RENEW, BlockingCall, GuardDecision
 from ...exceptions import StatehouseError
 from ...sync.client import Client
 from ...sync.leases import SIGNS, sign
@@ -81,6 +81,18 @@ class Effect:
     def idempotency_key(self) -> str:
         return self.first_idempotency_key or self._idempotency_key(self.key)
 
+    def values_of(self, blocking: BlockingCall, run: RunInfo) -> Json | None:
+        """Returns the values that an earlier call's guard received, or None if they are not exact or it had another key."""
+        if digest(blocking["input"]) != blocking["digest"]:
+            return None
+        try:
+            values, for_key = (self.arguments.values_of(blocking["input"], blocking["types"]) for _ in range(2))
+            key = key_hash(self.tool, key_of(self.guard.key, self.tool, for_key, run)) if self.guard.key else None
+        except Exception:
+            # The guard takes other arguments.
+            return None
+        return values if key == blocking.get("key_sha256") else None
+
     def heartbeat(self, claim: int) -> AbstractContextManager[None]:
         """Renews the claim from a thread, so that a blocked event loop does not lose it."""
         renewal = TOOLS_RENEW({"key": self.key, "token": claim, "ttl_ms": _milliseconds(self.guard.claim)})
@@ -103,11 +115,8 @@ class Effect:
         """Whether a stored result only explains why there is none."""
         return isinstance(result, str) and result.startswith((UNAVAILABLE, self._unstored))
 
-    def result(self, verdict: Json) -> Any:
+    def result(self, verdict: GuardDecision) -> Any:
         """Returns the result of a call that has succeeded, or an explanation for the model if the result is gone."""
-        error = verdict.get("error") or ""
-        if verdict.get("output") is None and error.startswith(RESULT_NOT_STORED):
-            return UNAVAILABLE + error.removeprefix(RESULT_NOT_STORED)
         return self._tools._whole(verdict.get("output"))
 
     @property
