@@ -183,7 +183,7 @@ class BaseRecorder(Declaring, RunControl):
 
     def missing_results(self, session_id: str, messages: Sequence[Json]) -> list[MissingResult]:
         """For bindings: returns the results to insert for the calls in `messages` that have none, in order."""
-        calls, masked = dangling_calls(messages), self._settings.masked
+        calls, masked = dangling_calls(messages), self._settings.mask
         if not calls:
             return []
         rerun, journal = active_rerun(), self._settings.journals.get(session_id)

@@ -35,7 +35,6 @@ from ._common.threads import in_thread, offload
 from ._common.usage import Bill
 from ._core.declaration import Answer, Declaration, StoredSettings
 from ._core.model import ModelCall, described
-from ._core.model_stream import ModelStream
 from ._core.provider import ProviderCall, extend_subclasses, is_intercepting
 from ._core.replies import arecord_replies, record_replies, recorded_replies
 from ._core.running_tool import note_tool_error, running_tool, starting_tool
@@ -51,7 +50,6 @@ from ._core.scope import (
 )
 from ._core.served import EntryPoint, Resume, ServedRun
 from ._core.steps import NotStarted
-from ._costs.bills import openai_bill
 from ._costs.meter import Metering, current_metering
 from ._costs.provider_usage import hosted_tool_units, member, provider_bill, with_provider_usage
 from ._events.dangling import UNKNOWN_OUTCOME, MissingResult
@@ -63,6 +61,7 @@ from ._reruns.rerun import current_rerun
 
 if TYPE_CHECKING:
     from ._compat.lost_context import ToolCheck, lost_context_check
+    from ._compat.model_stream import ModelStream
     from ._compat.named_guards import guarding_recorder
     from ._compat.recorder import served_entry_points
     from ._compat.tool import ToolCall
@@ -71,6 +70,7 @@ else:
     __getattr__ = on_demand(
         __name__,
         {
+            "ModelStream": "._compat.model_stream",
             "RecorderOptions": ".recorder",
             "ToolCall": "._compat.tool",
             "ToolCheck": "._compat.lost_context",
@@ -149,6 +149,11 @@ __all__ = [
     "tool_message",
     "with_provider_usage",
 ]
+
+
+def openai_bill(response: Any) -> Bill:
+    """Calls `provider_bill`. Released bindings use this name."""
+    return provider_bill(response)
 
 
 def enclosing_session() -> str | None:

@@ -1,4 +1,4 @@
-"""Warns about a risk that `House` would refuse, but that a released program may take."""
+"""Logs a warning that would otherwise be repeated at every call."""
 
 import logging
 from functools import lru_cache

@@ -175,7 +175,7 @@ class GuardedCall(ToolCall, ABC):
                 return verdict
             effect.arguments.revise(verdict.get("defaults") or ())
             if verdict.get("reason") is not None:
-                extra["reason"] = self._settings.masked(verdict["reason"])
+                extra["reason"] = self._settings.mask(verdict["reason"])
 
     def _ask(self, request: Json, wait: float) -> Json:
         return self._commit(replace(self._write(self._unsent), method="guard.begin", params=request), wait)

@@ -408,7 +408,7 @@ class ModelCall:
         self._membership.leave(end, error)
 
     def _error(self, text: str) -> RunEvent:
-        key, fields = self._journal.log.error_key(self._key), {"error": self._settings.masked(text)}
+        key, fields = self._journal.log.error_key(self._key), {"error": self._settings.mask(text)}
         fields |= {"stopped": True} if self.meter.abort.signal.is_set else {}
         return self._event("error", key, fields, {"model": self._request.model}, self._key)
 

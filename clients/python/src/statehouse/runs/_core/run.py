@@ -718,7 +718,7 @@ class Run:
         return False
 
     def _shown(self, error: str) -> str:
-        return str(self.settings.masked(error))[:_ERROR_CHARACTERS_MAX]
+        return str(self.settings.mask(error))[:_ERROR_CHARACTERS_MAX]
 
     def _journal(self) -> Journal:
         return self.settings.journals.get(self.info.session_id)

@@ -54,9 +54,6 @@ class Settings:
     def namespace(self) -> str:
         return self.journals.db.options.namespace
 
-    def masked(self, value: Any) -> Any:
-        return self.mask(value)
-
 
 class StepRecorder(Protocol):
     """A `BaseRecorder`, as its model calls and tool calls see it."""

@@ -67,7 +67,7 @@ class ToolCall:
         self._membership: Membership = recorder._membership(session_id)
         self._lane, self._outer, self._rerun = current_lane(self._settings), running_tool(), active_rerun_of(session_id)
         self._track: Track = (self._lane, call.branch)
-        self._shown = self._settings.masked(call.arguments)
+        self._shown = self._settings.mask(call.arguments)
         self._digest = digest([call.id, call.name, self._shown])
         if self._rerun:
             self._rerun._join(self._settings)

@@ -1,7 +1,6 @@
 """Reads what a provider has billed from its error."""
 
 from collections.abc import Iterator
-from typing import Any
 
 from .._common.usage import Bill
 from .provider_usage import member, provider_bill
@@ -39,11 +38,6 @@ def bill_in(error: BaseException) -> Bill | None:
     """Returns the bill of a truncated or filtered response that OpenAI's client has attached to its error."""
     completions = (member(cause, "completion") for cause in _causes(error))
     return next((provider_bill(one) for one in completions if member(one, "usage")), None)
-
-
-def openai_bill(response: Any) -> Bill:
-    """Calls `provider_bill`. Released bindings use this name."""
-    return provider_bill(response)
 
 
 def _causes(error: BaseException) -> Iterator[BaseException]:

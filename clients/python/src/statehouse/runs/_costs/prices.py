@@ -1,15 +1,12 @@
 """The list price of a model call."""
 
-import logging
 from contextlib import suppress
 from decimal import Decimal
-from functools import cache
 from importlib import import_module
 from types import SimpleNamespace
 
+from .._common.hints import warn_once
 from .._common.usage import UNITS, Usage
-
-_log = logging.getLogger("statehouse.runs")
 
 
 def list_price(model: str, usage: Usage) -> Decimal | None:
@@ -20,7 +17,7 @@ def list_price(model: str, usage: Usage) -> Decimal | None:
     try:
         prices = import_module("genai_prices")
     except ImportError:
-        _warn_once("list prices are unavailable; install statehouse-client[prices] or pass price=")
+        warn_once("list prices are unavailable; install statehouse-client[prices] or pass price=")
         return None
     # Unlike the library's own class, this does not warn of units that it has no name for.
     units = SimpleNamespace(**_units(usage))
@@ -35,7 +32,7 @@ def list_price(model: str, usage: Usage) -> Decimal | None:
         with suppress(LookupError, ValueError):
             price = prices.calc_price(units, listed, price_context=context, **provider)
             return Decimal(price.total_price)
-    _warn_once(f"no list price for the model {model!r}, so its cost is unknown; pass price=")
+    warn_once(f"no list price for the model {model!r}, so its cost is unknown; pass price=")
     return None
 
 
@@ -49,8 +46,3 @@ def _units(usage: Usage) -> dict[str, float]:
         if count and usage.cache_read:
             cached -= units.setdefault(f"cache_{kind}_read_tokens", min(max(cached, 0), count))
     return units
-
-
-@cache
-def _warn_once(message: str) -> None:
-    _log.warning(message)

@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from datetime import datetime
 
+from .._common.info import time_of
 from .._common.messages import Json
 from .._core.path import is_among
 from .._events.interrupts import RAISED
@@ -57,7 +58,7 @@ class RecordedSession:
         return turn
 
     def time(self, key: str) -> datetime:
-        return datetime.fromisoformat(self._times[key].replace("Z", "+00:00"))
+        return time_of(self._times[key])
 
     def pause(self, step: str) -> Pause | None:
         """Returns the pause of a call, or of a guarded function or a subagent's call that is unfinished inside it."""

@@ -14,10 +14,11 @@ from ...exceptions import NotFound
 from ...review import RunFilter
 from ...sync.client import Client
 from .._common.clients import blocking_client
-from .._common.info import RunInfo, RunOptions, info_of
+from .._common.info import RunInfo, RunOptions
 from .._common.masker import Masker
 from .._common.masking import mask_secrets
 from .._common.messages import Json
+from .._core.control import list_runs
 from .._events.journal import is_run_event
 from .._events.reads import entry_of
 from .allowance import Allowance, Money
@@ -114,7 +115,8 @@ class Recording:
                             "value": Masker(mask)(entry.value),
                         }
                         state.setdefault(event.payload["key"].partition("/reads/")[0], []).append(place | value)
-            runs = _runs_of(client, session_id) if any("run" in one["payload"] for one in events) else []
+            has_runs = any("run" in one["payload"] for one in events)
+            runs = list_runs(client, {"session_id": session_id}) if has_runs else []
         options = {run.id: _options_of(run) for run in runs}
         stopped = [run.id for run in runs if run.cancellation and run.cancellation.is_stop]
         return cls(session_id, events, state, runs=options, cost_usd=cost or None, stopped_runs=stopped)
@@ -175,17 +177,6 @@ class Recording:
         setup = RerunSetup(mode.ignore, self.runs, self.cost_usd, guarded, self.stopped_runs)
         given = (self.session_id, self.events, mode.live, seeds, mode.is_current, setup)
         return LiveRerun(*given, allowance) if mode.is_live else Rerun(*given)
-
-
-def _runs_of(db: Client, session_id: str) -> list[RunInfo]:
-    runs: list[RunInfo] = []
-    request = {"session_id": session_id}
-    while True:
-        page = db.query("runs.list", request)
-        runs += map(info_of, page["runs"])
-        if page.get("next") is None:
-            return runs
-        request["after"] = page["next"]
 
 
 def _options_of(run: RunInfo) -> RunOptions:

@@ -1,16 +1,16 @@
 """Attributes one HTTP request for a model to its run."""
 
-import logging
 import re
 import time
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, replace
-from functools import cache, partial
+from functools import partial
 from typing import Any
 
 from ..._ids import new_id
 from .._common.abort import Abort
 from .._common.digest import digest
+from .._common.hints import warn_once
 from .._common.messages import Json, ModelReply, ModelRequest, error_text
 from .._common.placeholders import or_placeholder
 from .._common.usage import Bill
@@ -32,7 +32,6 @@ from .credentials import without_credentials
 
 _NAME = "a wrapped client"
 _RECORDED_STATUS = re.compile(r"ProviderError: HTTP (\d{3}): (.*)", re.DOTALL)
-_log = logging.getLogger("statehouse.runs")
 
 
 @dataclass(frozen=True)
@@ -184,11 +183,6 @@ class HttpCall(ProviderCall):
             return None
         bill = provider_bill(body)
         if self.body.get("stream") and "choices" in body and not (bill.usage.counts or self.body.get("stream_options")):
-            _warn_of_missing_usage()
+            warn_once("a stream reported no usage, so its cost is unknown; pass stream_options={'include_usage': True}")
         usage = replace(bill.usage, provider=self._wrapping.provider, provider_url=self._base_url)
         return replace(bill, usage=usage, is_final=body.get("status") == "failed")
-
-
-@cache
-def _warn_of_missing_usage() -> None:
-    _log.warning("a stream reported no usage, so its cost is unknown; pass stream_options={'include_usage': True}")

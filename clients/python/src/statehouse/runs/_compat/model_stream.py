@@ -5,8 +5,8 @@ from contextlib import aclosing, closing
 from typing import Any, Generic, TypeVar
 
 from .._common.messages import ModelReply
+from .._core.model import ModelCall, described
 from .._costs.meter import Metering
-from .model import ModelCall, described
 
 T = TypeVar("T")
 
