@@ -252,6 +252,33 @@ def test_a_plain_value_is_converted_by_its_annotation(house, annotation, value, 
     assert state(calls) == state([converted])
 
 
+@pytest.mark.parametrize(("first", "then"), [(10, Decimal(10)), (Decimal(10), 10), (10.0, "10")])
+def test_a_number_and_its_decimal_are_the_same_call(db, house, first, then):
+    calls = []
+    pay = declared(partial(house.guard, key="id"), list[Decimal], calls, approval=True)
+    assert approve(db, partial(pay, "A", [first]))["value"] == ["10"]
+    for value in (then, first, then):
+        pay("A", [value])
+    assert calls == [[Decimal(10)]]
+
+
+def test_a_number_for_a_decimal_keeps_its_result_and_its_paused_run_when_it_moves_to_house(db, house, recorder):
+    def program(owner, key):
+        pay = declared(partial(owner.guard, key=key), Decimal, calls, approval=True)
+        return pay, owner.entry(lambda: pay("A", 900), name="settle").with_options(run_id="1")
+
+    calls = []
+    pay, settle = program(recorder, lambda a: a["id"])
+    approve(db, partial(pay, "done", 5))
+    pay("done", 5)
+    approve(db, settle)
+
+    pay, settle = program(house, "id")
+    pay("done", 5)
+    settle()
+    assert calls == [5, 900]
+
+
 def test_an_integer_default_of_a_float_field_is_accepted(house):
     class Bill(BaseModel):
         tip: float = 0

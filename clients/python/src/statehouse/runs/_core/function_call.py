@@ -63,7 +63,7 @@ class FunctionCall(GuardedCall):
     ) -> None:
         recorder, guard = owned
         self._validated, self._scope, self._origin = arguments, current_scope(), origin
-        call_id = arguments.given
+        call_id = arguments.as_passed
         # In a track of its own, its pause stays open even if the caller goes on to call a model.
         super().__init__(recorder, session_id, PlannedCall(call_id, name, sent, None, control_flow, call_id), guard)
         self._is_started = self._is_safe = False

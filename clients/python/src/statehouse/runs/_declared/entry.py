@@ -99,7 +99,7 @@ class EntryFunction:
             raise TypeError(f"the session of {function.name} is {session_id!r}; it must be a non-empty string")
         declared = Declaration(
             function.name,
-            input=snapshot.given,
+            input=snapshot.as_passed,
             settings=snapshot.settings(),
             is_self_contained=True,
             takes_turns=True,

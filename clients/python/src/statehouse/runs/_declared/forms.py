@@ -67,7 +67,8 @@ def is_same(original: Any, copy: Any) -> bool:
     if type(original) is not type(copy):
         # The annotation has converted a plain value, such as 900 for a `Decimal`.
         is_converted = type(original) in (str, int, float) and isinstance(copy, Decimal | Enum)
-        return is_converted and str(original) == str(to_json(copy)) and copy == copy
+        texts = {one if isinstance(one, str) else canonical(one) for one in map(to_json, (original, copy))}
+        return is_converted and len(texts) == 1 and copy == copy
     if isinstance(original, Enum | Decimal | UUID | PurePath):
         return bool(original == copy)
     if is_secret(original):
@@ -192,7 +193,7 @@ def _scalar(kind: Any, stored: Any, is_exact: bool) -> Any:
     if issubclass(kind, Enum):
         return kind(stored)
     if kind is Decimal and is_exact and type(stored) in (int, float):
-        return Decimal(str(stored))
+        return Decimal(canonical(stored))
     if issubclass(kind, _FROM_TEXT):
         return kind(_checked(stored, str))
     if issubclass(kind, date | time):

@@ -90,14 +90,15 @@ class ExactSnapshot(Snapshot):
         taken = bound.arguments.keys() - {parameters.keywords} | ({RECEIVER} if identify else set())
         if twice := taken & bound.arguments.get(parameters.keywords or "", {}).keys():
             raise GuardError(f"{parameters.name} got two arguments named {min(twice)}; rename its parameter")
-        real: Json = {}
+        self._passed: Json = {}
+        """The JSON forms of the caller's own values, which may have a number in place of a `Decimal`."""
         self._copy: Json = {}
         self._unset: dict[str, list[list[str]]] = {}
         for name, value in data.items():
-            real[name], self._copy[name] = self._converted(name, value)
+            self._passed[name], self._copy[name] = self._converted(name, value)
         self._sorted = Defaults(self._copy)
-        shown = to_json(self._copy)
-        visible = deepcopy(real) if shown == real_form(self._copy) else shown
+        real, visible = real_form(self._copy), to_json(self._copy)
+        self._is_converted = real != self._passed
         self._identity = {RECEIVER: self._identified()} if identify else {}
         sent = to_json(self._sorted.given({name: value for name, value in data.items() if name not in notes}))
         defaults = [
@@ -106,11 +107,14 @@ class ExactSnapshot(Snapshot):
         ]
         super().__init__(self._identity | sent, self._identity | real, self._identity | visible, defaults, mask)
 
+    @property
+    def as_passed(self) -> str:
+        return digest(without(self._identity | self._passed, [*self._secret, *self._defaults]))
+
     def describe(self, needs_approval: bool) -> Json:
         members = super().describe(needs_approval)
-        if self._identity or self._notes or self._sorted.filled:
-            real = without(self.real, [(name,) for name in self._identity])
-            released = self._as_released(real, self._sorted)
+        if self._identity or self._notes or self._sorted.filled or self._is_converted:
+            released = self._as_released(self._passed, self._sorted)
             # An approval that did not show the receiver does not cover it.
             members["released"] = released | ({"digest": members["digest"]} if self._identity else {})
         return members
@@ -157,7 +161,8 @@ class ExactSnapshot(Snapshot):
         return self._parameters.settings(bound, {name: exact[name] for name in exact if name not in self._handles})
 
     def _take(self, place: Place, value: Any) -> None:
-        put(self.real, place, value)
+        for forms in (self.real, self._passed):
+            put(forms, place, value)
 
     def _values(self, forms: Json, copy: Json) -> Values:
         values = Values(deepcopy({name: form for name, form in forms.items() if name not in self._notes}))

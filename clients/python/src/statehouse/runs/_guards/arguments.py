@@ -56,6 +56,11 @@ class Arguments(ABC):
         """The digest that equal calls share."""
         return digest(without(self.identity, self._defaults))
 
+    @property
+    def as_passed(self) -> str:
+        """Like `given`, but without the conversions of annotations. Release 0.4 has named steps and inputs by it."""
+        return self.given
+
     def describe(self, needs_approval: bool) -> Json:
         """Returns the members of `guard.begin` that identify the arguments."""
         members = {"digest": digest(self.identity), "given": self.given}
