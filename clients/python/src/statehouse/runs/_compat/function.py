@@ -55,6 +55,13 @@ class ReleasedFunction(Function):
         except GuardError as error:
             raise GuardError(f"in the call of {self.name}, {error}, or name its parameter in ignore=") from None
 
+    def require_committed(self, handles: Json, *, has_run: bool) -> None:
+        if has_run and (name := self._open_transaction(handles)):
+            warn_once(
+                f"{self.name} has returned with {name} in a transaction, and counts as done even if that is rolled back; "
+                "if it writes there, commit in the function"
+            )
+
     def annotation(self, name: str, include_extras: bool = False) -> Any:
         kind = self.signature.parameters[name].kind.name if name in self.signature.parameters else ""
         return {"VAR_POSITIONAL": tuple, "VAR_KEYWORD": dict}.get(kind) or super().annotation(name, include_extras)
@@ -84,7 +91,7 @@ class ReleasedMcpFunction(ReleasedFunction, McpFunction):
 class _ReleasedSnapshot(JsonArguments, Snapshot):
     def __init__(self, function: ReleasedFunction, bound: BoundArguments, mask: Masker) -> None:
         self._function, self._bound = function, bound
-        self._data, self._handles = function.split(bound)
+        self._data, self.handles = function.split(bound)
         # This refuses a value that contains itself, which `Defaults` could not walk.
         first = comparable_form(self._data)
         self._sorted = Defaults(self._data)
@@ -125,7 +132,7 @@ class _ReleasedSnapshot(JsonArguments, Snapshot):
                 if not self._pinned
                 else f"a generated default of {self._tool} cannot be passed on; generate it inside the function"
             )
-        bound = self._function.joined(self._bound, self._handles | data) if self._pinned else self._bound
+        bound = self._function.joined(self._bound, self.handles | data) if self._pinned else self._bound
         return self._function.target(*bound.args, **bound.kwargs)
 
     def enter(self) -> Any:

@@ -2,9 +2,10 @@
 
 from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress
+from functools import partial
 from inspect import BoundArguments, iscoroutinefunction, isroutine, unwrap
 from operator import attrgetter
-from typing import Any, ClassVar
+from typing import Any, ClassVar, cast
 
 from .._common.digest import to_json
 from .._common.hints import warn_once
@@ -17,7 +18,8 @@ from .._guards.ledger import UNAVAILABLE
 from .by_name import ByName
 from .forms import can_rebuild, rebuilt
 from .parameters import Parameters
-from .snapshot import RECEIVER, ExactSnapshot, Snapshot
+from .snapshot import RECEIVER, ExactSnapshot, Snapshot, Values
+from .transactions import Uncommitted, open_transaction
 
 Labels = Mapping[str, str] | Callable[[Json], Mapping[str, str]]
 
@@ -51,6 +53,7 @@ class Function(Parameters):
         self.is_async: bool = iscoroutinefunction(function)
         self.arguments: Collection[str] | None = None
         """The names that its `**` parameter takes, if a tool's schema lists them."""
+        self._is_external = False
         self._notes = {notes} if isinstance(notes, str) else set(notes)
         self._identify = attrgetter(receiver) if isinstance(receiver, str) else receiver
         self.require("notes", () if self.keywords else self._notes)
@@ -59,8 +62,11 @@ class Function(Parameters):
         if receiver is not None and not (self.is_method and callable(self._identify)):
             raise TypeError(f"receiver is {receiver!r}; it must be an attribute or a function of a method's self")
 
-    def guard(self, *, key: Any, approval: Any = False, reconcile: Any = None, **options: Any) -> Guard:
+    def guard(
+        self, *, key: Any, approval: Any = False, reconcile: Any = None, external: bool = False, **options: Any
+    ) -> Guard:
         """Returns the guard whose functions take this function's parameters by name. `key` may be a parameter's name."""
+        self._is_external = external
         if approval and self.is_method and self._identify is None:
             raise TypeError(
                 f"{self.name} is a method with an approval, so the approver must see on which object it is called; "
@@ -71,7 +77,7 @@ class Function(Parameters):
         return Guard(
             key=key if key is once_per_run else self._taking(key, "key").key,
             approval=self._taking(approval, "approval") if callable(approval) else approval,
-            reconcile=self._taking(reconcile, "reconcile") if callable(reconcile) else reconcile,
+            reconcile=partial(self._reconcile, self._taking(reconcile, "reconcile")) if callable(reconcile) else reconcile,
             **options,
         )
 
@@ -92,6 +98,16 @@ class Function(Parameters):
             raise GuardError(doubt)
         warn_once(doubt)
 
+    def require_committed(self, handles: Json, *, has_run: bool) -> None:
+        """Raises if a handle is in a database transaction. After the function has run, that leaves the outcome unknown."""
+        if name := self._open_transaction(handles):
+            when, remedy = ("after", "in the function") if has_run else ("before", "before the call")
+            raise (Uncommitted if has_run else GuardError)(
+                f"{name} is in a transaction {when} the call of {self.name}, so a rollback could undo the effect but keep "
+                f"its result; end the transaction {remedy}, or pass external=True if the function only reads through "
+                f"{name} or commits its own writes"
+            )
+
     def checked(self, result: Any) -> Any:
         """Returns a result, or raises if it reports a failure."""
         return result
@@ -108,6 +124,15 @@ class Function(Parameters):
         except Exception as error:
             reason = f"the stored result does not fit the return annotation of {self.name}"
             raise ResultUnavailable(UNAVAILABLE + reason) from error
+
+    def _open_transaction(self, handles: Json) -> str | None:
+        receiver = handles.get(self.self_name or "", getattr(self.target, "__self__", None))
+        return None if self._is_external else open_transaction(handles, receiver)
+
+    def _reconcile(self, reconcile: ByName, values: Json) -> Any:
+        """A lookup inside the call's own transaction would find writes that may still be rolled back."""
+        self.require_committed(cast(Values, values).typed(), has_run=True)
+        return reconcile(values)
 
     def _taking(self, function: str | Callable[..., Any], option: str) -> ByName:
         known = {*self.signature.parameters, *([RECEIVER] if self.is_method else [])} - {self.keywords or ""}

@@ -57,7 +57,9 @@ class GuardedFunction:
         self._labels, self._is_served = labels, is_served
 
     def snapshot(self, bound: BoundArguments) -> Snapshot:
-        return self._function.snapshot(bound, self._recorder._settings.mask)
+        snapshot = self._function.snapshot(bound, self._recorder._settings.mask)
+        self._function.require_committed(snapshot.handles, has_run=False)
+        return snapshot
 
     def call(self, bound: BoundArguments, pending: Pending | None) -> Any:
         snapshot = self.snapshot(bound)
@@ -207,14 +209,16 @@ class Call:
         return call
 
     def _finished(self, result: Any) -> Any:
-        """Refuses a result whose code would run after the claim has ended."""
+        """Refuses a result whose code would run, or whose writes would be committed, after the claim has ended."""
         name = self._function.name
         if iscoroutine(result):
             result.close()
             raise NotStarted(f"{name} returned a coroutine; await it, and put guard directly above an async def")
         if is_unstarted(result):
             raise NotStarted(f"{name} returned a generator, whose body has not run; return a list")
-        return self._function.checked(result)
+        result = self._function.checked(result)
+        self._function.require_committed(self._snapshot.handles, has_run=True)
+        return result
 
 
 def _admitted() -> Unstored:

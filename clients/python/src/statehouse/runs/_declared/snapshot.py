@@ -35,6 +35,9 @@ _SCALARS = (str, int, float, bool)
 class Snapshot(Arguments):
     """The arguments of one call of a declared function."""
 
+    handles: Json
+    """The arguments that are passed on as they are."""
+
     @abstractmethod
     def call(self) -> Any:
         """Calls the function with the arguments that were checked, or raises `NotStarted`."""
@@ -85,8 +88,8 @@ class ExactSnapshot(Snapshot):
         notes: Collection[str],
     ) -> None:
         self._parameters, self._bound, self._identify, self._notes = parameters, bound, identify, notes
-        data, self._handles = parameters.split(bound)
-        self._receiver = self._handles.get(parameters.self_name or "", getattr(parameters.target, "__self__", None))
+        data, self.handles = parameters.split(bound)
+        self._receiver = self.handles.get(parameters.self_name or "", getattr(parameters.target, "__self__", None))
         taken = bound.arguments.keys() - {parameters.keywords} | ({RECEIVER} if identify else set())
         if twice := taken & bound.arguments.get(parameters.keywords or "", {}).keys():
             raise GuardError(f"{parameters.name} got two arguments named {min(twice)}; rename its parameter")
@@ -151,14 +154,14 @@ class ExactSnapshot(Snapshot):
     def call(self) -> Any:
         if self._identity and canonical(self._identified()) != canonical(self._identity[RECEIVER]):
             raise NotStarted(f"the receiver of {self._parameters.name} was changed during its call")
-        bound = self._parameters.joined(self._bound, self._handles | deepcopy(self._copy))
+        bound = self._parameters.joined(self._bound, self.handles | deepcopy(self._copy))
         return self._parameters.target(*bound.args, **bound.kwargs)
 
     def settings(self) -> Json:
         forms = {name: self.real[name] if self.real[name] == self.visible[name] else object() for name in self._copy}
-        exact = self._parameters.joined(self._bound, dict.fromkeys(self._handles, object()) | forms).arguments
-        bound = self._parameters.joined(self._bound, self._handles | self._copy)
-        return self._parameters.settings(bound, {name: exact[name] for name in exact if name not in self._handles})
+        exact = self._parameters.joined(self._bound, dict.fromkeys(self.handles, object()) | forms).arguments
+        bound = self._parameters.joined(self._bound, self.handles | self._copy)
+        return self._parameters.settings(bound, {name: exact[name] for name in exact if name not in self.handles})
 
     def _take(self, place: Place, value: Any) -> None:
         for forms in (self.real, self._passed):
@@ -167,7 +170,7 @@ class ExactSnapshot(Snapshot):
     def _values(self, forms: Json, copy: Json) -> Values:
         values = Values(deepcopy({name: form for name, form in forms.items() if name not in self._notes}))
         receiver = {RECEIVER: self._receiver} if self._parameters.is_method else {}
-        values.typed = lambda: receiver | self._handles | deepcopy(copy)
+        values.typed = lambda: receiver | self.handles | deepcopy(copy)
         return values
 
     def _converted(self, name: str, value: Any) -> tuple[Any, Any]:

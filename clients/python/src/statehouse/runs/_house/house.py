@@ -39,6 +39,8 @@ class HouseGuardOptions(TypedDict, total=False):
     settle_after: float
     claim: float
     keep: float
+    external: bool
+    """Whether a rollback of the handles' database transactions cannot undo the effect. Otherwise none may be open."""
 
 
 class House(BaseRecorder):

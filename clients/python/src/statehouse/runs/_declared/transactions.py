@@ -1,0 +1,44 @@
+"""Finds an open database transaction among a call's handles. Its rollback would undo the effect, but keep the result."""
+
+from collections.abc import Callable
+from contextlib import suppress
+from functools import lru_cache
+from typing import Any
+
+from ...exceptions import StatehouseError
+from .._common.messages import Json
+
+_LIBPQ_IN_TRANSACTION = (2, 3)
+
+_Check = Callable[[Any], bool]
+
+_CHECKS: dict[tuple[str, ...], _Check] = {
+    ("sqlite3", "aiosqlite"): lambda handle: getattr(handle, "connection", handle).in_transaction,
+    ("psycopg",): lambda handle: getattr(handle, "connection", handle).info.transaction_status in _LIBPQ_IN_TRANSACTION,
+    ("asyncpg",): lambda handle: handle.is_in_transaction(),
+    ("sqlalchemy.orm.scoping", "sqlalchemy.ext.asyncio.scoping"): lambda sessions: sessions().in_transaction(),
+    ("sqlalchemy",): lambda handle: handle.in_transaction(),
+    ("django.db.backends", "django.utils.connection"): lambda handle: handle.in_atomic_block,
+}
+"""By the prefixes of a library's modules. Any other object is left alone, since reading a member may send a request."""
+
+
+class Uncommitted(StatehouseError):
+    """A guarded function has run, and the fate of its transaction is unknown."""
+
+
+def open_transaction(handles: Json, receiver: object) -> str | None:
+    """Returns the name of a connection, cursor or session in a transaction. It may be an attribute of the receiver."""
+    attributes = {f"self.{name}": one for name, one in dict(getattr(receiver, "__dict__", {})).items()}
+    for name, handle in (handles | {"self": receiver} | attributes).items():
+        # Not every class of these libraries has transactions.
+        with suppress(Exception):
+            if (check := _check_for(type(handle))) and check(handle):
+                return name
+    return None
+
+
+@lru_cache(maxsize=1024)
+def _check_for(kind: type) -> _Check | None:
+    modules = [one.__module__ for one in kind.__mro__]
+    return next((check for names, check in _CHECKS.items() if any(one.startswith(names) for one in modules)), None)

@@ -1,0 +1,85 @@
+"""A guarded call does not count as done while a rollback can undo its effect."""
+
+import sqlite3
+from contextlib import closing
+
+import pytest
+
+from statehouse import NOT_DONE, Done, GuardError, House, RunPaused
+from statehouse.runs import Recorder
+
+
+@pytest.fixture
+def books():
+    with closing(sqlite3.connect(":memory:")) as connection:
+        connection.execute("create table credits (id)")
+        yield connection
+
+
+def credits(books):
+    return [id for (id,) in books.execute("select id from credits")]
+
+
+def insert(books, id):
+    books.execute("insert into credits values (?)", [id])
+
+
+@pytest.mark.parametrize("handle", ["books", "cursor", "self.books"])
+def test_a_call_inside_a_transaction_is_refused_and_leaves_its_key_free(db, books, handle):
+    guard = House("shop", client=db).guard
+
+    class Ledger:
+        def __init__(self):
+            self.books = books if handle == "self.books" else None
+
+        @guard(key="id", ignore=["books", "cursor"])
+        def credit(self, id: str, books=None, cursor=None):
+            with self.books or books or cursor.connection as connection:
+                insert(connection, id)
+
+    given = {"books": {"books": books}, "cursor": {"cursor": books.cursor()}}.get(handle, {})
+    insert(books, "own")
+    with pytest.raises(GuardError, match=f"{handle} is in a transaction before .* external=True"):
+        Ledger().credit("A", **given)
+    books.rollback()
+    Ledger().credit("A", **given)
+    assert credits(books) == ["A"]
+
+
+@pytest.mark.parametrize("failure", [None, TimeoutError])
+@pytest.mark.parametrize("end", ["commit", "rollback"])
+def test_an_uncommitted_write_is_reconciled_only_after_its_transaction(db, books, end, failure):
+    def find(id, books):
+        return Done(None) if id in credits(books) else NOT_DONE
+
+    @House("shop", client=db).guard(key="id", ignore=["books"], reconcile=find, settle_after=0)
+    def credit(id: str, books):
+        insert(books, id)
+        if not is_first:
+            books.commit()
+        elif failure:
+            raise failure
+
+    is_first = True
+    with pytest.raises(RunPaused) as paused:
+        credit("A", books)
+    assert paused.value.pause.kind == "outcome_unknown"
+    getattr(books, end)()
+    is_first = False
+    credit("A", books)
+    assert credits(books) == ["A"]
+
+
+def test_an_external_effect_may_read_inside_a_transaction(db, books):
+    @House("shop", client=db).guard(key="id", ignore=["books"], external=True)
+    def mail(id: str, books) -> list[str]:
+        return credits(books)
+
+    insert(books, "own")
+    assert mail("A", books) == ["own"]
+
+
+def test_a_recorder_warns_of_an_uncommitted_write(db, books, caplog):
+    Recorder(db, "shop").guard(key=lambda a: a["id"], ignore=["books"])(insert)(books, "A")
+    assert credits(books) == ["A"]
+    assert "insert has returned with books in a transaction" in caplog.text
