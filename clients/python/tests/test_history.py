@@ -193,7 +193,7 @@ def test_commits_are_counted_in_spans_of_time(db: Client) -> None:
         db.activity(spans=401)
 
 
-def test_a_decision_is_explained(db: Client) -> None:
+def test_a_decision_is_explained(db: Client, caplog: pytest.LogCaptureFixture) -> None:
     db.put("ada", "plan", "fly")
     with db.transaction() as tx:
         tx.trace_id = "trace-7"
@@ -204,6 +204,8 @@ def test_a_decision_is_explained(db: Client) -> None:
     assert (why.event.id, why.event.trace_id) == (tx.id, "trace-7")
     plan = db.explain(agent="ada", key="plan", version=1, later=True)
     assert [(one.id, one.key) for one in plan.later] == [(tx.id, "plan")]
+    assert "not requested" not in caplog.text
+    assert len(db.explain(agent="ada", key="plan", version=1).later) == 0 and "not requested" in caplog.text
     with pytest.raises(Refused, match="never-seen"):
         db.explain("never-seen")
 

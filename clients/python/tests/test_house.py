@@ -83,6 +83,15 @@ def test_a_refused_key_needs_an_approval_for_any_amount(db):
     assert paid == []
 
 
+def test_the_pause_of_a_call_outside_runs_names_its_cause_and_no_session(db):
+    @House("payables", client=db).guard(key="invoice")
+    def wire(invoice: str) -> None:
+        raise TimeoutError("secret")
+
+    with pytest.raises(RunPaused, match=r"^wire is paused: .* after TimeoutError; reconcile wire/A .*tool reconcile"):
+        wire("A")
+
+
 def test_a_hold_pauses_a_run_until_it_is_lifted(db):
     payables.hold("tool:pay")
     with pytest.raises(RunPaused, match="hold"):
@@ -145,6 +154,10 @@ def test_a_mistake_is_refused_at_the_declaration():
         house.guard(key="invoice", approval=lambda total: total > 5)(pay.__wrapped__)
     with pytest.raises(TypeError, match="key is None"):
         house.guard(key=None)(pay.__wrapped__)
+    with pytest.raises(TypeError, match="missing .* 'key'"):
+        house.guard(pay.__wrapped__)
+    with pytest.raises(TypeError, match="only keyword arguments"):
+        house.guard(pay.__wrapped__, key="invoice")
     with pytest.raises(ValueError, match="same name"):
         house.guard(key="invoice")(_another_pay())
     with pytest.raises(TypeError, match="the agent is a dict"):

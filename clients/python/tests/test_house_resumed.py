@@ -103,7 +103,7 @@ def test_a_retry_executes_a_declined_call_only_if_its_error_failed_the_run(db, h
 
 
 @pytest.mark.parametrize("is_default", [True, pytest.param(False, marks=pytest.mark.long)])
-def test_a_generated_key_is_not_paid_twice(db, is_default):
+def test_a_generated_key_is_not_paid_twice(db, is_default, caplog):
     shop, paid = Shop(db), []
     ship = shop.step("ship", approval=True)
 
@@ -122,6 +122,7 @@ def test_a_generated_key_is_not_paid_twice(db, is_default):
     if end is not None:
         (question,) = db.approvals("").pending()
         assert (question.id, question.earlier, shop.done) == (end[0].id, (f"pay/{paid[0]}",), [])
+        assert "pay waits for a person" in caplog.text and "generates an id" in caplog.text
 
 
 @pytest.mark.parametrize("kind", [House, Recorder])

@@ -1,6 +1,7 @@
 """Immutable result types of the client."""
 
-from collections.abc import Mapping
+import logging
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime, timezone
 from decimal import Decimal
@@ -175,13 +176,28 @@ class LaterRead:
     """The transaction's labels. `session` names the session in which it recorded events."""
 
 
+class _NotRequested(tuple[LaterRead, ...]):
+    """An empty tuple that warns when it is read, since it would pass for a write that nobody has read."""
+
+    def __len__(self) -> int:
+        return sum(1 for _ in self)
+
+    def __iter__(self) -> Iterator[LaterRead]:
+        logging.getLogger("statehouse").warning("later is empty, since it was not requested; use explain(later=True)")
+        return iter(())
+
+    def __repr__(self) -> str:
+        return "<not requested>"
+
+
 @dataclass(frozen=True)
 class Explanation:
     """The provenance of a transaction: its writes, its reads, and the later readers of its writes."""
 
     event: Event
     reads: tuple[ExplainedRead, ...]
-    later: tuple[LaterRead, ...] = ()
+    later: tuple[LaterRead, ...] = _NotRequested()
+    """Listed only for `explain(later=True)`."""
 
 
 @dataclass(frozen=True)

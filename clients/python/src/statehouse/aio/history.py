@@ -212,7 +212,7 @@ class AsyncHistory:
             _responses.explained(one, await _large.value(self._calls, one.ref.namespace, one)) for one in first.reads
         ]
         event = _responses.event(first.event, await _large.values(self._calls, first.event))
-        return Explanation(event, tuple(reads), tuple(readers))
+        return Explanation(event, tuple(reads), tuple(readers)) if later else Explanation(event, tuple(reads))
 
     async def activity(
         self,

@@ -209,7 +209,7 @@ class History:
             page = self._calls.send(_wire.EXPLAIN, request | token)
         reads = [_responses.explained(one, _large.value(self._calls, one.ref.namespace, one)) for one in first.reads]
         event = _responses.event(first.event, _large.values(self._calls, first.event))
-        return Explanation(event, tuple(reads), tuple(readers))
+        return Explanation(event, tuple(reads), tuple(readers)) if later else Explanation(event, tuple(reads))
 
     def activity(
         self,

@@ -10,12 +10,12 @@ The call repeats `guard.begin` until a verdict ends it. For `pay("A")`, after a 
 import logging
 import math
 from abc import ABC, abstractmethod
-from contextlib import nullcontext
+from contextlib import nullcontext, suppress
 from dataclasses import replace
 from functools import partial
 from typing import Any, cast
 
-from ..._contract import BlockingCall, GuardDecision
+from ..._contract import APPROVAL_GET, BlockingCall, GuardDecision
 from ...exceptions import Refused, StatehouseError
 from .._common.digest import digest, to_json
 from .._common.messages import Json, ToolResult
@@ -99,7 +99,7 @@ class GuardedCall(ToolCall, ABC):
             match verdict["verdict"]:
                 case "execute":
                     if warning := verdict.get("warning"):
-                        self._warn(warning)
+                        self._warn("is executed", warning)
                     claim: Json = {"claim": verdict["claim"]} if "claim" in verdict else {}
                     with effect.heartbeat(claim["claim"]) if claim else nullcontext(), executing(effect, self._origin):
                         return (yield from self._execute(effect, claim, describe))
@@ -108,6 +108,8 @@ class GuardedCall(ToolCall, ABC):
                 case "refuse":
                     return self._refuse(verdict)
                 case "pause":
+                    if verdict["kind"] == "approval" and self._run.previous and self._replayed():
+                        self._warn_if_replay_differs(verdict["id"])
                     return Outcome(self._pause(verdict["kind"], verdict["id"]))
                 case "wait":
                     # An enclosing call's claim is shared unless it has lapsed, and then the wait ends by itself.
@@ -139,11 +141,18 @@ class GuardedCall(ToolCall, ABC):
     def _refuse(self, verdict: GuardDecision) -> Outcome:
         return Outcome(self._done(ToolResult(verdict["text"], verdict["status"]), {}))
 
-    def _warn(self, warning: str) -> None:
+    def _warn_if_replay_differs(self, approval_id: str) -> None:
+        """The server's question looks like any approval, but only the developer can remove its cause."""
+        with suppress(StatehouseError):
+            approval = self._run.db._calls.read(APPROVAL_GET({"id": approval_id}))
+            if approval.get("earlier"):
+                self._warn("waits for a person", approval["reason"] or "")
+
+    def _warn(self, fate: str, warning: str) -> None:
         """A run may make many such calls, so only the first is reported."""
         if not self._run.has_warned:
             self._run.has_warned = True
-            _log.warning("%s is executed in run %s. %s", self._call.name, self._run.info.id, warning)
+            _log.warning("%s %s in run %s. %s", self._call.name, fate, self._run.info.id, warning)
 
     def _decide(self, effect: Effect, extra: Json, wait: float = 0.0) -> GuardDecision:
         """Returns the server's verdict, after any revisions that it asks for."""

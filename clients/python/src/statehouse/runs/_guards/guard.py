@@ -132,7 +132,7 @@ class Pause:
 class RunPaused(StatehouseError):
     """Ends a run that must pause, if the framework cannot interrupt the run at that point.
 
-    Resume the run once the recorder's `ready` lists its session.
+    Once the pause has ended, `serve` continues the run. A guarded call outside any run continues when it is repeated.
     """
 
     def __init__(self, pause: Pause) -> None:
@@ -140,12 +140,21 @@ class RunPaused(StatehouseError):
         self.pause: Pause = pause
 
     def __str__(self) -> str:
-        if self.pause.kind == "interrupt":
-            return f"session {self.pause.session} is paused: its run waits for the answer to an interrupt"
-        if self.pause.kind == "hold":
-            return f"session {self.pause.session} is paused until the hold on {self.pause.id} is lifted"
-        need = "needs the approval" if self.pause.kind == "approval" else "has an unknown outcome; reconcile"
-        return f"session {self.pause.session} is paused: {self.pause.tool} {need} {self.pause.id}"
+        pause = self.pause
+        paused = f"{pause.tool} is paused" if detached_pause(self) else f"session {pause.session} is paused"
+        subject = "it" if detached_pause(self) else pause.tool
+        if pause.kind == "interrupt":
+            return f"{paused}: its run waits for the answer to an interrupt"
+        if pause.kind == "hold":
+            return f"{paused} until the hold on {pause.id} is lifted"
+        if pause.kind == "approval":
+            return f"{paused}: {subject} needs the approval {pause.id}"
+        # The exception's text may contain a secret.
+        cause = f" after {type(self.__cause__).__name__}" if self.__cause__ else ""
+        return (
+            f"{paused}: {subject} has an unknown outcome{cause}; reconcile {pause.id} with the guard's reconcile "
+            "function, in the dashboard or with `statehousectl tool reconcile`"
+        )
 
 
 class PauseSignal(BaseException):

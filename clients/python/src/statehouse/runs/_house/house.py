@@ -3,7 +3,7 @@
 from collections.abc import Awaitable, Callable, Collection, Mapping
 from decimal import Decimal
 from functools import partial
-from typing import TYPE_CHECKING, Any, Literal, ParamSpec, TypedDict, TypeVar, cast, overload
+from typing import TYPE_CHECKING, Any, Literal, NoReturn, ParamSpec, TypedDict, TypeVar, cast, overload
 
 from ...aio.client import AsyncClient
 from ...options import File
@@ -96,7 +96,7 @@ class House(BaseRecorder):
 
     def guard(
         self,
-        *,
+        *misplaced: NoReturn,
         key: str | Callable[..., Any],
         name: str | None = None,
         labels: Mapping[str, str] | Callable[..., Mapping[str, Any]] | None = None,
@@ -131,6 +131,7 @@ class House(BaseRecorder):
                 first node.
             options: `reconcile` returns `Done(result)`, `NOT_DONE` or `UNKNOWN`.
         """
+        _require_keywords(misplaced)
         waiting = self._pending_if(pending, wait, dashboard, execute_approved)
 
         def decorate(
@@ -151,7 +152,7 @@ class House(BaseRecorder):
 
     def mcp_guard(
         self,
-        *,
+        *misplaced: NoReturn,
         key: str | Callable[..., Any],
         caller: Callable[[Any], str | None] | None = None,
         anonymous: str | None = None,
@@ -176,6 +177,7 @@ class House(BaseRecorder):
             anonymous: The user of all requests without a token, as on stdio. Without it, they are refused.
             shared_key: Whether a key runs once among all callers. Later ones learn only that it was requested.
         """
+        _require_keywords(misplaced)
         identify, pending = mcp_identity(key, caller, anonymous), self._pending(wait, dashboard, execute_approved)
 
         def decorate(target: Callable[P, Any]) -> Callable[P, Awaitable[Any]]:
@@ -242,3 +244,9 @@ class House(BaseRecorder):
     def close(self) -> None:
         """Stores the buffered events, and closes what the house has opened. Its next use connects again."""
         self._connection.close()
+
+
+def _require_keywords(misplaced: tuple[object, ...]) -> None:
+    """Because the methods accept these, Python reports a decorator without parentheses as one that lacks `key`."""
+    if misplaced:
+        raise TypeError("a guard takes only keyword arguments; write @house.guard(key=...) or house.guard(key=...)(tool)")
