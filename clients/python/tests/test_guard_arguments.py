@@ -148,11 +148,6 @@ def test_a_function_keeps_its_approval_and_its_result_when_it_moves_to_the_stric
             "9cc533de7b8c364c218fd010 9cc533de7b8c364c218fd010 a80eea833171b3c73e4c6469 ec2870888142d5517780608b",
         ),
         (
-            Decimal,
-            900,
-            "18568b626bb414c898c77c3b 18568b626bb414c898c77c3b 7f26e19d888d066477229d24 76d9aca961bc2562586c09ff",
-        ),
-        (
             list[Cart],
             [Cart(id="A")],
             "2e3120c3ab51e4860ea839fa 623329c8c601290daac5416f 72dc63b28dd55dcaeff9ecdd b12d3602478910f0bbd67b46",
@@ -185,6 +180,19 @@ def test_a_call_has_the_digests_that_release_0_4_stored(guard, monkeypatch, anno
     pay.__annotations__["value"] = annotation
     guard(name="pay")(pay)("A", value)
     assert " ".join(found.values()) == digests
+
+
+def test_a_number_for_a_decimal_is_sent_with_the_digests_that_release_0_4_stored(guard, monkeypatch):
+    original, requests, steps = Effect.describe, [], []
+    monkeypatch.setattr(Effect, "describe", lambda *given: requests.append(original(*given)) or requests[-1])
+
+    @guard()
+    def pay(id: str, value: Decimal):
+        steps.append(running_tool().key.split("/")[1])
+
+    pay("A", 900)
+    sent = requests[0].get("released", requests[0])
+    assert (sent["digest"], sent["given"], *steps) == (*["18568b626bb414c898c77c3b"] * 2, "76d9aca961bc2562586c09ff")
 
 
 class Private(BaseModel):
@@ -262,7 +270,7 @@ def test_a_number_and_its_decimal_are_the_same_call(db, house, first, then):
     assert calls == [[Decimal(10)]]
 
 
-def test_a_number_for_a_decimal_keeps_its_result_and_its_paused_run_when_it_moves_to_house(db, house, recorder):
+def test_a_number_for_a_decimal_keeps_its_result_and_its_approvals_when_it_moves_to_house(db, house, recorder):
     def program(owner, key):
         pay = declared(partial(owner.guard, key=key), Decimal, calls, approval=True)
         return pay, owner.entry(lambda: pay("A", 900), name="settle").with_options(run_id="1")
@@ -271,12 +279,14 @@ def test_a_number_for_a_decimal_keeps_its_result_and_its_paused_run_when_it_move
     pay, settle = program(recorder, lambda a: a["id"])
     approve(db, partial(pay, "done", 5))
     pay("done", 5)
+    approve(db, partial(pay, "alone", 7))
     approve(db, settle)
 
     pay, settle = program(house, "id")
     pay("done", 5)
+    pay("alone", 7)
     settle()
-    assert calls == [5, 900]
+    assert calls == [5, 7, 900]
 
 
 def test_an_integer_default_of_a_float_field_is_accepted(house):

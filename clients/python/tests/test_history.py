@@ -205,7 +205,8 @@ def test_a_decision_is_explained(db: Client, caplog: pytest.LogCaptureFixture) -
     plan = db.explain(agent="ada", key="plan", version=1, later=True)
     assert [(one.id, one.key) for one in plan.later] == [(tx.id, "plan")]
     assert "not requested" not in caplog.text
-    assert len(db.explain(agent="ada", key="plan", version=1).later) == 0 and "not requested" in caplog.text
+    assert len(db.explain(agent="ada", key="plan", version=1).later) == 0
+    assert "not requested" in caplog.text
     with pytest.raises(Refused, match="never-seen"):
         db.explain("never-seen")
 

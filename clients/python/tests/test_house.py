@@ -154,7 +154,7 @@ def test_a_mistake_is_refused_at_the_declaration():
         house.guard(key="invoice", approval=lambda total: total > 5)(pay.__wrapped__)
     with pytest.raises(TypeError, match="key is None"):
         house.guard(key=None)(pay.__wrapped__)
-    with pytest.raises(TypeError, match="missing .* 'key'"):
+    with pytest.raises(TypeError, match=r"missing .* 'key'"):
         house.guard(pay.__wrapped__)
     with pytest.raises(TypeError, match="only keyword arguments"):
         house.guard(pay.__wrapped__, key="invoice")

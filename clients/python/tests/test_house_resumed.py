@@ -122,7 +122,8 @@ def test_a_generated_key_is_not_paid_twice(db, is_default, caplog):
     if end is not None:
         (question,) = db.approvals("").pending()
         assert (question.id, question.earlier, shop.done) == (end[0].id, (f"pay/{paid[0]}",), [])
-        assert "pay waits for a person" in caplog.text and "generates an id" in caplog.text
+        assert "pay waits for a person" in caplog.text
+        assert "generates an id" in caplog.text
 
 
 @pytest.mark.parametrize("kind", [House, Recorder])

@@ -7,6 +7,7 @@ from copy import deepcopy
 from decimal import Decimal
 from typing import Any
 
+from ..._contract import TypedArgument
 from .._common.digest import digest, text_of, to_json
 from .._common.hints import warn_once
 from .._common.messages import Json
@@ -78,7 +79,7 @@ class JsonArguments(Arguments):
     def types(self) -> list[Json]:
         return list(decimals_in(self.real, DecimalText))
 
-    def values_of(self, stored: Json, types: Sequence[Json]) -> Json:
+    def values_of(self, stored: Json, types: Sequence[TypedArgument]) -> Json:
         values = deepcopy(stored)
         for one in types:
             if one["type"] != DECIMAL:

@@ -172,17 +172,7 @@ class StackedCall(NamedCall):
 
     def _inner(self, level: int) -> FunctionCall:
         call = self._call
-        if self._effect is None:
-            raise NotStarted(f"{call.name} has no validated arguments")
-        inner = _InnerCall(
-            self._further[level],
-            self._journal.id,
-            call.name,
-            call.arguments,
-            self._effect.arguments,
-            None,
-            call.control_flow,
-        )
+        inner = _InnerCall(self._further[level], self._journal.id, call.name, self._validated, None, call.control_flow)
         inner._refuse_stray = self._refuse_stray
         return inner
 

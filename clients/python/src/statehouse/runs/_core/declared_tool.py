@@ -11,7 +11,6 @@ exception into a message. So the tool's call writes nothing until the function i
 
 from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any
 
 from .._common.messages import Json, ToolResult
 from .._events.log import RunEvent
@@ -80,13 +79,7 @@ class DeclaredToolCall(ToolCall):
 
 
 def function_call(
-    owned: OwnedGuard,
-    session_id: str,
-    name: str,
-    sent: Any,
-    arguments: Arguments,
-    origin: object,
-    labels: Mapping[str, str],
+    owned: OwnedGuard, session_id: str, name: str, arguments: Arguments, origin: object, labels: Mapping[str, str]
 ) -> FunctionCall:
     """Returns the call of a guarded function, in the step of the running tool if that tool is the function."""
     running = running_tool()
@@ -96,10 +89,10 @@ def function_call(
         and owned[0]._settings is tool._settings
         and tool.lends_step_to(origin, arguments)
     ):
-        call = _CallInToolStep(owned, session_id, name, sent, arguments, origin, labels=labels)
+        call = _CallInToolStep(owned, session_id, name, arguments, origin, labels=labels)
         call.tool = tool
         return call
-    return FunctionCall(owned, session_id, name, sent, arguments, origin, labels=labels)
+    return FunctionCall(owned, session_id, name, arguments, origin, labels=labels)
 
 
 class _CallInToolStep(FunctionCall):

@@ -55,7 +55,6 @@ class FunctionCall(GuardedCall):
         owned: OwnedGuard,
         session_id: str,
         name: str,
-        sent: Any,
         arguments: Arguments,
         origin: object,
         control_flow: tuple[type[BaseException], ...] = (),
@@ -63,7 +62,7 @@ class FunctionCall(GuardedCall):
     ) -> None:
         recorder, guard = owned
         self._validated, self._scope, self._origin = arguments, current_scope(), origin
-        call_id = arguments.as_passed
+        call_id, sent = arguments.as_passed, arguments.sent
         # In a track of its own, its pause stays open even if the caller goes on to call a model.
         super().__init__(recorder, session_id, PlannedCall(call_id, name, sent, None, control_flow, call_id), guard)
         self._is_started = self._is_safe = False

@@ -77,7 +77,9 @@ class Function(Parameters):
         return Guard(
             key=key if key is once_per_run else self._taking(key, "key").key,
             approval=self._taking(approval, "approval") if callable(approval) else approval,
-            reconcile=partial(self._reconcile, self._taking(reconcile, "reconcile")) if callable(reconcile) else reconcile,
+            reconcile=partial(self._reconcile, self._taking(reconcile, "reconcile"))
+            if callable(reconcile)
+            else reconcile,
             **options,
         )
 

@@ -79,7 +79,8 @@ class GuardedFunction:
 
     def call_alone(self, snapshot: Snapshot, caller: Mapping[str, str]) -> Any:
         """Makes a call in a run of its own. The labels in `caller` override the guard's."""
-        session_id, labels, key = self._place(snapshot, caller)
+        sessions, labels, key = self._place(snapshot, caller)
+        session_id = self._session_among(sessions) if len(sessions) > 1 else sessions[0]
         await_own_claim(self._claim_place(key), self._function, self._guard)
         with suppress(NeedsAcquisition), self._scope(snapshot, session_id, labels, _FIRST_RUN) as scope:
             return self._run_in(scope, snapshot, DirectCall)
@@ -88,7 +89,8 @@ class GuardedFunction:
             return self._run_in(scope, snapshot, function_call)
 
     async def acall_alone(self, snapshot: Snapshot, caller: Mapping[str, str]) -> Any:
-        session_id, labels, key = self._place(snapshot, caller)
+        sessions, labels, key = self._place(snapshot, caller)
+        session_id = await offload(partial(self._session_among, sessions)) if len(sessions) > 1 else sessions[0]
         if is_held_by_other(place := self._claim_place(key), self._function):
             await offload(partial(await_own_claim, place, self._function, self._guard))
         with suppress(NeedsAcquisition):
@@ -136,8 +138,8 @@ class GuardedFunction:
     def _added_labels(self, snapshot: Snapshot) -> Mapping[str, str]:
         return snapshot.labels(self._labels) if callable(self._labels) else self._labels or {}
 
-    def _place(self, snapshot: Snapshot, caller: Mapping[str, str]) -> tuple[str, dict[str, str], str]:
-        """Returns the session, the labels and the key of a call outside any run. Equal calls get the same session."""
+    def _place(self, snapshot: Snapshot, caller: Mapping[str, str]) -> tuple[list[str], dict[str, str], str]:
+        """Returns the sessions, the labels and the key of a call outside any run. Equal calls get the same first session."""
         settings, name, key = self._recorder._settings, self._function.name, self._guard.key
         if key is None or key is once_per_run:
             raise GuardError(
@@ -151,8 +153,15 @@ class GuardedFunction:
         labels |= caller
         run = RunInfo("", "", settings.journals.agent, labels={**settings.labels, **labels})
         business = key_of(key, name, snapshot.values(), run)
-        identity = [run.agent, run.labels, self.entry, business, snapshot.given]
-        return f"{CALL_SESSION_PREFIX}{name}/{digest(identity)}", labels, business
+        forms = dict.fromkeys([snapshot.given, snapshot.as_passed]) if self._guard.approval else [snapshot.given]
+        identities = ([run.agent, run.labels, self.entry, business, form] for form in forms)
+        return [f"{CALL_SESSION_PREFIX}{name}/{digest(one)}" for one in identities], labels, business
+
+    def _session_among(self, sessions: list[str]) -> str:
+        """A call whose arguments an annotation converts may have a `Recorder`'s approval in another session."""
+        own, released = sessions
+        runs = list_runs(self._recorder._settings.journals.db, {"session_id": released})
+        return released if runs and runs[-1].status in ("paused", "ready") else own
 
     def _scope(self, snapshot: Snapshot, session_id: str, labels: Mapping[str, str], run_id: str) -> RunScope:
         settings = snapshot.settings() if self._is_served else {}
@@ -204,7 +213,7 @@ class Call:
 
     def _guarded(self, owned: OwnedGuard, kind: CallKind = function_call) -> FunctionCall:
         name, snapshot = self._function.name, self._snapshot
-        call = kind(owned, self._session_id, name, snapshot.sent, snapshot, self._function, labels=self._labels)
+        call = kind(owned, self._session_id, name, snapshot, self._function, labels=self._labels)
         call.error_forms = SafeErrors(owned[1].safe_errors, owned[0]._settings.mask, snapshot.sent)
         return call
 

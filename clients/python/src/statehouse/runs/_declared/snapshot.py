@@ -16,6 +16,7 @@ from types import UnionType
 from typing import Any, Union, get_args, get_origin
 from uuid import UUID
 
+from ..._contract import DefaultArgument, TypedArgument
 from .._common.digest import canonical, digest, to_json
 from .._common.info import checked_labels
 from .._common.masker import Masker
@@ -122,7 +123,7 @@ class ExactSnapshot(Snapshot):
             members["released"] = released | ({"digest": members["digest"]} if self._identity else {})
         return members
 
-    def revise(self, defaults: Sequence[Json]) -> None:
+    def revise(self, defaults: Sequence[DefaultArgument]) -> None:
         super().revise(defaults)
         for name in self._copy.keys() & {place[0] for place in self._defaults}:
             with suppress(Exception):
@@ -145,7 +146,7 @@ class ExactSnapshot(Snapshot):
     def types(self) -> list[Json]:
         return list(decimals_in(to_json(self._copy, lambda one: _Digits(one) if type(one) is Decimal else ""), _Digits))
 
-    def values_of(self, stored: Json, types: Sequence[Json]) -> Json:
+    def values_of(self, stored: Json, types: Sequence[TypedArgument]) -> Json:
         if any(stored.get(name) != value for name, value in self._identity.items()):
             raise ValueError("the call had another receiver")
         names = stored.keys() - self._identity.keys()

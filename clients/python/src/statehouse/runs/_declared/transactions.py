@@ -13,8 +13,8 @@ _LIBPQ_IN_TRANSACTION = (2, 3)
 _Check = Callable[[Any], bool]
 
 _CHECKS: dict[tuple[str, ...], _Check] = {
-    ("sqlite3", "aiosqlite"): lambda handle: getattr(handle, "connection", handle).in_transaction,
-    ("psycopg",): lambda handle: getattr(handle, "connection", handle).info.transaction_status in _LIBPQ_IN_TRANSACTION,
+    ("sqlite3", "aiosqlite"): lambda handle: _connection(handle).in_transaction,
+    ("psycopg",): lambda handle: _connection(handle).info.transaction_status in _LIBPQ_IN_TRANSACTION,
     ("asyncpg",): lambda handle: handle.is_in_transaction(),
     ("sqlalchemy.orm.scoping", "sqlalchemy.ext.asyncio.scoping"): lambda sessions: sessions().in_transaction(),
     ("sqlalchemy",): lambda handle: handle.in_transaction(),
@@ -33,12 +33,17 @@ def open_transaction(handles: Json, receiver: object) -> str | None:
     for name, handle in (handles | {"self": receiver} | attributes).items():
         # Not every class of these libraries has transactions.
         with suppress(Exception):
-            if (check := _check_for(type(handle))) and check(handle):
+            if (check := _check_for(type(handle).__mro__)) and check(handle):
                 return name
     return None
 
 
 @lru_cache(maxsize=1024)
-def _check_for(kind: type) -> _Check | None:
-    modules = [one.__module__ for one in kind.__mro__]
+def _check_for(classes: tuple[type, ...]) -> _Check | None:
+    modules = [one.__module__ for one in classes]
     return next((check for names, check in _CHECKS.items() if any(one.startswith(names) for one in modules)), None)
+
+
+def _connection(handle: Any) -> Any:
+    """Returns a cursor's connection, or a connection itself."""
+    return getattr(handle, "connection", handle)

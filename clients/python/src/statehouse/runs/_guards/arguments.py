@@ -16,6 +16,7 @@ from copy import deepcopy
 from decimal import Decimal
 from typing import Any, ClassVar
 
+from ..._contract import DefaultArgument, TypedArgument
 from .._common.digest import digest, text_of, to_json
 from .._common.messages import Json
 from .guard import Done, Finding, GuardError
@@ -66,7 +67,7 @@ class Arguments(ABC):
         members = {"digest": digest(self.identity), "given": self.given}
         return members | ({"defaults": self._listed(self._defaults)} if self._defaults else {})
 
-    def revise(self, defaults: Sequence[Json]) -> None:
+    def revise(self, defaults: Sequence[DefaultArgument]) -> None:
         """Takes the defaults that were stored with the call."""
         own = set(self._defaults)
         for default in defaults:
@@ -99,7 +100,7 @@ class Arguments(ABC):
         """Returns the places of the decimals, which JSON stores as text."""
 
     @abstractmethod
-    def values_of(self, stored: Json, types: Sequence[Json]) -> Json:
+    def values_of(self, stored: Json, types: Sequence[TypedArgument]) -> Json:
         """Like `values`, for the stored arguments of another call. Raises if they cannot be restored exactly."""
 
     @abstractmethod

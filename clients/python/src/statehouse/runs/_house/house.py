@@ -249,4 +249,6 @@ class House(BaseRecorder):
 def _require_keywords(misplaced: tuple[object, ...]) -> None:
     """Because the methods accept these, Python reports a decorator without parentheses as one that lacks `key`."""
     if misplaced:
-        raise TypeError("a guard takes only keyword arguments; write @house.guard(key=...) or house.guard(key=...)(tool)")
+        raise TypeError(
+            "a guard takes only keyword arguments; write @house.guard(key=...) or house.guard(key=...)(tool)"
+        )
