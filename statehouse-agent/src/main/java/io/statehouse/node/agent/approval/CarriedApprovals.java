@@ -3,7 +3,6 @@ package io.statehouse.node.agent.approval;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.RestoreStates;
-import io.statehouse.node.agent.session.Pauses;
 import io.statehouse.node.agent.session.StoredRun;
 import io.statehouse.node.agent.session.Withdrawals;
 import io.statehouse.node.reserved.StoredApproval;
@@ -69,11 +68,7 @@ public final class CarriedApprovals {
     /** Also records the event of the call that waits for the approval, if there is one. */
     private List<KeyOperation> withdrawal(StoredApproval approval, String reason) {
         StateView view = states.restored();
-        String session = DocumentBuilder.of(approval.request().document()).text("session");
-        List<Pauses.Open> pauses = session.isEmpty() ? List.of() : Pauses.of(states.space(), view, session);
-        return pauses.stream()
-                .filter(open -> approval.id().equals(open.approval()))
-                .findFirst()
+        return Withdrawals.pauseOf(states.space(), view, approval)
                 .map(open -> Withdrawals.offline(states.space(), view, open, approval, reason))
                 .orElseGet(() -> Withdrawals.writes(namespace, approval, reason));
     }

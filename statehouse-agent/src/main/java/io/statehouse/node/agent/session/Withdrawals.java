@@ -1,6 +1,7 @@
 package io.statehouse.node.agent.session;
 
 import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.KeyChange;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.Keyspace;
 import io.statehouse.node.agent.method.MethodCall;
@@ -14,6 +15,7 @@ import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.view.StateView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -77,10 +79,39 @@ public final class Withdrawals {
     public static List<KeyOperation> offline(
             Keyspace call, StateView view, Pauses.Open open, StoredApproval approval, String reason) {
         List<KeyOperation> writes = new ArrayList<>(writes(call.namespace(), approval, reason));
+        writes.addAll(event(call, view, open, approval, reason));
+        return writes;
+    }
+
+    /** Returns the pause of the call that waits for an approval, if there is one. */
+    public static Optional<Pauses.Open> pauseOf(Keyspace call, StateView view, StoredApproval approval) {
+        String session = DocumentBuilder.of(approval.request().document()).text("session");
+        List<Pauses.Open> pauses = session.isEmpty() ? List.of() : Pauses.of(call, view, session);
+        return pauses.stream()
+                .filter(open -> approval.id().equals(open.approval()))
+                .findFirst();
+    }
+
+    /** Records the event of a withdrawal in a session to which the commit writes nothing else, unless it needs a lease. */
+    public static void reportToOther(KeyChange change, Pauses.Open open, StoredApproval approval, String reason) {
+        EventKeys keys = EventKeys.of(change.call(), open.sessionId());
+        List<KeyOperation> writes = event(change.call(), change.view(), open, approval, reason);
+        if (!writes.isEmpty() && !Keys.hasValue(change.view(), keys.guarded())) {
+            change.watch(keys.session());
+            change.require(new CommitCondition.Absent(keys.guarded()));
+            change.require(new CommitCondition.Absent(writes.getFirst().key()));
+            writes.forEach(change::write);
+        }
+    }
+
+    /** Returns the writes of the event, beginning with its marker; none if the session has it or is gone. */
+    private static List<KeyOperation> event(
+            Keyspace call, StateView view, Pauses.Open open, StoredApproval approval, String reason) {
         EventKeys keys = EventKeys.of(call, open.sessionId());
         ToolStep step = ToolStep.of(view, keys, open, approval.action());
         String suffix = step.decisionSuffix(view, keys, approval.id(), STATUS);
         Key marker = keys.marker(step.key(suffix));
+        List<KeyOperation> writes = new ArrayList<>();
         if (Keys.hasValue(view, keys.session()) && !Keys.hasValue(view, marker)) {
             NewEvent event = step.decision(suffix, approval.id(), STATUS, "", reason);
             writes.add(new KeyOperation.Put(marker, Recording.MARKER));
@@ -111,7 +142,7 @@ public final class Withdrawals {
         }
     }
 
-    /** Records the event of a withdrawal by another call, whose commit could not write to this session. */
+    /** Records the event of a withdrawal by another call, unless the commit of that call has. */
     public static void reportExecuted(StepEvents events, StoredApproval approval) {
         StoredApproval.Written withdrawal = approval.withdrawal();
         if (withdrawal != null

@@ -164,7 +164,7 @@ public final class ToolMethods {
                     ToolRecord record =
                             require(change.watch(ledgerKey(call, key)), key).current(call, view);
                     outcome.accept(record, change);
-                    Settlement.write(change, record);
+                    Settlement.write(change, record, Recording.sessionOf(null, events));
                     return recording.propose(view, change.operations(), change.conditions());
                 },
                 (done, recorded) -> {

@@ -7,6 +7,7 @@ import io.statehouse.node.agent.method.Keys;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -375,12 +376,32 @@ class ToolLimitTest extends ReviewFixture {
         Attempt waiting = start("waiting", "r");
         waiting.begin("t1", APPROVAL, key("1", "1"));
         waiting.release("paused");
+        start("second", "r").begin("t1", APPROVAL, key("1", "1"));
+
         start("other", "r").execute("t1", "succeeded", key("1", "1"));
 
+        for (String session : List.of("waiting", "second")) {
+            assertThat(texts(payloads(session, "approval_decided"), "reason"))
+                    .containsExactly("the action was already executed");
+        }
         call("runs.cancel", waiting.ref());
+        assertThat(payloads("waiting", "approval_decided")).hasSize(1);
+    }
 
-        assertThat(texts(payloads("waiting", "approval_decided"), "reason"))
-                .containsExactly("the action was already executed");
+    @Test
+    void withdrawalsBeyondTheEventsOfOneCommitAreRecordedWhenTheirRunsEnd() {
+        List<Attempt> waiting = IntStream.range(0, 30)
+                .mapToObj(number -> start("waiting-" + number, "r"))
+                .toList();
+        waiting.forEach(run -> run.begin("t1", APPROVAL, key("1", "1")));
+        start("other", "r").execute("t1", "succeeded", key("1", "1"));
+
+        waiting.forEach(run -> call("runs.cancel", run.ref()));
+
+        for (int number = 0; number < waiting.size(); number++) {
+            assertThat(texts(payloads("waiting-" + number, "approval_decided"), "reason"))
+                    .containsExactly("the action was already executed");
+        }
     }
 
     private static String input(String amount) {
