@@ -72,6 +72,7 @@ class ForwardingTest {
             var agents = AgentServiceGrpc.newBlockingStub(follower.stub().getChannel());
             var quota = SetQuotaRequest.newBuilder()
                     .setNamespace("full")
+                    .setTxnId("quota")
                     .setQuota(NamespaceQuota.newBuilder().setBytesMax(1));
             await().atMost(ELECTION_MAX).ignoreExceptions().until(() -> quotas.setQuota(quota.build()) != null);
             await().atMost(ELECTION_MAX)
