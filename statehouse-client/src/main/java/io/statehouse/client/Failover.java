@@ -219,6 +219,9 @@ final class Failover implements AutoCloseable {
     public void close() {
         closed = true;
         timer.shutdownNow();
+        if (members != null) {
+            members.close();
+        }
         connections.close();
         // Run pending retries now, so that they see that the client is closed and fail.
         List.copyOf(waiting).forEach(this::end);

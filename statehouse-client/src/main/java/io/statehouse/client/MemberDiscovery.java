@@ -2,7 +2,6 @@ package io.statehouse.client;
 
 import io.grpc.CallOptions;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.statehouse.proto.v1.ClusterMember;
 import io.statehouse.proto.v1.ClusterServiceGrpc;
@@ -14,6 +13,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,7 @@ final class MemberDiscovery {
     private final Failover failover;
     private final AtomicLong dueNanos = new AtomicLong(System.nanoTime());
     private volatile long retryNanos = RETRY_FIRST.toNanos();
+    private boolean isClosed;
 
     MemberDiscovery(Failover failover) {
         this.failover = failover;
@@ -57,6 +59,11 @@ final class MemberDiscovery {
             search.setDaemon(true);
             search.start();
         }
+    }
+
+    /** Lets no further probe start. Closing the connections then cancels those in flight, before their threads stop. */
+    synchronized void close() {
+        isClosed = true;
     }
 
     private void searchAndReschedule(NodeAddress known) {
@@ -107,19 +114,26 @@ final class MemberDiscovery {
         }
     }
 
-    /** Requests a node's status directly, so that the application's observer does not see the call. */
     private Probe probe(NodeAddress endpoint) {
         try {
-            GetClusterStatusResponse status = ClientCalls.blockingUnaryCall(
-                    failover.connections().to(endpoint),
-                    ClusterServiceGrpc.getGetClusterStatusMethod(),
-                    CallOptions.DEFAULT.withDeadlineAfter(RESPONSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS),
-                    GetClusterStatusRequest.getDefaultInstance());
-            return new Probe(status, true);
-        } catch (StatusRuntimeException | IllegalStateException e) {
+            return new Probe(requestStatus(endpoint).get(), true);
+        } catch (ExecutionException | InterruptedException | IllegalStateException e) {
             // The node is down, the token lacks permission, or the client was closed.
             return new Probe(null, !TRANSIENT.contains(Status.fromThrowable(e).getCode()));
         }
+    }
+
+    /** Requests a node's status directly, so that the application's observer and executor do not see the call. */
+    private synchronized Future<GetClusterStatusResponse> requestStatus(NodeAddress endpoint) {
+        if (isClosed) {
+            throw new IllegalStateException("the client is closed");
+        }
+        CallOptions options = CallOptions.DEFAULT
+                .withExecutor(Runnable::run)
+                .withDeadlineAfter(RESPONSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+        return ClientCalls.futureUnaryCall(
+                failover.connections().to(endpoint).newCall(ClusterServiceGrpc.getGetClusterStatusMethod(), options),
+                GetClusterStatusRequest.getDefaultInstance());
     }
 
     /** The status of a node, or null if the probe failed. {@code isFinal} is false for a transient failure. */

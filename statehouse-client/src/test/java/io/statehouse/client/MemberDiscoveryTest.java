@@ -7,6 +7,12 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.StreamHandler;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -103,6 +109,40 @@ class MemberDiscoveryTest {
 
             assertThat(client.get("ada", "plan").require()).isEqualTo(Json.of(1));
         }
+    }
+
+    @Test
+    void closingDuringASearchLogsNoRejectedTask() {
+        List<String> logged = new CopyOnWriteArrayList<>();
+        var handler = new StreamHandler() {
+            @Override
+            public void publish(LogRecord entry) {
+                if (entry.getThrown() instanceof RejectedExecutionException) {
+                    logged.add(entry.getMessage() + ": " + entry.getThrown());
+                }
+            }
+        };
+        Logger root = Logger.getLogger("");
+        root.addHandler(handler);
+        try (var cluster = new FakeCluster(3)) {
+            cluster.node(0)
+                    .clusterMembers(
+                            List.of(cluster.node(1).address(), cluster.node(2).address()));
+            for (int round = 0; round < 200; round++) {
+                try (var client = StatehouseClient.connect(
+                        FakeCluster.patient(cluster.node(0).address())
+                                .memberDiscovery(true)
+                                .transport(Transport.OWN_THREADS))) {
+                    client.put("ada", "plan", Json.of(1));
+                    // Each round closes the client at another point of the search.
+                    LockSupport.parkNanos(round % 50 * 50_000L);
+                }
+            }
+        } finally {
+            root.removeHandler(handler);
+        }
+
+        assertThat(logged).isEmpty();
     }
 
     @Test
