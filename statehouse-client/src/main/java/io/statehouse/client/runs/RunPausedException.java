@@ -75,9 +75,31 @@ public final class RunPausedException extends RuntimeException {
     }
 
     /** Returns this pause with a message for the caller of a function outside any run. */
-    RunPausedException pending(String function, boolean isServed) {
-        return new RunPausedException(
-                this, function, isServed, "the approval " + id, "The same arguments cannot execute it twice.");
+    RunPausedException pending(String function, boolean isServed, OwnedGuard owner) {
+        String advice = kind == Kind.OUTCOME_UNKNOWN
+                ? causeText(owner.settings()) + reconcileText(owner.guard().reconcile != null, isServed)
+                : "The same arguments cannot execute it twice.";
+        return new RunPausedException(this, function, isServed, "the approval " + id, advice);
+    }
+
+    private String causeText(Settings settings) {
+        Throwable cause = getCause();
+        if (cause == null) {
+            return "";
+        }
+        return "The cause is " + settings.maskedText(RunEvent.errorText(cause)) + ". "
+                + (cause instanceof GuardException
+                        ? ""
+                        : "If that exception proves that nothing happened, list it in safeErrors. ");
+    }
+
+    private String reconcileText(boolean canReconcile, boolean isServed) {
+        String lookup = isServed
+                ? "Its reconcile method is asked again by itself."
+                : "A later call asks its reconcile method again.";
+        return (canReconcile ? lookup : "It has no reconcile method, so a repeat cannot settle it.")
+                + " A person can reconcile it in the dashboard or with: statehousectl tool reconcile '" + id
+                + "' --succeeded (or --failed)";
     }
 
     private static String pendingText(Kind kind, String function, boolean isServed, String approval) {
