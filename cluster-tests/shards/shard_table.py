@@ -67,7 +67,7 @@ SHARDS = (
         (
             "*/src/test/java/*/runs/*",
             "integrations/spring-ai/*/{*Run,*Guard,KilledWorker}*.java",
-            "integrations/spring-boot-starter/*/Guarded{Calls,Transactions}Test.java",
+            "integrations/spring-boot-starter/*/Guarded{Arguments,Background,Calls,Transactions}Test.java",
             "*/test_{run,guard,house,released_run}*.py",
             "*/test/{run,guard,house}*.test.{ts,js}",
         ),

@@ -42,7 +42,7 @@ final class CallWorker implements SmartLifecycle {
             server = recorder.serveCalls(
                     ServeOptions.DEFAULT,
                     methods.keySet(),
-                    call -> finish(call, methods.getOrDefault(call.function(), List.of())));
+                    call -> asCaller(call, () -> finish(call, methods.getOrDefault(call.function(), List.of()))));
         }
     }
 
@@ -62,6 +62,16 @@ final class CallWorker implements SmartLifecycle {
     @Override
     public int getPhase() {
         return PHASE;
+    }
+
+    private void asCaller(ServedCall call, Runnable work) {
+        CallerContext context = beans.getBeanProvider(CallerContext.class).getIfAvailable();
+        if (context == null) {
+            work.run();
+        } else {
+            CallerLabels caller = CallerLabels.of(call.info());
+            context.runAs(caller.tenant(), caller.user(), work);
+        }
     }
 
     private void finish(ServedCall call, List<GuardedMethod> candidates) {

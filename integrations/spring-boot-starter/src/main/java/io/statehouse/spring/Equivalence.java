@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.Spliterator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
@@ -45,7 +46,9 @@ final class Equivalence {
                             .allMatch(one ->
                                     other.containsKey(one.getKey()) && isSame(one.getValue(), other.get(one.getKey())));
         }
-        if (original instanceof Set<?> set && copy instanceof Collection<?> other) {
+        if (original instanceof Set<?> set
+                && copy instanceof Collection<?> other
+                && !(isOrdered(set) && isOrdered(other))) {
             return set.size() == other.size()
                     && set.stream().allMatch(one -> other.stream().anyMatch(candidate -> isSame(one, candidate)));
         }
@@ -85,6 +88,10 @@ final class Equivalence {
                         .matches("(javax?|sun|tools\\.jackson|com\\.fasterxml|io\\.statehouse\\.client)\\..*")) {
             return Objects.deepEquals(original, copy);
         }
+        if (!isResult && Signature.hasAnnotation(type, "Entity")) {
+            // The copy is detached, so the method's changes to it would never be written.
+            return false;
+        }
         if (!visited.add(original)) {
             return true;
         }
@@ -99,6 +106,10 @@ final class Equivalence {
         } finally {
             visited.remove(original);
         }
+    }
+
+    private static boolean isOrdered(Collection<?> items) {
+        return items.spliterator().hasCharacteristics(Spliterator.ORDERED);
     }
 
     private boolean areSame(Object[] originals, Object[] copies) {

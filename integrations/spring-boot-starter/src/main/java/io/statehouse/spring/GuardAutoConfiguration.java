@@ -71,6 +71,7 @@ public class GuardAutoConfiguration {
             StatehouseSettings settings,
             LocalNode node,
             ObjectProvider<McpCaller> callers,
+            ObjectProvider<CallerContext> contexts,
             ApplicationEventPublisher events) {
         boolean hasSecurity = ClassUtils.isPresent(
                 "org.springframework.security.core.Authentication", getClass().getClassLoader());
@@ -79,6 +80,7 @@ public class GuardAutoConfiguration {
                 recorder,
                 settings,
                 new McpCalls(recorder, caller, settings.mcp(), settings.approvalsUrl(client.options(), node)),
+                contexts.getIfAvailable(),
                 events);
     }
 

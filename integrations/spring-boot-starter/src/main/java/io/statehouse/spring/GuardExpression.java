@@ -3,14 +3,21 @@ package io.statehouse.spring;
 import io.statehouse.client.runs.GuardException;
 import java.math.BigDecimal;
 import java.time.temporal.Temporal;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.context.expression.BeanFactoryResolver;
 import org.springframework.expression.TypeComparator;
+import org.springframework.expression.spel.ExpressionState;
+import org.springframework.expression.spel.SpelNode;
+import org.springframework.expression.spel.ast.OpMinus;
+import org.springframework.expression.spel.ast.OpPlus;
+import org.springframework.expression.spel.ast.StringLiteral;
 import org.springframework.expression.spel.standard.SpelExpression;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
 import org.springframework.expression.spel.support.StandardEvaluationContext;
@@ -33,6 +40,7 @@ final class GuardExpression {
 
     private final String description;
     private final SpelExpression expression;
+    private final ExpressionCheck check;
     private final Class<?> type;
     private final BeanFactory beans;
 
@@ -43,7 +51,7 @@ final class GuardExpression {
         try {
             expression =
                     new SpelExpressionParser().parseRaw(signature.slot(text).isPresent() ? "#" + text : text);
-            var check = new ExpressionCheck(signature, beanType, beans);
+            check = new ExpressionCheck(signature, beanType, beans);
             type = check.typeOf(expression.getAST());
             parameters = Set.copyOf(check.parameters);
         } catch (RuntimeException wrong) {
@@ -59,26 +67,46 @@ final class GuardExpression {
     }
 
     GuardExpression requireId() {
-        Assert.isTrue(
-                type == Object.class || type.isInterface() || isId(type),
-                description + " is a " + type.getSimpleName() + "; it must be text, a number, a UUID or a date");
+        boolean followsValue = false;
+        for (SpelNode part : parts(expression.getAST())) {
+            Class<?> own = check.typeOf(part);
+            Assert.isTrue(
+                    own == Object.class || own.isInterface() || isId(own),
+                    () -> wrongPart(part, "a " + own.getSimpleName()));
+            if (part instanceof StringLiteral text
+                    && "".equals(text.getLiteralValue().getValue())) {
+                continue;
+            }
+            boolean isValue = !(part instanceof StringLiteral);
+            Assert.isTrue(
+                    !(part instanceof OpMinus) && !(isValue && followsValue),
+                    description
+                            + " combines two values without a separator, so different values would give the same result;"
+                            + " join them as in #a + '/' + #b");
+            followsValue = isValue;
+        }
         return this;
     }
 
     boolean test(Object bean, Map<String, @Nullable Object> arguments) {
-        if (evaluate(bean, arguments) instanceof Boolean answer) {
+        if (evaluate(expression.getAST(), bean, arguments) instanceof Boolean answer) {
             return answer;
         }
         throw new GuardException(description + " is neither true nor false, so the method was not run");
     }
 
-    /** Returns the value as text. The text of any other object might differ between a call and its repeat. */
+    /** Returns the value as text. SpEL's own concatenation would accept null, and any object's {@code toString}. */
     String id(Object bean, Map<String, @Nullable Object> arguments) {
-        Object value = evaluate(bean, arguments);
+        return parts(expression.getAST()).stream()
+                .map(part -> textOf(part, evaluate(part, bean, arguments)))
+                .collect(Collectors.joining());
+    }
+
+    /** The text of any other object might differ between a call and its repeat. */
+    private String textOf(SpelNode part, @Nullable Object value) {
         if (value == null || !isId(value.getClass())) {
-            throw new GuardException(description + " is "
-                    + (value == null ? "null" : "a " + value.getClass().getName())
-                    + "; it must be text, a number, a UUID or a date");
+            throw new GuardException(wrongPart(
+                    part, value == null ? "null" : "a " + value.getClass().getName()));
         }
         if (value instanceof Enum<?> constant) {
             return constant.name();
@@ -86,19 +114,32 @@ final class GuardExpression {
         return value instanceof BigDecimal number ? number.stripTrailingZeros().toPlainString() : value.toString();
     }
 
-    private @Nullable Object evaluate(Object bean, Map<String, @Nullable Object> arguments) {
+    private String wrongPart(SpelNode part, String found) {
+        return "in " + description + ", " + part.toStringAST() + " is " + found
+                + "; it must be text, a number, a UUID or a date";
+    }
+
+    private @Nullable Object evaluate(SpelNode node, Object bean, Map<String, @Nullable Object> arguments) {
         var context = new StandardEvaluationContext(bean);
         context.setBeanResolver(new BeanFactoryResolver(beans));
         context.setTypeComparator(WITHOUT_NULLS);
         arguments.forEach(context::setVariable);
         try {
-            return expression.getValue(context);
+            return node.getValue(new ExpressionState(context));
         } catch (RuntimeException failure) {
             var refusal =
                     new GuardException(description + " failed, so the method was not run: " + failure.getMessage());
             refusal.initCause(failure);
             throw refusal;
         }
+    }
+
+    /** Returns the operands of a concatenation, or else the node. */
+    private static List<SpelNode> parts(SpelNode node) {
+        return node instanceof OpPlus && node.getChildCount() == 2
+                ? Stream.concat(parts(node.getChild(0)).stream(), parts(node.getChild(1)).stream())
+                        .toList()
+                : List.of(node);
     }
 
     private static boolean isId(Class<?> type) {

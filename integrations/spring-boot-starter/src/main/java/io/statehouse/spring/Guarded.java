@@ -20,7 +20,7 @@ import java.lang.annotation.Target;
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
 public @interface Guarded {
-    /** {@return the expression of the business key, such as {@code #invoice}} It must give text, a number, a UUID or a date. */
+    /** {@return the expression of the business key, such as {@code #invoice}} It must give text, a number, a UUID or a date, or join them with separators, as in {@code #shop + '/' + #order}. */
     String key();
 
     /** {@return the expression that selects the calls that wait for a person, such as {@code #amount > 500} or {@code true}} */

@@ -3,6 +3,7 @@ package io.statehouse.spring;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,11 +15,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.beans.factory.FactoryBean;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -111,6 +114,9 @@ final class GuardedBeans implements SmartInstantiationAwareBeanPostProcessor, Sm
                 }
             }
         }
+        if (!byFunction.isEmpty()) {
+            ThreadStateCheck.require(beans);
+        }
     }
 
     /** Follows the proxy of transactions, and precedes the post-processors that keep the bean, as for listeners and MCP tools. */
@@ -160,6 +166,9 @@ final class GuardedBeans implements SmartInstantiationAwareBeanPostProcessor, Sm
                                             .getPackageName()
                                             .equals(type.getPackageName()),
                             "it is package-private in another package, so a proxy cannot intercept it");
+                    Assert.isTrue(
+                            !isCallback(beanName, type, method),
+                            "Spring calls it as a lifecycle callback, without the proxy; call it from an ApplicationRunner");
                     var guarded = new GuardedMethod(beanName, type, method, annotation, beans, mapping);
                     SelfCalls.refuse(type, guarded);
                     register(guarded);
@@ -172,6 +181,19 @@ final class GuardedBeans implements SmartInstantiationAwareBeanPostProcessor, Sm
             });
             return methods;
         });
+    }
+
+    private boolean isCallback(String beanName, Class<?> type, Method method) {
+        List<@Nullable String> names = new ArrayList<>();
+        if (InitializingBean.class.isAssignableFrom(type)) {
+            names.add("afterPropertiesSet");
+        }
+        if (beans.containsBeanDefinition(beanName)) {
+            names.add(beans.getBeanDefinition(beanName).getInitMethodName());
+            names.add(beans.getBeanDefinition(beanName).getDestroyMethodName());
+        }
+        return names.contains(method.getName())
+                || Stream.of("PostConstruct", "PreDestroy").anyMatch(one -> Signature.hasAnnotation(method, one));
     }
 
     /** Spring registers a {@code @MockitoBean} as an instance. Unlike a spy, it has no effect to guard. */

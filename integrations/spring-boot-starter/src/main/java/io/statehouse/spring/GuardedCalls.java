@@ -28,12 +28,19 @@ final class GuardedCalls {
     private final Recorder recorder;
     private final StatehouseSettings settings;
     private final McpCalls mcp;
+    private final @Nullable CallerContext context;
     private final ApplicationEventPublisher events;
 
-    GuardedCalls(Recorder recorder, StatehouseSettings settings, McpCalls mcp, ApplicationEventPublisher events) {
+    GuardedCalls(
+            Recorder recorder,
+            StatehouseSettings settings,
+            McpCalls mcp,
+            @Nullable CallerContext context,
+            ApplicationEventPublisher events) {
         this.recorder = recorder;
         this.settings = settings;
         this.mcp = mcp;
+        this.context = context;
         this.events = events;
     }
 
@@ -75,8 +82,9 @@ final class GuardedCalls {
         List<@Nullable Object> own = new ArrayList<>();
         Object result;
         try {
-            DeclaredCall call =
-                    settings.applyTo(method.describe(snapshot, target(invocation), bean::withoutCaller, given, caller));
+            CallerLabels thread = CallerLabels.ofThread(context, method.name);
+            DeclaredCall call = settings.applyTo(
+                    method.describe(snapshot, target(invocation), bean::withoutCaller, given, caller, thread));
             Json stored = decision.execute(call, approved -> {
                 Object returned = new MethodEntry(
                                 method,

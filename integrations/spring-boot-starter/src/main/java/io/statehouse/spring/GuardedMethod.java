@@ -93,14 +93,18 @@ final class GuardedMethod {
                 && isSingleton
                 && signature.slots.stream().allMatch(slot -> !slot.isHandle() || slot.isOptional());
         Assert.isTrue(
-                isSingleton || approval == null || receiver != null,
-                "its bean is not a singleton, so the approver must see on which object it is called; set receiver");
+                isSingleton || receiver != null,
+                "its bean is not a singleton, so its objects would share their results and approvals; set receiver");
         requireKnownNames();
         var unused = limited(Guard.perCall());
     }
 
     static boolean isInterceptable(Method method) {
         return (method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) == 0;
+    }
+
+    boolean isSafe(Exception error) {
+        return Stream.of(annotation.safeErrors()).anyMatch(type -> type.isInstance(error));
     }
 
     /** Returns the identity of a bean, or null if the annotation declares none. */
@@ -115,10 +119,17 @@ final class GuardedMethod {
      * @param caller the user of an MCP request
      */
     DeclaredCall describe(
-            Json snapshot, Object target, Supplier<Object> proxy, @Nullable Object[] given, @Nullable String caller) {
+            Json snapshot,
+            Object target,
+            Supplier<Object> proxy,
+            @Nullable Object[] given,
+            @Nullable String caller,
+            CallerLabels thread) {
         Function<ToolArguments, Map<String, @Nullable Object>> copy =
                 arguments -> signature.rebuild(arguments.json(), given);
-        Guard guard = Guard.perKey(arguments -> keyOf(target, copy.apply(arguments)));
+        // The order of a map's entries does not identify a call, so it must not change the key.
+        Guard guard = Guard.perKey(arguments -> thread.scoped(
+                keyOf(target, signature.rebuild(SetOrder.byName(arguments.json().toJava()), given))));
         GuardExpression condition = approval;
         if (condition != null) {
             // A failure here leaves no run behind.
@@ -133,7 +144,7 @@ final class GuardedMethod {
                                     .converted(found -> signature.stored(found, isTool))
                             : Finding.UNKNOWN);
         }
-        Map<String, String> values = new HashMap<>();
+        Map<String, String> values = new HashMap<>(thread.toMap());
         labels.forEach((label, source) -> values.put(label, source.id(target, signature.rebuild(snapshot, given))));
         if (caller != null) {
             values.put("user", caller);
@@ -155,7 +166,6 @@ final class GuardedMethod {
     private String keyOf(Object target, Map<String, @Nullable Object> arguments) {
         for (String parameter : key.parameters) {
             if (arguments.get(parameter) == null) {
-                // Concatenation would turn it into "null".
                 throw new GuardException(
                         "the key of " + name + " reads " + parameter + ", which is null; the method was not run");
             }

@@ -1,11 +1,13 @@
 package io.statehouse.spring;
 
+import io.statehouse.client.runs.GuardException;
 import io.statehouse.client.runs.ServedCall;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -58,6 +60,7 @@ final class GuardedProxy implements MethodInterceptor {
         // The last advice of a proxy without a target class, such as a repository, never proceeds.
         boolean isExtensible = bean instanceof Advised proxy && !proxy.isFrozen() && !Proxy.isProxyClass(type);
         this.advised = (Advised) (isExtensible ? bean : wrap(bean));
+        methods.values().forEach(method -> Transactions.requireRollbacks(advised, method));
         for (Method method : methods.keySet()) {
             Assert.state(
                     !AopUtils.isJdkDynamicProxy(advised)
@@ -120,9 +123,19 @@ final class GuardedProxy implements MethodInterceptor {
         return copy(this);
     }
 
-    /** Makes a stored call again, through all advice that applies on any thread. */
+    /** Makes a stored call again, through all advice that applies on any thread. A cache or a fallback cannot complete it. */
     void finish(GuardedMethod method, ServedCall served) throws Throwable {
-        Object proxy = copy(invocation -> calls.get().finish(this, method, (ProxyMethodInvocation) invocation, served));
+        var failure = new AtomicReference<@Nullable Throwable>(new GuardException("advice answered in place of "
+                + method.name + ", which was not run; repeat the call, or retry its run"));
+        Object proxy = copy(invocation -> {
+            try {
+                failure.set(null);
+                return calls.get().finish(this, method, (ProxyMethodInvocation) invocation, served);
+            } catch (Throwable thrown) {
+                failure.set(thrown);
+                throw thrown;
+            }
+        });
         Method callable = Stream.of(proxy.getClass().getMethods())
                 .filter(one -> AopUtils.isJdkDynamicProxy(proxy) && isDeclaredAs(one, method.method))
                 .findFirst()
@@ -132,6 +145,10 @@ final class GuardedProxy implements MethodInterceptor {
                 .values()
                 .toArray();
         AopUtils.invokeJoinpointUsingReflection(proxy, callable, arguments);
+        Throwable hidden = failure.get();
+        if (hidden != null) {
+            throw hidden;
+        }
     }
 
     private Object copy(MethodInterceptor guard) {

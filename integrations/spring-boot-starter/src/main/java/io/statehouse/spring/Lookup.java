@@ -22,6 +22,9 @@ record Lookup(Method method, List<String> parameters) {
         Assert.isTrue(
                 method.getReturnType() == Finding.class,
                 name + " must return a Finding: Finding.done(result), NOT_DONE or UNKNOWN");
+        Assert.isTrue(
+                !Signature.hasAnnotation(method, "Cacheable"),
+                name + " is @Cacheable, so an old NOT_DONE could repeat the effect; remove that annotation");
         List<String> names = Signature.names(method);
         for (int index = 0; index < names.size(); index++) {
             Class<?> type = method.getParameterTypes()[index];

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
 
@@ -43,7 +44,7 @@ final class MethodEntry {
 
     private volatile boolean hasReturned;
     private volatile @Nullable Exception thrown;
-    private volatile Transactions.@Nullable Failure transaction;
+    private volatile Transactions.@Nullable End transaction;
 
     /** @param arguments returns a new copy of the checked arguments */
     MethodEntry(GuardedMethod method, Supplier<@Nullable Object[]> arguments) {
@@ -69,8 +70,12 @@ final class MethodEntry {
             throw classified(Objects.requireNonNullElseGet(
                     thrown, () -> new GuardException("advice answered in place of " + method.name + REMEDY)));
         }
-        if (transaction != null) {
+        if (transaction != null && transaction != Transactions.End.COMMITTED) {
             throw new GuardException(method.name + " returned a result, but its transaction did not commit");
+        }
+        if (result != null && Signature.isUnfinished(result.getClass())) {
+            throw new GuardException(
+                    method.name + " returned a " + result.getClass().getName() + Signature.UNFINISHED_REMEDY);
         }
         return result;
     }
@@ -79,37 +84,60 @@ final class MethodEntry {
         if (!isUsed.getAndSet(true)) {
             return new NotEntered(failure);
         }
-        if (!hasReturned || transaction == Transactions.Failure.ROLLED_BACK) {
+        boolean isCommittedSafeError = transaction != null && method.isSafe(failure);
+        if (transaction == Transactions.End.ROLLED_BACK || !(hasReturned || isCommittedSafeError)) {
             return failure;
         }
         // The effect has happened, so this must not match a safe error.
-        var late = new GuardException(method.name + " returned a result, and its advice then threw " + failure);
+        var late = new GuardException(
+                hasReturned
+                        ? method.name + " returned a result, and its advice then threw " + failure
+                        : "the transaction of " + method.name + " was not rolled back after " + failure
+                                + "; list that in rollbackFor");
         late.initCause(failure);
         return late;
     }
 
     private @Nullable Object enter(ProxyMethodInvocation invocation) throws Throwable {
         @Nullable Object[] checked = arguments.get();
-        for (int index = 0; index < checked.length; index++) {
-            Signature.Slot slot = method.signature.slots.get(index);
-            if (!slot.isHandle()
-                    && !Equivalence.ofArguments(checked[index], invocation.getArguments()[index])) {
-                throw new GuardException("advice changed the argument " + slot.name() + " of " + method.name + REMEDY);
-            }
+        String changed = changedArgument(checked, invocation);
+        if (changed != null) {
+            throw new GuardException("advice changed the argument " + changed + " of " + method.name + REMEDY);
         }
         if (isUsed.getAndSet(true)) {
             throw new GuardException("advice retried or deferred " + method.name + " under one claim" + REMEDY);
         }
         if (!method.annotation.external()) {
-            Transactions.watch(failure -> transaction = failure);
+            Transactions.watch(end -> transaction = end);
         }
         try {
             Object result = invocation.proceed();
             hasReturned = true;
+            warnOfChange(checked, invocation);
             return result;
         } catch (Exception failure) {
             thrown = failure;
             throw failure;
         }
+    }
+
+    private void warnOfChange(@Nullable Object[] checked, ProxyMethodInvocation invocation) {
+        String changed = changedArgument(checked, invocation);
+        if (changed != null) {
+            LogFactory.getLog(MethodEntry.class)
+                    .warn(method.name + " changed its copy of the argument " + changed
+                            + ", which its caller does not see; return the change instead");
+        }
+    }
+
+    private @Nullable String changedArgument(@Nullable Object[] checked, ProxyMethodInvocation invocation) {
+        for (int index = 0; index < checked.length; index++) {
+            Signature.Slot slot = method.signature.slots.get(index);
+            if (!slot.isHandle()
+                    && !Equivalence.ofArguments(checked[index], invocation.getArguments()[index])) {
+                return slot.name();
+            }
+        }
+        return null;
     }
 }

@@ -7,6 +7,7 @@ import io.statehouse.client.runs.ResultUnavailableException;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -36,6 +38,8 @@ import org.springframework.util.Assert;
 final class Signature {
     /** The argument under which the bean's identity is shown. */
     static final String RECEIVER = "self";
+
+    static final String UNFINISHED_REMEDY = ", whose work would outlast the claim; return a finished value";
 
     /** The only member of a stored result whose type cannot be rebuilt. */
     private static final String UNREBUILT = "statehouse:result";
@@ -58,6 +62,10 @@ final class Signature {
             "java.util.Iterator",
             "java.lang.Runnable",
             "org.reactivestreams.Publisher",
+            "org.springframework.web.context.request.async.DeferredResult",
+            "org.springframework.web.context.request.async.WebAsyncTask",
+            "org.springframework.web.servlet.mvc.method.annotation.ResponseBodyEmitter",
+            "org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody",
             "kotlin.coroutines.Continuation");
 
     /** @param isOptional whether a handle may be null */
@@ -106,10 +114,7 @@ final class Signature {
                     isHandle,
                     isOptional));
         }
-        Assert.isTrue(
-                !isUnfinished(method.getReturnType()),
-                "it returns a " + method.getReturnType().getSimpleName()
-                        + ", whose work would outlast the claim; return a finished value");
+        Assert.isTrue(!isUnfinished(resultType), "it returns a " + resultType.getTypeName() + UNFINISHED_REMEDY);
     }
 
     static List<String> names(Method method) {
@@ -208,12 +213,11 @@ final class Signature {
         }
         Throwable cause = null;
         try {
-            Json form = Json.of(withExactDecimals(
-                    Json.parse(mapping.get().write(value, slot.type().getType()))
-                            .toJava()));
-            if (Equivalence.ofArguments(
-                    value, mapping.get().read(form.text(), slot.type().getType()))) {
-                return form;
+            Type type = slot.type().getType();
+            Object form = withExactDecimals(
+                    Json.parse(mapping.get().write(value, type)).toJava());
+            if (Equivalence.ofArguments(value, mapping.get().read(Json.of(form).text(), type))) {
+                return SetOrder.sorted(form, sorted -> isRebuilt(value, sorted, type));
             }
         } catch (RuntimeException | StackOverflowError failure) {
             cause = failure;
@@ -231,6 +235,14 @@ final class Signature {
         throw refusal;
     }
 
+    private boolean isRebuilt(Object value, Json form, Type type) {
+        try {
+            return Equivalence.ofArguments(value, mapping.get().read(form.text(), type));
+        } catch (RuntimeException unreadable) {
+            return false;
+        }
+    }
+
     /** Digests treat a decimal as a double, so one with more digits becomes text. */
     private static @Nullable Object withExactDecimals(@Nullable Object form) {
         if (form instanceof Map<?, ?> members) {
@@ -239,7 +251,7 @@ final class Signature {
             return exact;
         }
         if (form instanceof List<?> items) {
-            return items.stream().map(Signature::withExactDecimals).toList();
+            return items.stream().map(Signature::withExactDecimals).collect(Collectors.toCollection(ArrayList::new));
         }
         return form instanceof BigDecimal number
                         && BigDecimal.valueOf(number.doubleValue()).compareTo(number) != 0
@@ -247,9 +259,14 @@ final class Signature {
                 : form;
     }
 
-    private static boolean isUnfinished(Class<?> type) {
-        return UNFINISHED.contains(type.getName())
-                || Stream.concat(Stream.of(type.getInterfaces()), Stream.ofNullable(type.getSuperclass()))
-                        .anyMatch(Signature::isUnfinished);
+    static boolean isUnfinished(Type type) {
+        if (type instanceof ParameterizedType generic) {
+            return isUnfinished(generic.getRawType())
+                    || Stream.of(generic.getActualTypeArguments()).anyMatch(Signature::isUnfinished);
+        }
+        return type instanceof Class<?> plain
+                && (UNFINISHED.contains(plain.getName())
+                        || Stream.concat(Stream.of(plain.getInterfaces()), Stream.ofNullable(plain.getSuperclass()))
+                                .anyMatch(Signature::isUnfinished));
     }
 }

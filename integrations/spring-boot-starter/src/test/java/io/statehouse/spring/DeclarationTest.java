@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.langchain4j.agent.tool.Tool;
+import io.statehouse.client.runs.Finding;
+import jakarta.annotation.PostConstruct;
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,13 +21,23 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.mockito.Mockito;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.annotation.Cacheable;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Scope;
+import org.springframework.http.ResponseEntity;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.web.context.request.async.DeferredResult;
 
 /** A method that cannot be guarded as it is declared stops the application. */
 class DeclarationTest {
@@ -77,6 +91,79 @@ class DeclarationTest {
     static class ConstantKey {
         @Guarded(key = "'id'")
         public void pay(String id) {}
+    }
+
+    static class Sum {
+        @Guarded(key = "#shop + #order")
+        public void pay(int shop, int order) {}
+    }
+
+    static class Difference {
+        @Guarded(key = "#shop-#order")
+        public void pay(int shop, int order) {}
+    }
+
+    static class Unseparated {
+        @Guarded(key = "'order/' + #shop + '' + #order")
+        public void pay(String shop, String order) {}
+    }
+
+    static class ObjectInKey {
+        @Guarded(key = "'order/' + #order")
+        public void pay(Order order) {}
+    }
+
+    @EnableTransactionManagement
+    static class CommitsSafeError {
+        @Guarded(key = "#id", safeErrors = IOException.class)
+        @Transactional
+        public void pay(String id) {}
+    }
+
+    @EnableTransactionManagement
+    static class CommitsBesideItsEffect {
+        @Guarded(key = "#id", safeErrors = IOException.class, external = true)
+        @Transactional
+        public void pay(String id) {}
+    }
+
+    static class CachedLookup {
+        @Guarded(key = "#id", reconcile = "find")
+        public void pay(String id) {}
+
+        @Cacheable("payments")
+        public Finding find(String id) {
+            return Finding.NOT_DONE;
+        }
+    }
+
+    static class AtStartup {
+        @Guarded(key = "T(java.time.Year).now()")
+        @PostConstruct
+        public void pay() {}
+    }
+
+    static class Initializing implements InitializingBean {
+        @Guarded(key = "T(java.time.Year).now()")
+        @Override
+        public void afterPropertiesSet() {}
+    }
+
+    @Scope("prototype")
+    static class Prototype extends Payer {}
+
+    static class Deferred {
+        @Guarded(key = "#id")
+        public DeferredResult<String> pay(String id) {
+            return new DeferredResult<>();
+        }
+    }
+
+    static class LaterInResponse {
+        @Guarded(key = "#id")
+        public ResponseEntity<CompletableFuture<String>> pay(String id) {
+            return ResponseEntity.ok(new CompletableFuture<>());
+        }
     }
 
     static class NoLookup {
@@ -305,6 +392,17 @@ class DeclarationTest {
                 Arguments.of(AmountAsText.class, "orders numbers as text"),
                 Arguments.of(ObjectAsKey.class, "must be text"),
                 Arguments.of(ConstantKey.class, "reads no parameter"),
+                Arguments.of(Sum.class, "without a separator"),
+                Arguments.of(Difference.class, "without a separator"),
+                Arguments.of(Unseparated.class, "without a separator"),
+                Arguments.of(ObjectInKey.class, "#order is a Order"),
+                Arguments.of(CommitsSafeError.class, "rollbackFor"),
+                Arguments.of(CachedLookup.class, "@Cacheable"),
+                Arguments.of(AtStartup.class, "lifecycle callback"),
+                Arguments.of(Initializing.class, "lifecycle callback"),
+                Arguments.of(Prototype.class, "set receiver"),
+                Arguments.of(Deferred.class, "outlast the claim"),
+                Arguments.of(LaterInResponse.class, "outlast the claim"),
                 Arguments.of(NoLookup.class, "0 methods"),
                 Arguments.of(VagueLookup.class, "must return a Finding"),
                 Arguments.of(Hidden.class, "cannot intercept"),
@@ -346,6 +444,43 @@ class DeclarationTest {
     }
 
     @Test
+    void transactionMayCommitAfterASafeErrorOfAnExternalEffect() {
+        application(CommitsBesideItsEffect.class)
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    static Stream<Arguments> threadState() {
+        var payer = application(Payer.class);
+        return Stream.of(
+                Arguments.of(
+                        payer.withBean(DataSource.class, () -> Mockito.mock(AbstractRoutingDataSource.class)),
+                        "AbstractRoutingDataSource"),
+                Arguments.of(
+                        payer.withBean("cart", Object.class, Object::new, bean -> bean.setScope("session")),
+                        "cart has the scope session"),
+                Arguments.of(inPackage("io.statehouse.spring.bank"), ".class uses ThreadLocal"),
+                Arguments.of(inPackage("org.springframework.security.concurrent"), "uses SecurityContextHolder"));
+    }
+
+    @ParameterizedTest(name = "{1}")
+    @MethodSource("threadState")
+    void threadStateStopsTheApplicationUntilItIsCarriedOrIgnored(ApplicationContextRunner application, String message) {
+        application.run(context -> assertThat(context).getFailure().hasMessageContainingAll(message, "CallerContext"));
+        application
+                .withPropertyValues("statehouse.ignore-thread-state=true")
+                .run(context -> assertThat(context).hasNotFailed());
+        application
+                .withBean(CallerContext.class, () -> (tenant, user, call) -> call.run())
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
+    void packageWithoutThreadStateNeedsNoDeclaration() {
+        inPackage("org.springframework.util.backoff")
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
     void circularReferenceGetsTheGuardedBean() {
         application(InCycle.class).withAllowCircularReferences(true).run(context -> {
             InCycle bean = context.getBean(InCycle.class);
@@ -378,6 +513,11 @@ class DeclarationTest {
         var settings = new Binder(List.of()).bindOrCreate("statehouse", StatehouseSettings.class);
 
         assertThatThrownBy(() -> settings.options(Map.of(), null)).hasMessageContaining("Statehouse has no node");
+    }
+
+    private static ApplicationContextRunner inPackage(String name) {
+        return application(Payer.class)
+                .withInitializer(context -> AutoConfigurationPackages.register((BeanDefinitionRegistry) context, name));
     }
 
     /** No request is made, so this needs no node. */

@@ -19,6 +19,7 @@ import io.statehouse.client.runs.RunPausedException;
 import io.statehouse.client.runs.ToolResult;
 import jakarta.validation.ConstraintViolationException;
 import jakarta.validation.constraints.Positive;
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
@@ -120,6 +121,11 @@ class GuardedCallsTest {
             bank.paid.add(id + amount);
         }
 
+        @Guarded(key = "#id")
+        public void wire(String id) throws Exception {
+            bank.before.call();
+        }
+
         @Guarded(key = "#row.id")
         public void book(Row row) {
             bank.paid.add("row " + row.amount);
@@ -161,7 +167,7 @@ class GuardedCallsTest {
             this.id = id;
         }
 
-        @Guarded(key = "id + #invoice", approval = "true", receiver = "id")
+        @Guarded(key = "id + '/' + #invoice", approval = "true", receiver = "id")
         public void debit(String invoice) {
             bank.paid.add(id + " " + invoice);
         }
@@ -323,6 +329,25 @@ class GuardedCallsTest {
                             bank.events.stream().anyMatch(event -> event.isBackground() && event.result() != null));
 
             assertThat(bank.paid).hasSize(1);
+        });
+    }
+
+    @Test
+    void unknownOutcomeNamesItsCauseAndTheRemedies() {
+        String secret = "sk-" + "a1".repeat(15);
+        bank.before = () -> {
+            throw new IOException("no route for " + secret);
+        };
+        application.run(context -> {
+            Payments payments = context.getBean(Payments.class);
+            var pause = catchThrowableOfType(RunPausedException.class, () -> payments.wire("A"));
+
+            assertThat(pause)
+                    .hasMessageContainingAll("IOException: no route", "safeErrors", "tool reconcile 'wire/A'")
+                    .hasMessageNotContaining(secret);
+            assertThat(new GuardProblems().pending(pause).getDetail()).doesNotContain("no route");
+            assertThatThrownBy(() -> payments.wire("A"))
+                    .hasMessageContainingAll("a repeat cannot settle it", "tool reconcile 'wire/A'");
         });
     }
 

@@ -45,6 +45,7 @@ import org.springframework.security.core.context.SecurityContextHolder;
             "server.address=127.0.0.1",
             "spring.ai.mcp.server.protocol=STREAMABLE",
             "statehouse.mcp.timeout=0",
+            "statehouse.ignore-thread-state=true",
             "spring.main.banner-mode=off"
         })
 @AutoConfigureStatehouse

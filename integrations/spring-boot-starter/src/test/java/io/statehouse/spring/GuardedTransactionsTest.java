@@ -9,6 +9,8 @@ import static org.awaitility.Awaitility.await;
 import io.statehouse.client.Json;
 import io.statehouse.client.runs.GuardException;
 import io.statehouse.client.runs.RunPausedException;
+import java.io.EOFException;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -43,6 +45,7 @@ import org.springframework.web.bind.annotation.RestController;
         properties = {
             "server.address=127.0.0.1",
             "statehouse.local=unused",
+            "statehouse.ignore-thread-state=true",
             "spring.ai.mcp.server.enabled=false",
             "spring.main.banner-mode=off"
         })
@@ -99,6 +102,13 @@ class GuardedTransactionsTest {
                     throw new IllegalArgumentException("the customer has no address");
                 }
             });
+        }
+
+        @Guarded(key = "#id", safeErrors = IOException.class)
+        @Transactional(rollbackFor = IOException.class, noRollbackFor = EOFException.class)
+        public void creditAndFail(String id) throws IOException {
+            database.update("insert into credit values (?)", id);
+            throw id.equals("committed") ? new EOFException() : new IOException();
         }
 
         @Guarded(key = "#id", external = true)
@@ -171,6 +181,17 @@ class GuardedTransactionsTest {
         }
 
         assertThat(rows("notified")).isEqualTo(1);
+    }
+
+    @Test
+    void safeErrorFreesTheKeyOnlyAfterARollback() {
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThatThrownBy(() -> credits.creditAndFail("undone")).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> credits.creditAndFail("committed")).isInstanceOf(RunPausedException.class);
+        }
+
+        assertThat(rows("undone")).isZero();
+        assertThat(rows("committed")).isEqualTo(1);
     }
 
     @Test
