@@ -52,12 +52,15 @@ class Shard:
     """Whether the matrix of `ci.yml` omits it, because it cannot run in that container."""
     inputs: tuple[Files, ...] = ()
     """The files whose change discards its result, in addition to its tests and the build's files."""
+    summary: str = ""
+    """Its row in the table of docs/testing.md."""
 
 
 _BROWSER = (SERVER, DASHBOARD, HARNESS, java_tests("raft,node,client"), cluster_tests("browser"))
 _CHAOS = (SERVER, HARNESS, cluster_tests("chaos,check"), files("scripts/chaos"))
+_CHAOS_PART = "A part of the chaos suite `pr`"
 
-DEFAULT = Shard("default", in_ci=True, inputs=(EVERYTHING,))
+DEFAULT = Shard("default", in_ci=True, inputs=(EVERYTHING,), summary="The default layer")
 """The default layer, which is every test without a `cluster`, `release` or `long` mark."""
 
 SHARDS = (
@@ -82,6 +85,7 @@ SHARDS = (
             MANUAL,
             files("statehouse-client/README.md"),
         ),
+        summary="Runs and guards in every language and framework",
     ),
     Shard(
         "bank",
@@ -98,6 +102,7 @@ SHARDS = (
         ),
         tools=("git",),
         inputs=(SERVER, *CLIENTS, BANK, files("compatibility/last-release")),
+        summary="The bank test in all its modes",
     ),
     Shard(
         "archive",
@@ -108,6 +113,7 @@ SHARDS = (
         ),
         in_ci=True,
         inputs=(SERVER, HARNESS, *PYTHON_SCRIPTS, java_tests("statemachine,raft,node,client")),
+        summary="The archive, backup, restore and erasure",
     ),
     Shard(
         "storage",
@@ -118,8 +124,15 @@ SHARDS = (
         ),
         in_ci=True,
         inputs=(SERVER, HARNESS, java_tests("statemachine,raft,node"), cluster_tests("simulation"), CASES),
+        summary="The state machine, RocksDB and simulated crashes",
     ),
-    Shard("raft", ("statehouse-raft/*",), in_ci=True, inputs=(CORE, java_tests("statemachine,raft"))),
+    Shard(
+        "raft",
+        ("statehouse-raft/*",),
+        in_ci=True,
+        inputs=(CORE, java_tests("statemachine,raft")),
+        summary="Elections, reads, membership, snapshots and clocks",
+    ),
     Shard(
         "slow",
         (
@@ -148,6 +161,7 @@ SHARDS = (
             MANUAL,
             files("compatibility/*"),
         ),
+        summary="Slower tests of the node and the adapters, the released API, and three faults under load",
     ),
     Shard(
         "upgrade",
@@ -158,17 +172,20 @@ SHARDS = (
         ),
         tools=("git",),
         inputs=(SERVER, HARNESS, *CLIENTS, cluster_tests("cases,release"), MANUAL, files("compatibility/*")),
+        summary="Data, clients and bindings of earlier releases",
     ),
     Shard(
         "security",
         ("*/src/test/java/*/security/*", "proto/*/tls/*"),
         inputs=(SERVER, HARNESS, java_tests("raft,node,client"), cluster_tests("security"), files("proto/src/test/*")),
+        summary="TLS, tokens and access rights",
     ),
     Shard(
         "node",
         ("statehouse-{agent,node}/*",),
         tools=("promtool",),
         inputs=(SERVER, SHIPPED_FILES, java_tests("agent,raft,node"), files("docs/monitoring.md")),
+        summary="Forwarding, streams, metrics and local mode",
     ),
     Shard(
         "java-client",
@@ -178,29 +195,34 @@ SHARDS = (
             " -Dtest='io/statehouse/spring/*Test' -Dsurefire.failIfNoSpecifiedTests=false -Dtests.layer='any()|none()'",
         ),
         inputs=(SERVER, JAVA_ADAPTERS, java_tests("raft,node,client"), CASES),
+        summary="The Java client, the command line and the Java adapters",
     ),
     Shard(
         "sign-in",
         ("cluster-tests/*/browser/Keycloak*",),
         tools=("chromium",),
         inputs=(*_BROWSER, files("docs/security.md")),
+        summary="The Keycloak setup",
     ),
     Shard(
         "browser",
         ("cluster-tests/*/browser/*",),
         tools=("chromium", "nginx"),
         inputs=(*_BROWSER, *PYTHON_SCRIPTS, EXAMPLES, FIXTURES, files("docs/operations.md")),
+        summary="The dashboard",
     ),
     Shard(
         "recovery",
         ("cluster-tests/*/cases/{Archive,Backup,Disaster,Export,Return,S3Store,Time}*",),
         tools=("s3",),
         inputs=(SERVER, HARNESS, cluster_tests("bench,cases,chaos,check"), MANUAL),
+        summary="Disaster recovery with real processes and S3",
     ),
     Shard(
         "operations",
         ("cluster-tests/*/cases/{Audit,Commands,FullDisk,Observing,Operations,Practise,SecureCluster}*",),
         inputs=(SERVER, HARNESS, SHIPPED_FILES, cluster_tests("cases"), MANUAL),
+        summary="The manual's `console` blocks",
     ),
     Shard(
         "packaging",
@@ -211,6 +233,7 @@ SHARDS = (
         ),
         tools=("chromium",),
         inputs=(EVERYTHING,),
+        summary="Scripts, packages and examples",
     ),
     Shard(
         "kubernetes",
@@ -225,18 +248,21 @@ SHARDS = (
             code("cluster-tests/kubernetes/*", "packaging/{helm/*,RepackJars.java}", "scripts/{kubernetes,package}"),
             files("Dockerfile", ".dockerignore", "docs/{configuration,kubernetes,monitoring,operations}.md"),
         ),
+        summary="The Helm chart, with `kind` or the sandbox",
     ),
     Shard(
         "site",
         commands=("shellcheck --external-sources scripts/site", "./scripts/site --guides", "./scripts/site --test"),
         tools=("chromium", "shellcheck"),
         inputs=(EVERYTHING,),
+        summary="The guides' programs and the site",
     ),
     Shard(
         "lint",
         ("cluster-tests/*/architecture/*",),
         commands=("./scripts/test --lint",),
         inputs=(files("*.java", "*.proto", "*.patch", "scripts/test"),),
+        summary="Architecture rules, and static checks of test code",
     ),
     Shard(
         "faults",
@@ -248,17 +274,25 @@ SHARDS = (
             cluster_tests("bench,check,fault,mutant,simulation"),
             CASES,
         ),
+        summary="Damaged disks, the fault injectors and the checkers",
     ),
     Shard(
         "api",
         ("cluster-tests/*/cluster/{cases/*,conformance/*,InProcess*,Mcp*,Session*}",),
         inputs=(SERVER, HARNESS, java_tests("raft,node"), cluster_tests("bench,cases,conformance")),
+        summary="Failover, large values and MCP",
     ),
-    Shard("python-failover", ("clients/python/*/test_failover.py",), inputs=(SERVER, PYTHON)),
+    Shard(
+        "python-failover",
+        ("clients/python/*/test_failover.py",),
+        inputs=(SERVER, PYTHON),
+        summary="The Python client while leaders are killed",
+    ),
     Shard(
         "python-client",
         ("clients/python/*",),
         inputs=(SERVER, PYTHON, PYTHON_ADAPTERS, TYPESCRIPT, CASES, EXAMPLES, MANUAL),
+        summary="The rest of the Python client",
     ),
     Shard(
         "langgraph",
@@ -275,8 +309,14 @@ SHARDS = (
             code("integrations/langgraph/*", "cluster-tests/soak/*", "scripts/soak"),
             files("README.md"),
         ),
+        summary="The Python LangGraph adapter and a short soak test",
     ),
-    Shard("python-adapters", ("integrations/*.py",), inputs=(SERVER, PYTHON, PYTHON_ADAPTERS, CASES, FIXTURES, MANUAL)),
+    Shard(
+        "python-adapters",
+        ("integrations/*.py",),
+        inputs=(SERVER, PYTHON, PYTHON_ADAPTERS, CASES, FIXTURES, MANUAL),
+        summary="The other Python adapters",
+    ),
     Shard(
         "typescript",
         ("{clients,integrations}/*.test.{ts,js}",),
@@ -292,10 +332,11 @@ SHARDS = (
             code("examples/nextjs/*"),
             files("README.md"),
         ),
+        summary="The TypeScript client and adapters",
     ),
-    Shard("chaos-1", ("chaos/F{0,1}*",), inputs=_CHAOS),
-    Shard("chaos-2", ("chaos/F{2,33,35}*",), inputs=_CHAOS),
-    Shard("chaos-3", ("chaos/F{3,40,42,43}*",), inputs=_CHAOS),
-    Shard("chaos-4", ("chaos/F{4,5}*",), inputs=_CHAOS),
-    Shard("chaos-5", ("chaos/*",), inputs=_CHAOS),
+    Shard("chaos-1", ("chaos/F{0,1}*",), inputs=_CHAOS, summary=_CHAOS_PART),
+    Shard("chaos-2", ("chaos/F{2,33,35}*",), inputs=_CHAOS, summary=_CHAOS_PART),
+    Shard("chaos-3", ("chaos/F{3,40,42,43}*",), inputs=_CHAOS, summary=_CHAOS_PART),
+    Shard("chaos-4", ("chaos/F{4,5}*",), inputs=_CHAOS, summary=_CHAOS_PART),
+    Shard("chaos-5", ("chaos/*",), inputs=_CHAOS, summary=_CHAOS_PART),
 )

@@ -1,5 +1,6 @@
 """Tests the shard table against this repository, and the runner against a small one."""
 
+import os
 import re
 from collections.abc import Callable
 from dataclasses import replace
@@ -139,12 +140,21 @@ def test_product_code_is_an_input_of_its_shards(
     assert shards <= set.intersection(*(dependents[file] for file in select(dependents, pattern)))
 
 
-def test_manual_lists_every_shard_and_ci_installs_its_tools() -> None:
-    manual = (ROOT / "docs/testing.md").read_text()
+def test_manual_lists_every_shard() -> None:
+    page, marker = ROOT / "docs/testing.md", "<!-- generated from shard_table.py -->\n"
+    head, _, rest = page.read_text().partition(marker)
+    rows = "".join(f"| `{shard.name}` | {shard.summary} |\n" for shard in SHARDS)
+    current = f"{head}{marker}\n| shard | tests |\n|---|---|\n{rows}\n{rest[rest.index('<!-- /generated') :]}"
+    if os.getenv("STATEHOUSE_REWRITE"):
+        page.write_text(current)
+    assert [shard.name for shard in SHARDS if not shard.summary] == []
+    assert page.read_text() == current, "run this test with STATEHOUSE_REWRITE=1"
+
+
+def test_ci_installs_the_tools_of_every_shard() -> None:
     installable = re.findall(r"(?m)^    ([\w |]+)\)", (ROOT / ".ci/run").read_text())
     assert len({shard.name for shard in SHARDS}) == len(SHARDS)
     for shard in SHARDS:
-        assert f"| `{re.sub(r'-[0-9]+$', '-1', shard.name)}`" in manual
         assert set(shard.tools) <= set(" | ".join(installable).split(" | "))
 
 

@@ -10,7 +10,6 @@ from uuid import UUID, uuid4
 
 import pytest
 from pydantic import BaseModel, Field
-from test_readme import EXAMPLE, PACKAGE
 
 from statehouse.runs import Recorder, RunConflict, RunHandedBack, RunNotRestorable, RunPaused, current_run, once_per_run
 from statehouse.runs._common import threads
@@ -217,12 +216,6 @@ def test_duplicates_of_slow_runs_are_all_answered(db, monkeypatch, threads_max, 
 
     assert asyncio.run(send_all()) == [*range(runs)] * (copies + 1)
     assert sorted(paid) == [*range(runs)]
-
-
-def test_example_of_the_conversations_guide(db, capsys):
-    (example,) = EXAMPLE.findall((PACKAGE.parents[1] / "docs/conversations.md").read_text())
-    exec(example, {"db": db})
-    assert capsys.readouterr().out == "We have received: Where is my order?\n"
 
 
 def test_sigint_ends_the_wait_of_a_queued_caller(db):

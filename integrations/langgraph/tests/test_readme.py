@@ -18,7 +18,6 @@ def test_the_examples_run(address: str, namespace: str, capsys: pytest.CaptureFi
         exec(compile(here, PAGE.name, "exec"), names)
     printed = capsys.readouterr().out.splitlines()
     assert "step 1: greet read messages: Ada and wrote messages: Hello, Ada!" in printed
-    assert printed[:2] == ["approval", "paid A-17"]
     assert [item.value["food"] for item in names["liked"]] == ["soup"]
     names["saver"].close()
     names["store"].close()

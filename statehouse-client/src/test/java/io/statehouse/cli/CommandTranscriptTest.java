@@ -38,8 +38,7 @@ class CommandTranscriptTest {
     private static final String SESSIONS = "sessions";
 
     /** The ids of the blocks that are run here. A page may have others, which another test runs. */
-    private static final Set<String> IDS =
-            Set.of("cli", SESSIONS, "first-steps", "history", "timelines", "approval", "limits");
+    private static final Set<String> IDS = Set.of("cli", SESSIONS, "first-steps", "history", "timelines", "limits");
 
     /** Stands for that of the node, which has any port that was free. */
     private static final String ADDRESS = "127.0.0.1:50051";
@@ -60,7 +59,6 @@ class CommandTranscriptTest {
                 MANUAL,
                 "docs/getting-started.md",
                 "statehouse-client/src/test/resources/history.md",
-                "docs/agents.md",
                 "docs/limits.md"
             })
     void theDocumentShowsWhatTheCommandsPrint(String name) throws IOException {

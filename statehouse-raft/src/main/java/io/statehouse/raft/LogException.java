@@ -121,30 +121,33 @@ public abstract sealed class LogException extends RuntimeException {
         }
     }
 
-    /** The machine-readable reason why a membership change was rejected. */
+    /** The machine-readable reason why a membership change was rejected. The comments are published in docs/operations.md. */
     public enum Reason {
-        /** No node responds at the new member's address, or the node has not discovered its cluster yet. */
+        /** No node responds at the address, or it has not discovered its cluster yet. Start it with {@code --join}. */
         UNREACHABLE,
         /** The address may be wrong: its host name does not resolve, or the connection is closed immediately. */
         SUSPECT_ADDRESS,
-        /** The node is running, but its peer connection settings are incompatible with this member's. */
+        /** The node is running, but its peer connection settings are incompatible. Correct the TLS setting that the message names. */
         MISCONNECTED,
-        /** The new node's data directory belongs to another cluster. */
+        /** The new node's data directory belongs to another cluster. Give it an empty one. */
         OTHER_CLUSTER,
-        /** A different node responds at the new member's address. */
+        /** A different node responds at the new member's address. Correct the address or the name. */
         OTHER_NODE,
-        /** The new node's data directory belongs to a removed member. */
+        /** The new node's data directory belongs to a removed member. Give it an empty one. */
         USED_DIRECTORY,
-        /** The new node's release does not support the cluster's feature level. */
+        /** The new node's release does not support the cluster's feature level. Upgrade it. */
         OLD_VERSION,
-        /** Another membership change is in progress. */
+        /** Another membership change is in progress. Wait for it. */
         IN_PROGRESS,
-        /** The cluster would have no working majority after the change. */
+        /** The cluster would have no working majority after the change. Recover other members first. */
         NO_MAJORITY,
+        /** No member has this name. */
         NO_SUCH_MEMBER,
+        /** A member has this name. If it is lost, use {@code cluster replace}. */
         NAME_TAKEN,
+        /** A member has this address. If it is lost, use {@code cluster replace}. */
         ADDRESS_TAKEN,
-        /** The log has a single member and cannot be reconfigured. */
+        /** The node runs with {@code --use-memory}, so it cannot have other members. */
         NOT_A_CLUSTER
     }
 

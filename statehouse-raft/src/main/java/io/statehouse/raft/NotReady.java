@@ -6,27 +6,29 @@ package io.statehouse.raft;
  * @param text an explanation for operators
  */
 public record NotReady(Reason reason, String text) {
-    /** A reason code, shared by {@code /readyz}, health checks, doctor, metrics and alerts. */
+    /** A reason code, shared by {@code /readyz}, health checks, doctor, metrics and alerts. The comments are published in docs/operations.md. */
     public enum Reason {
+        /** The node is starting. Wait. */
         STARTING,
+        /** The node is stopping. */
         STOPPING,
-        /** This node has not been added to the cluster, or has been removed. */
+        /** The node has not been added to the cluster, or has been removed. Add it. */
         NOT_A_MEMBER,
-        /** No leader is known. */
+        /** No leader is known. Start the unreachable members that the message lists. */
         NO_LEADER,
-        /** The leader has no contact with a majority of the voters. */
+        /** The leader has no contact with a majority of the voters. Start the members that the message lists. */
         NO_MAJORITY,
-        /** The leader has not yet applied the entries of earlier terms, or a follower the leader's recent commits. */
+        /** The node has not yet applied the latest commits. If that lasts, check its disk and network. */
         CATCHING_UP,
-        /** The leader has no trusted time with which to stamp commits. */
+        /** The leader has no trusted time with which to stamp commits. Check the clocks of all members. */
         LOG_TIME,
-        /** The leader is transferring leadership and rejects writes until the transfer ends. */
+        /** The leader is transferring leadership. Wait. */
         HANDING_OVER,
-        /** The leader's command queue is full. */
+        /** The leader's command queue is full. Reduce writes, and check its disk latency. */
         QUEUE_FULL,
-        /** The leader's free disk space is below the reserve that is kept for deletes. */
+        /** The leader's free disk space is below {@code disk.reserve.bytes}. Free space. */
         DISK_FULL,
-        /** The node has reached its limit of in-flight calls. */
+        /** The node has reached its limit of in-flight calls. Its log names the caller. */
         CALLS_FULL
     }
 

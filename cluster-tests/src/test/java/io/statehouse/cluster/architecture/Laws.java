@@ -28,7 +28,7 @@ final class Laws {
         "io.statehouse.raft.peer..",
         "io.statehouse.raft.snapshot..",
     };
-    /** From top to bottom, as in docs/architecture.md. */
+    /** From top to bottom, as in the module's README. */
     private static final List<String> RAFT_LAYERS = List.of(
             "server",
             "backup",

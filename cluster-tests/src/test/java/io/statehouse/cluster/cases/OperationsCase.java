@@ -44,6 +44,11 @@ class OperationsCase {
         var unused = runbook.shows(id);
     }
 
+    private static void succeeds(Runbook.Ran ran, String output) {
+        assertThat(ran.status()).as(ran.output()).isZero();
+        assertThat(ran.output()).contains(output);
+    }
+
     @Test
     void membersComeAndGo() throws Exception {
         try (var cluster = ProcessCluster.start("OperationsCase")) {
@@ -57,7 +62,7 @@ class OperationsCase {
             cluster.awaitCaughtUp();
             var unused = runbook.patiently().shows("members");
             unused = runbook.patiently().shows("doctor-healthy");
-            shows("snapshot");
+            succeeds(runbook.type("statehousectl cluster snapshot"), "n3 took a snapshot at commit_ts 3");
             boundsAndRetention();
             losesItsDisk(cluster.node("n2"));
             cluster.awaitReady();
@@ -69,14 +74,13 @@ class OperationsCase {
 
     private void boundsAndRetention() throws Exception {
         shows("set-quota");
-        Await.until("what the namespace holds is counted", SOON, () -> quota().contains("Bytes: 0 of "));
-        shows("get-quota");
+        Await.until("what the namespace holds is counted", SOON, () -> quota().contains("Bytes: 0 of 536870912"));
         shows("set-retention");
     }
 
     private String quota() {
         try {
-            return runbook.run("get-quota").output();
+            return runbook.type("statehousectl quota get scratch").output();
         } catch (IOException e) {
             throw new IllegalStateException(e);
         } catch (InterruptedException e) {
@@ -96,7 +100,7 @@ class OperationsCase {
         node.awaitListening();
         shows("replace-lost-disk");
         shows("transfer-leadership");
-        unused = runbook.patiently().shows("replaced-status");
+        unused = runbook.patiently().shows("members");
     }
 
     private void leavesAndComesBack(NodeProcess node) throws Exception {
@@ -106,7 +110,7 @@ class OperationsCase {
         node.wipe();
         node.startJoining();
         node.awaitListening();
-        shows("add-member");
+        succeeds(runbook.type("statehousectl cluster add \"n3=$RAFT/$API\""), "n3 is a voter");
     }
 
     private void isReplacedByAnother(NodeProcess node) throws Exception {
@@ -169,9 +173,9 @@ class OperationsCase {
         runbook = old.with("DATA", "new/n1");
         shows("restore");
         runbook = old.with("DATA", "point/n1").with("COMMIT_TS", 2);
-        shows("restore-to-commit");
+        succeeds(runbook.run("restore-to-commit"), "up to commit_ts 2 ");
         runbook = old.with("DATA", "time/n1").with("TIME", time);
-        shows("restore-to-time");
+        succeeds(runbook.run("restore-to-time"), "up to commit_ts 1 ");
 
         assertThat(directory.resolve("survived/SHA256SUMS")).exists();
         try (var node = SingleNode.in(directory.resolve("point"), Map.of()).found();

@@ -68,6 +68,12 @@ final class Runbook {
         return ran(typed, typed.outputs());
     }
 
+    /** Runs a command that the manual names without a block. */
+    Ran type(String command) throws IOException, InterruptedException {
+        var typed = start(List.of(new CommandsPage.Command("", command, List.of())));
+        return ran(typed, typed.outputs());
+    }
+
     Typed start(String id) throws IOException {
         return start(CommandsPage.having(id).commands(id));
     }

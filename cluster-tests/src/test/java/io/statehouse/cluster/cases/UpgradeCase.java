@@ -41,7 +41,7 @@ class UpgradeCase {
             var writer = CompletableFuture.runAsync(() -> write(cluster, isOver, puts));
 
             for (NodeProcess node : cluster.nodes()) {
-                assertThat(runbook.shows("upgrade-under-way").output()).contains("Feature level: 1 ");
+                assertThat(runbook.run("feature-level").output()).contains("Feature level: 1 ");
                 int unused = node.terminate();
                 node.start(false);
                 Await.until(node.id() + " is ready", SOON, node::isReady);
@@ -52,7 +52,7 @@ class UpgradeCase {
             Await.until("the level rises", SOON, () -> level(cluster) == FeatureLevel.LATEST);
             isOver.set(true);
             writer.join();
-            assertThat(runbook.shows("upgrade-done").output()).contains("Feature level: " + FeatureLevel.LATEST + " ");
+            assertThat(runbook.shows("feature-level").output()).contains("Feature level: " + FeatureLevel.LATEST + " ");
             var unused = runbook.shows("set-quota");
         }
     }

@@ -9,6 +9,8 @@ import io.statehouse.node.grpc.call.StatusMapper;
 import io.statehouse.node.shipped.EnumConstant;
 import io.statehouse.node.shipped.GeneratedBlock;
 import io.statehouse.proto.v1.ErrorCode;
+import io.statehouse.raft.LogException;
+import io.statehouse.raft.NotReady;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Generates the manual's tables of error codes and exit codes from the comments of their constants. */
+/** Generates the manual's tables of error codes, exit codes and reasons from the comments of their constants. */
 class ErrorsPageTest {
     private static final String PAGE = "errors.md";
 
@@ -61,6 +63,25 @@ class ErrorsPageTest {
                         + codes.stream()
                                 .map(code ->
                                         "| %s | `%s` | %s |\n".formatted(code.argument(), code.name(), code.comment()))
+                                .collect(Collectors.joining()));
+    }
+
+    @Test
+    void reasonsAreCurrent() throws IOException {
+        assertReasonsAreCurrent("NotReady.java", NotReady.Reason.values());
+        assertReasonsAreCurrent("LogException.java", LogException.Reason.values());
+    }
+
+    private static void assertReasonsAreCurrent(String file, Enum<?>[] all) throws IOException {
+        List<EnumConstant> reasons = EnumConstant.allIn("statehouse-raft/src/main/java/io/statehouse/raft/" + file);
+
+        assertThat(reasons).as("every reason has a comment").hasSameSizeAs(all);
+        GeneratedBlock.assertCurrent(
+                "operations.md",
+                file,
+                "| reason | cause and remedy |\n|---|---|\n"
+                        + reasons.stream()
+                                .map(reason -> "| `%s` | %s |\n".formatted(reason.name(), reason.comment()))
                                 .collect(Collectors.joining()));
     }
 

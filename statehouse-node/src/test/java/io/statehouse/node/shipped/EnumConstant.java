@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  */
 public record EnumConstant(String name, String argument, String comment) {
     private static final Pattern DOCUMENTED =
-            Pattern.compile("(?ms)^ {4}/\\*\\*(.*?)\\*/\\n {4}([A-Z_]+)(?:\\((\\d+)\\))?[,;\\n]");
+            Pattern.compile("(?ms)^ +/\\*\\*((?:[^*]|\\*(?!/))*+)\\*/\\n +([A-Z_]+)(?:\\((\\d+)\\))?[,;\\n]");
 
     /** Returns the constants that have a comment, in the order of the file, whose path is relative to the repository. */
     public static List<EnumConstant> allIn(String file) {

@@ -23,8 +23,9 @@ class LimitsPageTest {
             List.of("statehouse-statemachine", "statehouse-agent", "statehouse-raft", "statehouse-node");
     private static final long KIB = 1 << 10;
 
-    private final List<String> page =
-            Shipped.read(Shipped.ROOT.resolve("docs/configuration.md")).lines().toList();
+    private final List<String> page = Stream.of("docs/configuration.md", "docs/design/api.md")
+            .flatMap(name -> Shipped.read(Shipped.ROOT.resolve(name)).lines())
+            .toList();
 
     @Test
     void everyLimitThatAnErrorNamesIsOnThePage() throws IOException {
