@@ -37,10 +37,9 @@ def write_typescript(folder: Path) -> None:
 
 
 def write_java(folder: Path) -> None:
-    jars = os.pathsep.join(map(str, Path(os.environ["STATEHOUSE_DIST"]).glob("lib/*.jar")))
+    folders = (Path(os.environ["STATEHOUSE_DIST"]) / "lib", ROOT / "target/site-work/tools/jars")
+    jars = os.pathsep.join(str(jar) for one in folders for jar in one.glob("*.jar"))
     options = "-quiet -notimestamp -Xdoclint:none -encoding UTF-8 -sourcepath . -subpackages io.statehouse.client"
-    # The distribution lacks the client's optional dependencies, whose annotations are not part of the reference.
-    options += " --ignore-source-errors"
     javadoc = f"{os.environ['JAVA_HOME']}/bin/javadoc"
     sources = ROOT / "statehouse-client/src/main/java"
     subprocess.run([javadoc, *options.split(), "-classpath", jars, "-d", str(folder)], cwd=sources, check=True)
