@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { inspect } from "node:util";
-import { CallRefused, Done, GuardError, House, KeyConflict, NOT_DONE, ResultUnavailable, RunPaused } from "../src/house.js";
+import { CallRefused, currentCall, Done, GuardError, House, KeyConflict, NOT_DONE, ResultUnavailable, RunPaused } from "../src/house.js";
 import type { Statehouse } from "../src/index.js";
 import { Recorder } from "../src/runs.js";
 import { testClient } from "../src/testing.js";
@@ -235,7 +235,7 @@ test("the functions of a House guard get copies with the real types, and the han
       ignore: ["bank"],
       labels: ({ users }) => ({ user: users.pop() ?? "" }),
       approval: ({ due, tags }) => tags.delete("rush") && due.getTime() === 0,
-      reconcile: (payment) => Done({ at: new Date(seen.push(payment)) }),
+      reconcile: (payment) => Done({ at: new Date(payment.due.getTime() + seen.push(payment)) }),
     },
     (payment: Payment): { at: Date } => {
       seen.push(payment);
@@ -319,7 +319,7 @@ test("serve executes the stored snapshot", async (t) => {
 test("a later call reconciles an earlier one with its types", async (t) => {
   const { house } = await setUp(t);
   const asked: Call[] = [];
-  const reconcile = (call: Call) => (asked.push(call) > 1 ? Done("paid") : NOT_DONE);
+  const reconcile = (call: Call) => (asked.push({ ...call }) > 1 ? Done("paid") : NOT_DONE);
   const pay = house.guard({ name: "pay", key: "id", reconcile }, async ({ id }: Call) => (id === "A" ? assert.fail() : "paid"));
   const settle = house.entry("settle", (id: string, time: number) => pay({ id, value: new Date(time) }), {
     session: () => "s",
@@ -352,4 +352,54 @@ test("a guard's function that expects one argument instead of the object is refu
   }
   assert.throws(() => declare("two", { approval: (_: Call, more: Call) => more?.value > 500 }), /several parameters/);
   assert.equal(await declare("right", { approval: (id: Call) => id.value > 500 })({ id: "A", value: 5 }), "paid");
+});
+
+test("House does not trust a lookup that has read nothing of its call", async (t) => {
+  const { house, hints } = await setUp(t);
+  const [paid, none] = [new Set<unknown>(["A"]), [] as Call[]];
+  const cases: [(call: Call) => unknown, isTrusted: boolean][] = [
+    [(number) => (paid.has(number) ? Done("found") : NOT_DONE), false],
+    [(number) => (paid.has(`${number}`) ? NOT_DONE : Done("found")), false],
+    [(call) => (paid.has(Object(call).di) ? Done("found") : NOT_DONE), false],
+    [({ id }) => (id === "B" ? Done("found") : NOT_DONE), true],
+    [(call) => (none.some(({ id }) => id === call.id) ? Done("found") : NOT_DONE), true],
+    [(call) => (paid.has(JSON.stringify(structuredClone(call))) ? Done("found") : NOT_DONE), true],
+    [(_call) => (paid.has(currentCall().idempotencyKey) ? Done("found") : NOT_DONE), true],
+    [() => NOT_DONE, true],
+  ];
+  for (const [index, [reconcile, isTrusted]] of cases.entries()) {
+    let calls = 0;
+    const guard = { name: `lookup-${index}`, key, reconcile: reconcile as () => typeof NOT_DONE, settleAfterMs: 0 };
+    const pay = house.guard(guard, (_: Call) => (++calls > 1 ? "paid" : Promise.reject("lost")));
+    await assert.rejects(pay({ id: "A" }), /unknown outcome/);
+    const outcome = await pay({ id: "A" }).catch((error) => error.pause.kind);
+    const isWarned = hints(`lookup-${index} as one object, but has read none`) > 0;
+    assert.deepEqual([outcome, isWarned], isTrusted ? ["paid", false] : ["outcome_unknown", true], String(reconcile));
+  }
+});
+
+test("House asks if a predicate has read none of its arguments", async (t) => {
+  const { house } = await setUp(t);
+  const outcome = (name: string, approval: (call: Call) => boolean) =>
+    house.guard({ name, key, approval }, (_: Call) => "paid")({ id: "A", value: "wire" }).catch((error) => error.pause.kind);
+  assert.equal(await outcome("blind", (method: unknown) => method === "wire"), "approval");
+  assert.equal(await outcome("switched off", (call) => CASES < 0 && call.value === "wire"), "paid");
+});
+
+test("House refuses a key that is made of an absent argument or an object", async (t) => {
+  const { db, house } = await setUp(t);
+  const declare = (given: (call: Call) => string) => house.guard({ name: "pay", key: given }, (_: Call) => "paid");
+  await assert.rejects(declare((number) => `${number}`)({ id: "A" }), /contains '\[object '/);
+  await assert.rejects(declare(({ value }) => `${value}`)({ id: "A", value: { id: 1 } }), /contains '\[object '/);
+  await assert.rejects(declare(({ value }) => `pay-${value}`)({ id: "A" }), /contains 'undefined'/);
+  assert.deepEqual([...(await db.sessions.list())], []);
+  assert.equal(await declare(({ id, value }) => value ?? id)({ id: "undefined behavior" }), "paid");
+});
+
+test("the error for a misspelled option lists all options", async (t) => {
+  const { house, recorder } = await setUp(t);
+  const guard = { name: "pay", key, aproval: true };
+  assert.throws(() => house.guard(guard, key), /'aproval'.* keepMs, name, labels, executeApproved, .*, ignore, notes, receiver$/);
+  assert.throws(() => house.mcpGuard(guard, key), /receiver, caller, anonymous, sharedKey$/);
+  assert.throws(() => recorder.guard(guard, key), /name, labels, executeApproved, pending, waitMs, dashboard$/);
 });

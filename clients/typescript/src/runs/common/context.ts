@@ -33,6 +33,8 @@ export interface CallInfo {
 export interface RunningTool {
   readonly key: string;
   readonly info: CallInfo;
+  /** Set once its code has called `currentCall`. */
+  isInfoRead?: boolean;
   readonly reads: Reads;
   /** The ids of its transactions. */
   readonly commits?: string[];
@@ -57,6 +59,7 @@ export function currentCall(): CallInfo {
   if (tool === undefined) {
     throw new Error("currentCall() is available only inside a guarded function or a tool of a recorded agent");
   }
+  tool.isInfoRead = true;
   return tool.info;
 }
 

@@ -13,6 +13,7 @@ import { JsonArguments, requireComparable } from "./arguments.js";
 
 /** Accepts every declaration and call that release 0.4 accepted. */
 export class ReleasedSignature implements Signature {
+  readonly fields = [];
   private readonly isMethod: boolean;
 
   constructor(

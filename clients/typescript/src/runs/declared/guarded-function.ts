@@ -31,6 +31,7 @@ interface Call {
 }
 
 const FIRST_RUN = "1";
+const FIELDS = ["name", "labels", "executeApproved", "pending", "waitMs", "dashboard"];
 
 export const NAME_REMEDY = "set the option name, since a bundler may change that of the function";
 
@@ -66,10 +67,12 @@ export class GuardedFunction {
     private readonly target: Target,
     private readonly start: StartCall,
     private readonly signature: Signature,
+    /** The names of the options that the caller has taken. */
+    taken: readonly string[] = [],
   ) {
     const { name, labels = {}, executeApproved, pending, waitMs, dashboard, ...guard } = options;
     checkFunction(name, target, NAME_REMEDY);
-    checkGuard(name, guard);
+    checkGuard(name, guard, [...FIELDS, ...signature.fields, ...taken]);
     checkLabels(typeof labels === "function" ? {} : labels);
     if (guard.key === undefined) {
       throw new GuardError(`the guard for ${name} has no key; it must be a function of the arguments, or oncePerRun`);

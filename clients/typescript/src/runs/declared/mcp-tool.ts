@@ -67,6 +67,7 @@ export class McpTool {
       execute,
       start,
       signature,
+      ["caller", "anonymous", "sharedKey"],
     );
   }
 

@@ -8,19 +8,22 @@
 
 import type { BlockingCall, TypedArgument } from "../../contract.js";
 import type { Json } from "../../json.js";
-import { digest, isSame } from "../common/digest.js";
+import { canonical, digest, isSame, toJson } from "../common/digest.js";
 import type { Masker } from "../common/masker.js";
+import type { RunInfo } from "../common/run-info.js";
 import type { Members } from "../common/values.js";
 import type { Default } from "../events/protocol.js";
 import { Arguments, at, type CheckedArguments, type Identity, type JsonObject, type Path, put } from "../guards/arguments.js";
 import { type Guard, GuardError, NotStarted } from "../guards/guard.js";
-import { oncePerRun } from "../guards/keys.js";
+import { keyOf, oncePerRun } from "../guards/keys.js";
+import { parameterOf, readsInCode } from "../guards/reads.js";
 import { type Form, formOf, portable, rebuilt, Unconvertible } from "./forms.js";
 
 /** The argument under which a method's receiver is shown. */
 const RECEIVER = "this";
 /** The setting that lists the types of the stored arguments. */
 const TYPES = "@types";
+const CONVERTED = ["undefined", "[object "];
 
 export type Target = (args: never, ...rest: never[]) => unknown;
 export type Labels = Readonly<Record<string, string>>;
@@ -40,6 +43,8 @@ export interface Snapshot {
 
 /** Decides how the arguments of one function are bound. */
 export interface Signature {
+  /** The names of the guard's options that it has taken. */
+  readonly fields: readonly string[];
   /** Throws `GuardError` if the arguments cannot be bound. */
   snapshot(masked: Masker, receiver: unknown, args: object): Snapshot;
   /** Reverses `Snapshot.settings`. */
@@ -69,6 +74,7 @@ type Declared = BindingOptions &
 
 /** Refuses the declarations and the calls whose arguments it cannot bind. */
 export class ExactSignature implements Signature {
+  readonly fields = ["ignore", "notes", "receiver"];
   readonly name: string;
   readonly ignore: readonly string[];
   readonly notes: readonly string[];
@@ -105,13 +111,17 @@ export class ExactSignature implements Signature {
     if (typeof key === "string" && [...this.ignore, ...this.notes].includes(key)) {
       throw new GuardError(`the key of ${this.name} is ${key}, which does not identify a call; name another argument`);
     }
+    if (typeof key === "function" && key !== oncePerRun) {
+      return checkedKey(this.name, { key } as Guard);
+    }
     return typeof key === "string" ? (args) => args[key] : (key as Guard["key"]);
   }
 
   snapshot(masked: Masker, receiver: unknown, args: object): Snapshot {
     for (const [option, reader] of Object.entries(this.readers)) {
-      const parameter = reader === oncePerRun ? undefined : mistakenParameter(reader, args);
-      if (parameter !== undefined) {
+      const parameter = (reader !== oncePerRun && parameterOf(reader)) || "";
+      // A name of one letter may be a minifier's.
+      if (parameter.length > 1 && Object.hasOwn(args, parameter) && !readsInCode(reader, args)) {
         throw new GuardError(
           `${option} in the guard for ${this.name} gets all arguments as one object, but its parameter is named ${parameter}; ` +
             `write ({ ${parameter} }) to get that argument, or rename the parameter`,
@@ -253,17 +263,17 @@ class ExactSnapshot extends Arguments implements Snapshot {
   }
 }
 
-/** Returns the name of a function's parameter if it is that of an argument, and the code reads no argument from it. */
-function mistakenParameter(option: unknown, args: object): string | undefined {
-  const code = typeof option === "function" ? Function.prototype.toString.call(option) : "";
-  // A name of one letter may be a minifier's.
-  const found = /^(?:async\s+)?(?:(\w{2,})\s*=>|[\w\s]*\(\s*(\w{2,})\s*[,)])/.exec(code);
-  const name = found?.[1] ?? found?.[2];
-  if (name === undefined || !Object.hasOwn(args, name)) {
-    return undefined;
-  }
-  const reads = [...code.matchAll(new RegExp(`\\b${name}\\??\\.(\\w+)|\\b${name}\\[|\\}\\s*=\\s*${name}\\b`, "g"))];
-  return reads.some(([, member]) => member === undefined || Object.hasOwn(args, member)) ? undefined : name;
+/** Refuses a key with the text that JavaScript makes of an absent argument or of an object, unless an argument has that text. */
+function checkedKey(tool: string, guard: Guard): Guard["key"] {
+  return (args, run: RunInfo) => {
+    const key = keyOf(guard, tool, args, run) ?? "";
+    const mistake = CONVERTED.find((text) => key.includes(text) && !canonical(toJson(args)).includes(text));
+    if (mistake !== undefined) {
+      const remedy = 'take arguments that every call has by name, as in ({ invoice, line }) => invoice + "/" + line';
+      throw new GuardError(`the key of ${tool} contains '${mistake}', so it is made of an absent argument or an object; ${remedy}`);
+    }
+    return key;
+  };
 }
 
 /** Returns whether a function is bound, or its code outside comments and quotes names `this`. */

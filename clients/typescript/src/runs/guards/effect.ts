@@ -6,6 +6,7 @@ import { StatehouseError } from "../../errors.js";
 import { heartbeat } from "../../heartbeat.js";
 import { encode } from "../../json.js";
 import { storeResult } from "../../tool-results.js";
+import { runningTool } from "../common/context.js";
 import { digest, isSame, toJson } from "../common/digest.js";
 import type { Masker } from "../common/masker.js";
 import { errorText } from "../common/messages.js";
@@ -18,6 +19,7 @@ import type { Arguments } from "./arguments.js";
 import { type Guard, GuardError, UNKNOWN } from "./guard.js";
 import { keyHash, keyOf } from "./keys.js";
 import type { Finding } from "./outcomes.js";
+import { callWatched } from "./reads.js";
 
 const CLAIM_MS = 30_000;
 export const SETTLE_AFTER_MS = 30_000;
@@ -105,7 +107,7 @@ export class Effect {
   async lookUp(key: string, args: unknown = this.args.values()): Promise<Finding<unknown>> {
     this.lookupError = undefined;
     try {
-      const answer: unknown = this.guard.reconcile ? await this.guard.reconcile(args) : UNKNOWN;
+      const answer: unknown = this.guard.reconcile ? await this.ask(this.guard.reconcile, args) : UNKNOWN;
       const found = this.args.finding(answer);
       if (found === undefined) {
         // Any longer answer may contain personal data.
@@ -137,6 +139,21 @@ export class Effect {
       }
       return { outcome: "succeeded", output: this.unstored + error.message };
     }
+  }
+
+  /** Throws `GuardError` instead of returning a finding that cannot be about this call. */
+  private async ask(reconcile: (args: unknown) => unknown, args: unknown): Promise<unknown> {
+    if (this.settings.isLenient) {
+      return reconcile(args);
+    }
+    // The members themselves go to the provider's SDK, so they get no proxy.
+    const names = Object.fromEntries(Object.keys(Object(args)).map((name) => [name, null]));
+    const { answer, isBlind } = await callWatched(reconcile, () => args, names);
+    if (isBlind && answer !== UNKNOWN && !runningTool.getStore()?.isInfoRead) {
+      const remedy = "take them by name, as in ({ invoice }) => find(invoice), or remove its parameter";
+      throw new GuardError(`reconcile gets all arguments of ${this.tool} as one object, but has read none of them; ${remedy}`);
+    }
+    return answer;
   }
 
   private get unstored(): string {

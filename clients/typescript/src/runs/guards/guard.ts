@@ -167,15 +167,18 @@ const FIELDS = new Map<string, Rule>([
   ["keepMs", duration(3650 * DAY_MS)],
 ]);
 
-/** Throws `GuardError` for an invalid or misspelled field, which would otherwise leave the tool unprotected. */
-export function checkGuard(tool: string, guard: Guard): void {
+/**
+ * Throws `GuardError` for an invalid or misspelled field, which would otherwise leave the tool unprotected. `others` names the
+ * fields that the caller has taken out.
+ */
+export function checkGuard(tool: string, guard: Guard, others: readonly string[] = []): void {
   if (typeof guard !== "object" || guard === null) {
     throw new GuardError(`the guard for ${tool} is ${guard}; it must be an object, such as {}`);
   }
   for (const [name, value] of Object.entries(guard)) {
     const field = FIELDS.get(name);
     if (field === undefined) {
-      throw new GuardError(`the guard for ${tool} has the field '${name}'; the fields are ${[...FIELDS.keys()].join(", ")}`);
+      throw new GuardError(`the guard for ${tool} has the field '${name}'; the fields are ${[...FIELDS.keys(), ...others].join(", ")}`);
     }
     if (value !== undefined && !field[1](value)) {
       const given = typeof value === "number" ? `, not ${value}` : "";
