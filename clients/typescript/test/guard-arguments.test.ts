@@ -3,7 +3,17 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { inspect } from "node:util";
-import { CallRefused, currentCall, Done, GuardError, House, KeyConflict, NOT_DONE, ResultUnavailable, RunPaused } from "../src/house.js";
+import {
+  CallRefused,
+  currentCall,
+  Done,
+  GuardError,
+  House,
+  KeyConflict,
+  NOT_DONE,
+  ResultUnavailable,
+  RunPaused,
+} from "../src/house.js";
 import type { Statehouse } from "../src/index.js";
 import { Recorder } from "../src/runs.js";
 import { testClient } from "../src/testing.js";
@@ -381,7 +391,12 @@ test("House does not trust a lookup that has read nothing of its call", async (t
 test("House asks if a predicate has read none of its arguments", async (t) => {
   const { house } = await setUp(t);
   const outcome = (name: string, approval: (call: Call) => boolean) =>
-    house.guard({ name, key, approval }, (_: Call) => "paid")({ id: "A", value: "wire" }).catch((error) => error.pause.kind);
+    house
+      .guard(
+        { name, key, approval },
+        (_: Call) => "paid",
+      )({ id: "A", value: "wire" })
+      .catch((error) => error.pause.kind);
   assert.equal(await outcome("blind", (method: unknown) => method === "wire"), "approval");
   assert.equal(await outcome("switched off", (call) => CASES < 0 && call.value === "wire"), "paid");
 });
@@ -399,7 +414,10 @@ test("House refuses a key that is made of an absent argument or an object", asyn
 test("the error for a misspelled option lists all options", async (t) => {
   const { house, recorder } = await setUp(t);
   const guard = { name: "pay", key, aproval: true };
-  assert.throws(() => house.guard(guard, key), /'aproval'.* keepMs, name, labels, executeApproved, .*, ignore, notes, receiver$/);
+  assert.throws(
+    () => house.guard(guard, key),
+    /'aproval'.* keepMs, name, labels, executeApproved, .*, ignore, notes, receiver$/,
+  );
   assert.throws(() => house.mcpGuard(guard, key), /receiver, caller, anonymous, sharedKey$/);
   assert.throws(() => recorder.guard(guard, key), /name, labels, executeApproved, pending, waitMs, dashboard$/);
 });

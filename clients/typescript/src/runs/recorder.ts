@@ -5,36 +5,27 @@ import type { Json } from "../json.js";
 import { namedSession, observeReads } from "./common/context.js";
 import { maskMessages } from "./common/masker.js";
 import type { Message, ModelRequest } from "./common/messages.js";
-import { checkLabels, type RunInfo, type RunStatus, type RunStopped } from "./common/run-info.js";
+import type { RunInfo, RunStatus, RunStopped } from "./common/run-info.js";
 import { currentRerun } from "./core/active-rerun.js";
 import { AsideCall, asideCall } from "./core/aside-call.js";
 import { confirmation } from "./core/confirmation.js";
 import type { StoredSettings } from "./core/declaration.js";
-import { noteWrapper } from "./core/hand-over.js";
 import { ModelCall } from "./core/model-call.js";
 import { type Checkpointer, Outbox } from "./core/outbox.js";
 import type { RunInput } from "./core/ownership.js";
 import { isInputMasked, type Progress, progressOf } from "./core/progress.js";
-import { type BaseOptions, settingsOf } from "./core/recorder-options.js";
 import { recorderCreated } from "./core/rerun-hooks.js";
 import { asideRun, type RunScope } from "./core/scope.js";
 import type { Settings } from "./core/settings.js";
-import { type StartCall, ToolCall } from "./core/tool-call.js";
+import { ToolCall } from "./core/tool-call.js";
 import type { ToolRequest } from "./core/tool-request.js";
 import { unstoredTurn } from "./core/unstored-turn.js";
-import { type Entry, type EntryCallOptions, EntryFunction, type EntryOptions } from "./declared/entry-function.js";
-import { type FunctionGuard, GuardedFunction } from "./declared/guarded-function.js";
-import type { McpContext } from "./declared/mcp-context.js";
-import { type McpGuard, type McpNotice, McpTool } from "./declared/mcp-tool.js";
-import { type BindingOptions, ExactSignature, type Signature, type Target } from "./declared/signature.js";
 import { canShare } from "./events/compound.js";
 import { type DanglingCall, danglingCalls } from "./events/dangling.js";
-import type { Guard } from "./guards/guard.js";
 import { Operations } from "./operations.js";
 import { Registry } from "./serving/registry.js";
 import type { ServeOptions } from "./serving/serve.js";
 import type { EntryPoint, Resume } from "./serving/served-attempt.js";
-import { type SdkClient, type WrapOptions, wrapClient } from "./wrapped/client.js";
 
 /** For bindings: a run that an invocation owns. */
 export interface AcquiredRun {
@@ -57,38 +48,27 @@ export interface AcquiredRun {
 // biome-ignore lint/suspicious/noExplicitAny: see above
 export type ServeAllOptions = ServeOptions<any, any, any>;
 
-/** Records and guards the runs of one agent. `House` and `Recorder` are built on it. */
+/** Takes the steps of one agent's runs from a binding. A `House` has one, and a `Recorder` is one. */
 export class BaseRecorder extends Operations {
+  readonly agent: string;
   readonly onMessage: "supersede" | "refuse" | "queue" | "interrupt";
-  /** @internal */
-  readonly settings: Settings;
-  /** @internal */
-  readonly registry: Registry;
-  readonly #startCall: StartCall = (...call) => this.startCall(...call);
-  readonly #connect: () => Statehouse;
 
-  /**
-   * @param connect returns a client with the role "recorder"
-   * @param otherOptions names the options that the caller has taken out of `options`
-   */
   constructor(
-    connect: () => Statehouse,
-    readonly agent: string,
-    options: BaseOptions,
-    otherOptions: string,
+    /** @internal */
+    override readonly settings: Settings,
+    /** @internal */
+    override readonly registry = new Registry(settings),
   ) {
-    super(connect, agent);
-    this.#connect = connect;
-    this.settings = settingsOf(() => callsOf(connect()), agent, options, otherOptions);
-    this.onMessage = this.settings.onMessage;
-    this.registry = new Registry(this.settings);
+    super(settings, registry);
+    this.agent = settings.agent;
+    this.onMessage = settings.onMessage;
     recorderCreated();
     observeReads(() => currentRerun.getStore() !== undefined);
   }
 
   /** @internal The client for calls that are not part of any run. */
   get client(): Statehouse {
-    return this.#connect();
+    return this.settings.client;
   }
 
   /** For bindings: whether model calls reserve from budgets. */
@@ -101,73 +81,9 @@ export class BaseRecorder extends Operations {
     return this.settings.hasGuards;
   }
 
-  /** @internal Returns a function that passes its guard on every call. */
-  guarded(options: FunctionGuard<never>, run: Target): (args: unknown, ...rest: unknown[]) => Promise<unknown> {
-    const [own, signature] = this.bind(options as FunctionGuard<unknown>, run);
-    const guarded = new GuardedFunction(this.settings, own, run, this.#startCall, signature);
-    this.addFunction(guarded, options.executeApproved && run);
-    function call(this: unknown, args: unknown, ...rest: unknown[]): Promise<unknown> {
-      return guarded.call(this, args, rest);
-    }
-    noteWrapper(call, guarded);
-    return Object.defineProperty(call, "name", { value: guarded.name });
-  }
-
-  /**
-   * Returns a guarded callback for `registerTool` of the official MCP SDK. Create it once, outside the server's factory.
-   *
-   * The caller becomes the label `user`, and scopes the key. A pause or a refusal becomes an error result, and a canceled
-   * request does not cancel the tool. A call that `serve` executes has no context.
-   */
-  mcpGuard<Arguments extends object, Result, Context extends McpContext = McpContext>(
-    options: McpGuard<Arguments>,
-    run: (args: Arguments, context?: Context) => Result,
-  ): (args: Arguments, context: Context) => Promise<Awaited<Result> | McpNotice> {
-    const [own, signature] = this.bind(options as McpGuard<unknown>, run);
-    const tool = new McpTool(this.settings, own, run as () => unknown, this.#startCall, signature);
-    this.addFunction(tool.guarded, options.executeApproved && run);
-    return (args, context) => tool.call(args, context) as Promise<Awaited<Result> | McpNotice>;
-  }
-
-  /**
-   * Returns a function whose every call is a run. If the run pauses, the call rejects with `RunPaused`.
-   *
-   * `serve` continues the run by calling `run` again with its stored arguments, or with `args` from `prepare`. Guarded
-   * functions and recorded models then return their earlier results, and other code runs again.
-   */
-  entry<Arguments extends unknown[], Result>(
-    name: string,
-    run: (...args: Arguments) => Result,
-    options: EntryOptions<Arguments> = {},
-  ): Entry<Arguments, Awaited<Result>> {
-    const entry = new EntryFunction(this.settings, name, run, options, (task) => this.aroundEntry(task));
-    const withOptions = (given: EntryCallOptions) => {
-      return (...args: Arguments) => entry.call(args, given) as Promise<Awaited<Result>>;
-    };
-    const declared = Object.assign(withOptions({}), { withOptions });
-    this.declare<{ args?: Arguments }, unknown>(name, declared, (served) => entry.resume(served));
-    return declared;
-  }
-
-  /**
-   * Returns a copy of an OpenAI or Anthropic client whose model calls are recorded and charged. The original is unchanged.
-   *
-   * A call is a step of the enclosing run, or else a run of its own. A request that cannot be charged, such as one for
-   * embeddings or a batch, rejects with `GuardError`.
-   */
-  wrap<Client extends SdkClient>(client: Client, { labels = {} }: WrapOptions = {}): Client {
-    checkLabels(labels);
-    return wrapClient(this.settings, client, labels);
-  }
-
   /** Runs `task` in a session, so that the values it reads before a model call are recorded as that call's reads. */
   within<T>(sessionId: string, task: () => T): T {
     return namedSession.run(sessionId, task);
-  }
-
-  /** Awaits the release of ended runs and stores what an outage has buffered, or throws. Call it before the process exits. */
-  flush(): Promise<void> {
-    return this.settings.journals.flush();
   }
 
   /**
@@ -253,36 +169,6 @@ export class BaseRecorder extends Operations {
 
   /** For bindings: starts a tool call. */
   toolCall(sessionId: string, request: ToolRequest): ToolCall {
-    return this.startCall(sessionId, request);
-  }
-
-  /** @internal Returns the options of a function's guard, and the signature that binds its arguments. */
-  protected bind<Options extends FunctionGuard<unknown>>(options: Options, target: unknown): [Options, Signature] {
-    const signature = new ExactSignature(options, target);
-    const { ignore, notes, receiver, ...others }: Options & BindingOptions = options;
-    return [{ ...others, key: signature.keyFunction(options.key) } as Options, signature];
-  }
-
-  /** @internal Starts a planned call, or with `guard` that of a guarded function. */
-  protected startCall(sessionId: string, request: ToolRequest, guard?: Guard): ToolCall {
-    return new ToolCall(this.settings, sessionId, request, guard);
-  }
-
-  /** @internal Notes a guarded function. `served` is its target, if `serve` executes its approved calls. */
-  protected addFunction(guarded: GuardedFunction, served: object | false | undefined): void {
-    if (served) {
-      this.declare(guarded.entry, served, (run) => guarded.resume(run));
-    }
-    this.settings.hasGuards = true;
-  }
-
-  /** For bindings: runs the body of an entry function, whose model calls only the framework's patches can see. */
-  protected aroundEntry(task: () => unknown): unknown {
-    return task();
-  }
-
-  /** For bindings: declares an entry point. Throws `TypeError` if another target has its name. */
-  protected declare<P, C>(name: string, target: object, resume: Resume<P, unknown, C>): void {
-    this.registry.add(this.entryPoint(name, resume), target);
+    return new ToolCall(this.settings, sessionId, request);
   }
 }

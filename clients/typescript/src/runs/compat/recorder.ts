@@ -5,20 +5,25 @@ import { callsOf, type Statehouse } from "../../client.js";
 import type { ModelRequest } from "../common/messages.js";
 import type { FollowOptions, RunUpdate } from "../core/follow.js";
 import { ModelCall } from "../core/model-call.js";
-import type { BaseOptions } from "../core/recorder-options.js";
+import { type BaseOptions, settingsOf } from "../core/recorder-options.js";
 import type { RunScope } from "../core/scope.js";
 import { isSameStore } from "../core/settings.js";
 import type { ToolRequest } from "../core/tool-request.js";
-import type { AnyEntry } from "../declared/entry-function.js";
-import type { FunctionGuard, GuardedFunction, PendingGuard } from "../declared/guarded-function.js";
-import type { Signature, Target } from "../declared/signature.js";
+import type { Entry } from "../declared/entry-function.js";
+import { type FunctionGuard, GuardedFunction } from "../declared/guarded-function.js";
+import type { McpContext } from "../declared/mcp-context.js";
+import { type McpGuard, type McpNotice, McpTool } from "../declared/mcp-tool.js";
+import type { PendingOptions } from "../declared/pending.js";
+import type { Target } from "../declared/signature.js";
 import { type Guard, GuardError } from "../guards/guard.js";
 import { BaseRecorder, type ServeAllOptions } from "../recorder.js";
 import { type ServeOptions, serve } from "../serving/serve.js";
 import type { EntryPoint, Resume } from "../serving/served-attempt.js";
+import { type SdkClient, type WrapOptions, wrapClient } from "../wrapped/client.js";
 import { setGuards } from "./guardians.js";
 import { inferredRun } from "./inferred.js";
 import { ToolCall } from "./named-call.js";
+import { refusingOldSockets } from "./old-sockets.js";
 import { newlyReady } from "./ready.js";
 import { enlist, entriesOfProcess } from "./recorders.js";
 import { ReleasedPath } from "./released-path.js";
@@ -26,6 +31,15 @@ import { offerReconcile } from "./shared-reconcile.js";
 import { ReleasedSignature } from "./signature.js";
 
 const POLL_MS = 1000;
+
+/** An entry function with any arguments and result. */
+export type AnyEntry = Entry<never, unknown>;
+
+/** The guard of a function that a model calls through a framework without a binding. */
+export interface PendingGuard<Arguments> extends FunctionGuard<Arguments>, PendingOptions {
+  /** Makes a paused call outside a run return a text for the model instead of rejecting. */
+  readonly pending: "result";
+}
 
 /** Options of a recorder. */
 export interface RecorderOptions extends BaseOptions {
@@ -46,7 +60,7 @@ export class Recorder extends BaseRecorder {
   constructor(db: Statehouse, agent: string, options: RecorderOptions = {}) {
     const { guards = {}, ...others } = options;
     const client = db.with({ role: "recorder" });
-    super(() => client, agent, others, "guards");
+    super(settingsOf(() => client, agent, others, "guards"));
     this.db = client;
     this.settings.isLenient = true;
     this.settings.newPath = () => new ReleasedPath();
@@ -74,7 +88,36 @@ export class Recorder extends BaseRecorder {
     options: FunctionGuard<Arguments>,
     run: (args: Arguments, ...rest: Rest) => Result,
   ): (args: Arguments, ...rest: Rest) => Promise<Awaited<Result>> {
-    return this.guarded(options, run as unknown as Target) as () => Promise<Awaited<Result>>;
+    const signature = new ReleasedSignature(options.name, run);
+    const guarded = new GuardedFunction(this.settings, options as FunctionGuard<unknown>, run as unknown as Target, signature);
+    this.addFunction(guarded, run);
+    return guarded.wrapper() as () => Promise<Awaited<Result>>;
+  }
+
+  /**
+   * Returns a guarded callback for `registerTool` of the official MCP SDK. Create it once, outside the server's factory.
+   *
+   * The caller becomes the label `user`, and scopes the key. A pause or a refusal becomes an error result, and a canceled
+   * request does not cancel the tool. A call that `serve` executes has no context.
+   */
+  mcpGuard<Arguments extends object, Result, Context extends McpContext = McpContext>(
+    options: McpGuard<Arguments>,
+    run: (args: Arguments, context?: Context) => Result,
+  ): (args: Arguments, context: Context) => Promise<Awaited<Result> | McpNotice> {
+    const signature = new ReleasedSignature(options.name, run);
+    const tool = new McpTool(this.settings, options as McpGuard<unknown>, run as () => unknown, signature);
+    this.addFunction(tool.guarded, run);
+    return (args, context) => tool.call(args, context) as Promise<Awaited<Result> | McpNotice>;
+  }
+
+  /**
+   * Returns a copy of an OpenAI or Anthropic client whose model calls are recorded and charged. The original is unchanged.
+   *
+   * A call is a step of the enclosing run, or else a run of its own. A request that cannot be charged, such as one for
+   * embeddings or a batch, rejects with `GuardError`.
+   */
+  wrap<Client extends SdkClient>(client: Client, options?: WrapOptions): Client {
+    return wrapClient(this.settings, client, options, refusingOldSockets);
   }
 
   /** Resumes the runs of all entry points that the process has declared in the namespace, and resolves after its shutdown. */
@@ -145,23 +188,18 @@ export class Recorder extends BaseRecorder {
 
   /** For bindings: starts a tool call, to which the guards by name apply. */
   override toolCall(sessionId: string, request: ToolRequest): ToolCall {
-    return this.startCall(sessionId, request);
+    return new ToolCall(this.settings, sessionId, request);
   }
 
   /** @internal */
-  protected override startCall(sessionId: string, request: ToolRequest, guard?: Guard): ToolCall {
-    return new ToolCall(this.settings, sessionId, request, guard);
-  }
-
-  /** @internal */
-  protected override bind<Options extends FunctionGuard<unknown>>(options: Options, target: unknown): [Options, Signature] {
-    return [options, new ReleasedSignature(options.name, target)];
-  }
-
-  /** @internal */
-  protected override addFunction(guarded: GuardedFunction, served: object | false | undefined): void {
+  protected override addFunction(guarded: GuardedFunction, target: object): void {
     offerReconcile(guarded);
-    super.addFunction(guarded, served);
+    super.addFunction(guarded, target);
+  }
+
+  /** For bindings: declares an entry point. Throws `TypeError` if another target has its name. */
+  protected declare<P, C>(name: string, target: object, resume: Resume<P, unknown, C>): void {
+    this.registry.add(this.entryPoint(name, resume), target);
   }
 
   /** For bindings: runs the serve loop. `resume` continues the runs that began at no entry point. */

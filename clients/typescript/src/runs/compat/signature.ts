@@ -6,10 +6,13 @@ import type { Masker } from "../common/masker.js";
 import { checkLabels } from "../common/run-info.js";
 import { warnOnce } from "../common/warn.js";
 import { isJson } from "../core/declaration.js";
+import type { Settings } from "../core/settings.js";
+import type { ToolRequest } from "../core/tool-request.js";
 import { type Labels, type Signature, type Snapshot, type Target, usesThis } from "../declared/signature.js";
 import type { Identity, JsonObject } from "../guards/arguments.js";
-import { NotStarted } from "../guards/guard.js";
+import { type Guard, NotStarted } from "../guards/guard.js";
 import { JsonArguments, requireComparable } from "./arguments.js";
+import { ToolCall } from "./named-call.js";
 
 /** Accepts every declaration and call that release 0.4 accepted. */
 export class ReleasedSignature implements Signature {
@@ -32,6 +35,10 @@ export class ReleasedSignature implements Signature {
     return settings;
   }
 
+  start(settings: Settings, sessionId: string, request: ToolRequest, guard: Guard): ToolCall {
+    return new ToolCall(settings, sessionId, request, guard);
+  }
+
   onResult(result: unknown): void {
     if (result !== undefined && !isJson(result)) {
       warnOnce(
@@ -43,7 +50,6 @@ export class ReleasedSignature implements Signature {
 }
 
 class ReleasedSnapshot extends JsonArguments implements Snapshot {
-  readonly args = this;
   readonly json = this.real as Json;
 
   constructor(

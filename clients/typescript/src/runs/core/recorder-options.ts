@@ -1,6 +1,6 @@
 /** The options of a recorder, and their validation. */
 
-import type { Calls } from "../../calls.js";
+import { callsOf, type Statehouse } from "../../client.js";
 import { exact, type Money } from "../../sessions.js";
 import { masker } from "../common/masker.js";
 import { type Mask, maskSecrets } from "../common/masking.js";
@@ -46,7 +46,7 @@ export interface BaseOptions {
  * Applies the defaults. `connect` is called at each use, and never before the first. Throws `TypeError` for an invalid option;
  * its message also lists `others`, which the caller has taken.
  */
-export function settingsOf(connect: () => Calls, agent: string, options: BaseOptions, others: string): Settings {
+export function settingsOf(connect: () => Statehouse, agent: string, options: BaseOptions, others: string): Settings {
   const {
     reserve,
     reserveTokens,
@@ -88,7 +88,7 @@ export function settingsOf(connect: () => Calls, agent: string, options: BaseOpt
   const [masked, maskedAsReleased] = [masker(mask), masker(mask, false)];
   const ownLabels = { ...labels };
   let current: Pick<Settings, "journals" | "ownedRuns"> | undefined;
-  const connected = (calls = connect()): NonNullable<typeof current> => {
+  const connected = (calls = callsOf(connect())): NonNullable<typeof current> => {
     if (current?.journals.calls !== calls) {
       current = { journals: new Journals(calls, agent, ownLabels, onError === "throw"), ownedRuns: new OwnedRuns(calls) };
     }
@@ -96,6 +96,9 @@ export function settingsOf(connect: () => Calls, agent: string, options: BaseOpt
   };
   return {
     agent,
+    get client() {
+      return connect();
+    },
     get journals() {
       return connected().journals;
     },

@@ -1,5 +1,6 @@
 /** The configuration that model calls and tool calls share. */
 
+import type { Statehouse } from "../../client.js";
 import { currentTool } from "../common/context.js";
 import type { CostSettings } from "../costs/charges.js";
 import type { Lane } from "../events/events.js";
@@ -10,6 +11,8 @@ import type { RunPath } from "./run-path.js";
 /** The validated options of a recorder. */
 export interface Settings extends CostSettings, EffectSettings {
   readonly agent: string;
+  /** It has the role "recorder". */
+  readonly client: Statehouse;
   readonly ownedRuns: OwnedRuns;
   /** The tools that a rerun must not execute, in addition to those that its recording guards. */
   readonly withheld: Set<string>;

@@ -30,9 +30,6 @@ import { currentLane, type Settings } from "./settings.js";
 import { ToolEvents } from "./tool-events.js";
 import type { Execution, ToolOutcome, ToolRequest, Verdict } from "./tool-request.js";
 
-/** Starts the call of a guarded function. */
-export type StartCall = (sessionId: string, request: ToolRequest, guard: Guard) => ToolCall;
-
 /** One tool call. */
 export class ToolCall {
   /** Undefined if the call is only recorded. */

@@ -33,9 +33,6 @@ export interface Entry<Arguments extends unknown[], Result> {
   withOptions(options: EntryCallOptions): (...args: Arguments) => Promise<Result>;
 }
 
-/** An entry function with any arguments and result. */
-export type AnyEntry = Entry<never, unknown>;
-
 /** A run that `serve` has acquired. */
 export interface Resumed<Prepared> {
   readonly run: RunInfo;

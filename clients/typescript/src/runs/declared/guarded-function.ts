@@ -8,12 +8,11 @@ import { isRerun, RERUN_ID_PREFIX, refuseStray } from "../core/active-rerun.js";
 import { storable } from "../core/declaration.js";
 import { CALL_SESSION_PREFIX, detachedPauses } from "../core/detached.js";
 import { enclosingTools } from "../core/frames.js";
-import { HandOver, joinedStep } from "../core/hand-over.js";
+import { HandOver, joinedStep, noteWrapper } from "../core/hand-over.js";
 import { listRuns } from "../core/listing.js";
 import { NeedsAcquisition, Run } from "../core/run.js";
 import { ambientSession, interrupt, outsideRuns, RunScope, servedRun } from "../core/scope.js";
 import type { Settings } from "../core/settings.js";
-import type { StartCall } from "../core/tool-call.js";
 import type { ToolRequest } from "../core/tool-request.js";
 import type { CheckedArguments } from "../guards/arguments.js";
 import { APPROVAL_TTL_MS, KEEP_MS } from "../guards/effect.js";
@@ -47,12 +46,6 @@ export interface FunctionGuard<Arguments> extends Guard<Arguments> {
   readonly executeApproved?: boolean | undefined;
 }
 
-/** The guard of a function that a model calls through a framework without a binding. */
-export interface PendingGuard<Arguments> extends FunctionGuard<Arguments>, PendingOptions {
-  /** Makes a paused call outside a run return a text for the model instead of rejecting. */
-  readonly pending: "result";
-}
-
 /** Carries out the calls of one function. */
 export class GuardedFunction {
   readonly name: string;
@@ -63,9 +56,8 @@ export class GuardedFunction {
 
   constructor(
     readonly settings: Settings,
-    private readonly options: FunctionGuard<unknown> & Partial<PendingGuard<unknown>>,
+    private readonly options: FunctionGuard<unknown> & PendingOptions & { readonly pending?: "result" },
     private readonly target: Target,
-    private readonly start: StartCall,
     private readonly signature: Signature,
     /** The names of the options that the caller has taken. */
     taken: readonly string[] = [],
@@ -84,7 +76,22 @@ export class GuardedFunction {
     [this.name, this.guard, this.entry] = [name, guard, `${executeApproved ? "execute" : "call"}:${name}`];
   }
 
-  async call(receiver: unknown, args: unknown, rest: readonly unknown[]): Promise<unknown> {
+  /** Whether `serve` executes its approved calls. */
+  get isServed(): boolean {
+    return Boolean(this.options.executeApproved);
+  }
+
+  /** Returns the function that the application calls. */
+  wrapper(): (args: unknown, ...rest: unknown[]) => Promise<unknown> {
+    const guarded = this;
+    function call(this: unknown, args: unknown, ...rest: unknown[]): Promise<unknown> {
+      return guarded.call(this, args, rest);
+    }
+    noteWrapper(call, guarded);
+    return Object.defineProperty(call, "name", { value: guarded.name });
+  }
+
+  private async call(receiver: unknown, args: unknown, rest: readonly unknown[]): Promise<unknown> {
     const call = this.checked(receiver, args, rest);
     const planned = HandOver.take(this);
     if (planned !== undefined) {
@@ -169,10 +176,10 @@ export class GuardedFunction {
   }
 
   private async attempt(session: string, { snapshot, rest, labels }: Call, more: Partial<ToolRequest> = {}): Promise<unknown> {
-    const { json, args } = snapshot;
+    const [{ name }, { json }] = [this, snapshot];
     const id = digest(json);
     // In a track of its own, its pause stays open even if the caller goes on to call a model.
-    const request = { id, branch: id, name: this.name, arguments: json, args, labels, isFunction: true, origin: this, ...more };
+    const request = { id, branch: id, name, arguments: json, args: snapshot, labels, isFunction: true, origin: this, ...more };
     const execute = async (checked?: CheckedArguments): Promise<unknown> => {
       const result = await snapshot.call(this.target, rest, checked);
       if (Object.prototype.toString.call(result).endsWith("Generator]")) {
@@ -181,7 +188,7 @@ export class GuardedFunction {
       this.signature.onResult?.(result);
       return result;
     };
-    const outcome = await this.start(session, request, this.guard).invoke(execute, (content) => ({
+    const outcome = await this.signature.start(this.settings, session, request, this.guard).invoke(execute, (content) => ({
       content,
       status: "ok",
     }));
@@ -198,13 +205,13 @@ export class GuardedFunction {
     }
     refuseStray(name, performance.now());
     const { labels: given = {}, executeApproved } = this.options;
-    const own = typeof given === "function" ? given(snapshot.args.values()) : given;
+    const own = typeof given === "function" ? given(snapshot.values()) : given;
     checkLabels(own);
     const labels = { ...own, ...caller };
     const run: RunInfo = new Run(settings, "", { runId: "", labels, isResuming: false }).ownership.info;
-    const key = keyOf(guard, name, snapshot.args.valuesFor(guard.key), run) ?? "";
+    const key = keyOf(guard, name, snapshot.valuesFor(guard.key), run) ?? "";
     // Equal calls get the same session, in every client.
-    const session = `${CALL_SESSION_PREFIX}${name}/${digest([run.agent, run.labels, entry, key, snapshot.args.given])}`;
+    const session = `${CALL_SESSION_PREFIX}${name}/${digest([run.agent, run.labels, entry, key, snapshot.given])}`;
     const stored = executeApproved ? snapshot.settings() : {};
     const [lost] = storable(stored, settings.masked).lost;
     if (lost !== undefined) {

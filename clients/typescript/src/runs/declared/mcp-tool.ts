@@ -6,7 +6,6 @@ import { RunCancelled, type RunInfo } from "../common/run-info.js";
 import { warn } from "../common/warn.js";
 import { isRerun } from "../core/active-rerun.js";
 import type { Settings } from "../core/settings.js";
-import type { StartCall } from "../core/tool-call.js";
 import { ErrorResult, GuardError, isNoResult, type Pause, ResultUnavailable } from "../guards/guard.js";
 import { keyOf, oncePerRun } from "../guards/keys.js";
 import { checkFunction } from "./entry-function.js";
@@ -43,7 +42,6 @@ export class McpTool {
     settings: Settings,
     private readonly options: McpGuard<unknown>,
     target: (args: unknown, context?: McpContext) => unknown,
-    start: StartCall,
     signature: Signature,
   ) {
     const { name, caller, anonymous, sharedKey, ...guard } = options;
@@ -61,14 +59,11 @@ export class McpTool {
     const scoped = (args: unknown, run: RunInfo): string => `${digest(run.labels.user)}/${keyOf(guard, name, args, run)}`;
     const execute = async (args: unknown, context?: McpContext): Promise<unknown> => finished(await target(args, context));
     this.pending = new Pending(settings, { ...options, waitMs: options.waitMs ?? WAIT_MS }, options.executeApproved);
-    this.guarded = new GuardedFunction(
-      settings,
-      { ...guard, name, key: sharedKey ? guard.key : scoped },
-      execute,
-      start,
-      signature,
-      ["caller", "anonymous", "sharedKey"],
-    );
+    this.guarded = new GuardedFunction(settings, { ...guard, name, key: sharedKey ? guard.key : scoped }, execute, signature, [
+      "caller",
+      "anonymous",
+      "sharedKey",
+    ]);
   }
 
   async call(args: unknown, context: McpContext): Promise<unknown> {

@@ -8,10 +8,14 @@
 
 import type { BlockingCall, TypedArgument } from "../../contract.js";
 import type { Json } from "../../json.js";
+import { testTarget } from "../../test-target.js";
 import { canonical, digest, isSame, toJson } from "../common/digest.js";
 import type { Masker } from "../common/masker.js";
 import type { RunInfo } from "../common/run-info.js";
 import type { Members } from "../common/values.js";
+import type { Settings } from "../core/settings.js";
+import { ToolCall } from "../core/tool-call.js";
+import type { ToolRequest } from "../core/tool-request.js";
 import type { Default } from "../events/protocol.js";
 import { Arguments, at, type CheckedArguments, type Identity, type JsonObject, type Path, put } from "../guards/arguments.js";
 import { type Guard, GuardError, NotStarted } from "../guards/guard.js";
@@ -29,8 +33,7 @@ export type Target = (args: never, ...rest: never[]) => unknown;
 export type Labels = Readonly<Record<string, string>>;
 
 /** The arguments of one call of a guarded function. */
-export interface Snapshot {
-  readonly args: Arguments;
+export interface Snapshot extends Arguments {
   /** The arguments that identify the call. */
   readonly json: Json;
   /** Returns the form that a run stores, so that `serve` can call the function. */
@@ -41,7 +44,7 @@ export interface Snapshot {
   call(target: Target, rest: readonly unknown[], checked: CheckedArguments | undefined): unknown;
 }
 
-/** Decides how the arguments of one function are bound. */
+/** Decides how the arguments of one function are bound, and which guards its calls pass. */
 export interface Signature {
   /** The names of the guard's options that it has taken. */
   readonly fields: readonly string[];
@@ -49,6 +52,8 @@ export interface Signature {
   snapshot(masked: Masker, receiver: unknown, args: object): Snapshot;
   /** Reverses `Snapshot.settings`. */
   restored(settings: JsonObject): object;
+  /** Starts a call under the function's guard. */
+  start(settings: Settings, sessionId: string, request: ToolRequest, guard: Guard): ToolCall;
   /** Sees each result that is about to be stored. */
   onResult?(result: unknown): void;
 }
@@ -73,7 +78,9 @@ type Declared = BindingOptions &
   };
 
 /** Refuses the declarations and the calls whose arguments it cannot bind. */
-export class ExactSignature implements Signature {
+export class ExactSignature<Options extends Declared = Declared> implements Signature {
+  /** The guard's other options, with a function as the key. */
+  readonly options: Options;
   readonly fields = ["ignore", "notes", "receiver"];
   readonly name: string;
   readonly ignore: readonly string[];
@@ -82,8 +89,9 @@ export class ExactSignature implements Signature {
   /** The options that may be functions of the arguments. */
   private readonly readers: Members;
 
-  constructor(declared: Declared, target: unknown) {
-    const { name, ignore = [], notes = [], receiver, approval, executeApproved, key, reconcile, labels } = declared;
+  constructor(declared: Options, target: unknown) {
+    const { ignore = [], notes = [], receiver, ...others } = declared;
+    const { name, approval, executeApproved, key, reconcile, labels } = declared;
     this.readers = { key, approval, reconcile, labels };
     if (typeof approval === "function" && approval.length > 1) {
       throw new GuardError(`approval in the guard for ${name} has several parameters, but gets only the first argument`);
@@ -104,10 +112,11 @@ export class ExactSignature implements Signature {
     if (executeApproved && (receiver !== undefined || ignore.length > 0)) {
       throw new GuardError(`${name} has executeApproved, but serve cannot supply its ${ignore[0] ?? "receiver"}`);
     }
+    this.options = { ...others, key: this.keyFunction(key) } as Options;
   }
 
   /** Returns the key function for the option `key`, which may be an argument's name. */
-  keyFunction(key: unknown): Guard["key"] {
+  private keyFunction(key: unknown): Guard["key"] {
     if (typeof key === "string" && [...this.ignore, ...this.notes].includes(key)) {
       throw new GuardError(`the key of ${this.name} is ${key}, which does not identify a call; name another argument`);
     }
@@ -154,6 +163,11 @@ export class ExactSignature implements Signature {
     return rebuilt({ json, types: types as TypedArgument[] }) as object;
   }
 
+  /** A test's provider has no request in flight, so it need not wait before it trusts `NOT_DONE`. */
+  start(settings: Settings, sessionId: string, request: ToolRequest, guard: Guard): ToolCall {
+    return new ToolCall(settings, sessionId, request, testTarget.client ? { ...guard, settleAfterMs: 0 } : guard);
+  }
+
   get hasReceiver(): boolean {
     return this.identify !== undefined;
   }
@@ -175,7 +189,6 @@ interface Caller {
 }
 
 class ExactSnapshot extends Arguments implements Snapshot {
-  readonly args = this;
   readonly json: Json;
 
   constructor(
@@ -270,7 +283,9 @@ function checkedKey(tool: string, guard: Guard): Guard["key"] {
     const mistake = CONVERTED.find((text) => key.includes(text) && !canonical(toJson(args)).includes(text));
     if (mistake !== undefined) {
       const remedy = 'take arguments that every call has by name, as in ({ invoice, line }) => invoice + "/" + line';
-      throw new GuardError(`the key of ${tool} contains '${mistake}', so it is made of an absent argument or an object; ${remedy}`);
+      throw new GuardError(
+        `the key of ${tool} contains '${mistake}', so it is made of an absent argument or an object; ${remedy}`,
+      );
     }
     return key;
   };

@@ -30,10 +30,15 @@ export async function needsApproval(
   const [absent, suspects] = [new Set<string>(), new Set<string>()];
   const isSuspect = (path: string, member: unknown): boolean =>
     member === null ? !testsForNull(approval, path) : isLenient ? isAmount(member) && isNoNumber(member) : isNoNumber(member);
-  const { answer, isBlind } = await callWatched(approval, () => args.values(), args.real, (path, member) => {
-    (member === undefined ? absent : isSuspect(path, member) ? suspects : undefined)?.add(path);
-    return member;
-  });
+  const { answer, isBlind } = await callWatched(
+    approval,
+    () => args.values(),
+    args.real,
+    (path, member) => {
+      (member === undefined ? absent : isSuspect(path, member) ? suspects : undefined)?.add(path);
+      return member;
+    },
+  );
   if (typeof answer !== "boolean") {
     // The value may be a secret argument, so only its type is shown.
     const kind = answer === undefined || answer === null ? answer : `a value of type ${typeof answer}`;

@@ -178,7 +178,9 @@ export function checkGuard(tool: string, guard: Guard, others: readonly string[]
   for (const [name, value] of Object.entries(guard)) {
     const field = FIELDS.get(name);
     if (field === undefined) {
-      throw new GuardError(`the guard for ${tool} has the field '${name}'; the fields are ${[...FIELDS.keys(), ...others].join(", ")}`);
+      throw new GuardError(
+        `the guard for ${tool} has the field '${name}'; the fields are ${[...FIELDS.keys(), ...others].join(", ")}`,
+      );
     }
     if (value !== undefined && !field[1](value)) {
       const given = typeof value === "number" ? `, not ${value}` : "";

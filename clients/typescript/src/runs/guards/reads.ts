@@ -44,7 +44,9 @@ export async function callWatched(
 
 /** Returns the name of a function's first parameter, unless that is destructured. */
 export function parameterOf(option: unknown): string | undefined {
-  const found = /^(?:async\s+)?(?:(\w+)\s*=>|[\w\s]*\(\s*(\w+)\s*[,)])/.exec(typeof option === "function" ? String(option) : "");
+  const found = /^(?:async\s+)?(?:(\w+)\s*=>|[\w\s]*\(\s*(\w+)\s*[,)])/.exec(
+    typeof option === "function" ? String(option) : "",
+  );
   return found?.[1] ?? found?.[2];
 }
 

@@ -1,21 +1,16 @@
 /** The declared API: guarded functions, entry points and their runs. */
 
-import type { Statehouse } from "../../client.js";
-import { testTarget } from "../../test-target.js";
-import type { BaseOptions } from "../core/recorder-options.js";
-import type { ToolCall } from "../core/tool-call.js";
-import type { ToolRequest } from "../core/tool-request.js";
-import type { Entry, EntryOptions } from "../declared/entry-function.js";
-import type { FunctionGuard } from "../declared/guarded-function.js";
+import { type BaseOptions, settingsOf } from "../core/recorder-options.js";
+import { type FunctionGuard, GuardedFunction } from "../declared/guarded-function.js";
 import type { McpContext } from "../declared/mcp-context.js";
-import type { McpGuard, McpNotice } from "../declared/mcp-tool.js";
-import type { Guard } from "../guards/guard.js";
+import { type McpGuard, type McpNotice, McpTool } from "../declared/mcp-tool.js";
+import { ExactSignature } from "../declared/signature.js";
 import type { Repeated } from "../guards/outcomes.js";
 import { Operations } from "../operations.js";
 import { BaseRecorder, type ServeAllOptions } from "../recorder.js";
 import { Recording } from "../reruns/recording.js";
 import { serve } from "../serving/serve.js";
-import type { SdkClient, WrapOptions } from "../wrapped/client.js";
+import { type SdkClient, type WrapOptions, wrapClient } from "../wrapped/client.js";
 import { type ConnectionOptions, connector } from "./connection.js";
 import type { GuardOptions, McpGuardOptions, PendingGuardOptions } from "./options.js";
 
@@ -38,7 +33,7 @@ export interface HouseOptions extends BaseOptions, ConnectionOptions {}
  */
 export class House extends Operations {
   /** @internal */
-  protected readonly recorder: BaseRecorder;
+  protected readonly recorder = new BaseRecorder(this.settings, this.registry);
   readonly #mask: HouseOptions["mask"];
 
   /** @param name the agent's name, which labels its sessions and selects the budget `agent:NAME` */
@@ -46,9 +41,7 @@ export class House extends Operations {
     readonly name: string,
     { client, addresses, namespace, ...options }: HouseOptions = {},
   ) {
-    const connect = connector(name, { client, addresses, namespace });
-    super(connect, name);
-    this.recorder = new HouseRecorder(connect, name, options, (task) => this.aroundEntry(task));
+    super(settingsOf(connector(name, { client, addresses, namespace }), name, options, "client, addresses, namespace"));
     this.#mask = options.mask;
   }
 
@@ -75,7 +68,10 @@ export class House extends Operations {
         "guard takes a function; build the tool around the guarded function, or use your binding's guardTool",
       );
     }
-    return this.recorder.guarded(options as FunctionGuard<object>, run);
+    const signature = new ExactSignature(options as FunctionGuard<unknown>, run);
+    const guarded = new GuardedFunction(this.settings, signature.options, run, signature);
+    this.addFunction(guarded, run);
+    return guarded.wrapper();
   }
 
   /**
@@ -87,21 +83,10 @@ export class House extends Operations {
     options: McpGuardOptions<Arguments>,
     run: (args: Arguments, context?: Context) => Result,
   ): (args: Arguments, context: Context) => Promise<Awaited<Result> | McpNotice> {
-    return this.recorder.mcpGuard(options as unknown as McpGuard<Arguments>, run);
-  }
-
-  /**
-   * Returns a function whose every call is a run. If the run pauses, the call rejects with `RunPaused`.
-   *
-   * `serve` continues the run by calling `run` again with its stored arguments. Guarded functions and recorded models then
-   * return their earlier results, and other code runs again.
-   */
-  entry<Arguments extends unknown[], Result>(
-    name: string,
-    run: (...args: Arguments) => Result,
-    options?: EntryOptions<Arguments>,
-  ): Entry<Arguments, Awaited<Result>> {
-    return this.recorder.entry(name, run, options);
+    const signature = new ExactSignature(options as unknown as McpGuard<unknown>, run);
+    const tool = new McpTool(this.settings, signature.options, run as () => unknown, signature);
+    this.addFunction(tool.guarded, run);
+    return (args, context) => tool.call(args, context) as Promise<Awaited<Result> | McpNotice>;
   }
 
   /** Declares a framework's agent as an entry point. Only the `House` of that framework's binding can; this one throws. */
@@ -111,47 +96,16 @@ export class House extends Operations {
 
   /** Returns a copy of an OpenAI or Anthropic client whose model calls are recorded and charged. */
   wrap<Client extends SdkClient>(client: Client, options?: WrapOptions): Client {
-    return this.recorder.wrap(client, options);
+    return wrapClient(this.settings, client, options);
   }
 
   /** Resumes the approved, reconciled and abandoned runs of this house's entry points, and resolves after its shutdown. */
   async serve(options: ServeAllOptions = {}): Promise<void> {
-    return serve(this.recorder.settings, () => this.recorder.registry.of(), options);
+    return serve(this.settings, () => this.registry.of(), options);
   }
 
   /** Returns a session's recording, whose `rerun` runs the agent against it without executing a guarded function. */
   async recording(sessionId: string): Promise<Recording> {
-    return Recording.fetch(this.recorder.client, sessionId, { mask: this.#mask });
-  }
-
-  /** Awaits the release of ended runs and stores what an outage has buffered, or rejects. Call it before the process exits. */
-  async flush(): Promise<void> {
-    return this.recorder.flush();
-  }
-
-  /** @internal Runs the body of an entry function, whose model calls only a binding's patches can see. */
-  protected aroundEntry(task: () => unknown): unknown {
-    return task();
-  }
-}
-
-/** The core of a house. */
-class HouseRecorder extends BaseRecorder {
-  constructor(
-    connect: () => Statehouse,
-    name: string,
-    options: BaseOptions,
-    private readonly around: (task: () => unknown) => unknown,
-  ) {
-    super(connect, name, options, "client, addresses, namespace");
-  }
-
-  protected override aroundEntry(task: () => unknown): unknown {
-    return this.around(task);
-  }
-
-  /** A test's provider has no request in flight, so it need not wait before it trusts `NOT_DONE`. */
-  protected override startCall(sessionId: string, request: ToolRequest, guard?: Guard): ToolCall {
-    return super.startCall(sessionId, request, guard && testTarget.client ? { ...guard, settleAfterMs: 0 } : guard);
+    return Recording.fetch(this.settings.client, sessionId, { mask: this.#mask });
   }
 }

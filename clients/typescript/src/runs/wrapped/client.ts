@@ -1,11 +1,12 @@
 /** Hooks into a copy of an OpenAI or Anthropic client, below its helpers and retries. No class is changed. */
 
 import { AsyncResource } from "node:async_hooks";
+import { checkLabels } from "../common/run-info.js";
 import type { Settings } from "../core/settings.js";
 import { exchange } from "./exchange.js";
 import type { Wrapping } from "./http-call.js";
 import type { Labels } from "./placement.js";
-import { refusingSockets, type SocketMethods } from "./websockets.js";
+import { type OnOldClient, refusingSockets, type SocketMethods } from "./websockets.js";
 
 /** A client of the package `openai` or `@anthropic-ai/sdk`. */
 export interface SdkClient {
@@ -57,7 +58,13 @@ export function isSdkClient(value: unknown): value is SdkClient {
 }
 
 /** Returns a recorded copy of a client. If the client is already wrapped, the copy has only the new recorder. */
-export function wrapClient<Client extends SdkClient>(settings: Settings, given: Client, labels: Labels): Client {
+export function wrapClient<Client extends SdkClient>(
+  settings: Settings,
+  given: Client,
+  { labels = {} }: WrapOptions = {},
+  onOld?: OnOldClient,
+): Client {
+  checkLabels(labels);
   if (!isSdkClient(given)) {
     throw new TypeError("wrap takes a client of openai 7.60 or later, or of @anthropic-ai/sdk 1, such as new OpenAI()");
   }
@@ -70,17 +77,17 @@ export function wrapClient<Client extends SdkClient>(settings: Settings, given: 
   if (client.apiKey && copy.apiKey !== client.apiKey) {
     copy.apiKey = client.apiKey;
   }
-  return hook(copy, settings, labels) as unknown as Client;
+  return hook(copy, settings, labels, onOld) as unknown as Client;
 }
 
-function hook(client: Sdk, settings: Settings, labels: Labels): Sdk {
+function hook(client: Sdk, settings: Settings, labels: Labels, onOld: OnOldClient | undefined): Sdk {
   const wrapping = { settings, labels, client, provider: "messages" in client ? "anthropic" : "openai" };
   const overrides: Partial<Methods> = {
-    withOptions: (options) => hook(inherited(client).withOptions.call(client, options), settings, labels),
+    withOptions: (options) => hook(inherited(client).withOptions.call(client, options), settings, labels, onOld),
     ...(wrapping.provider === "anthropic" && client.middleware
       ? asMiddleware(client, wrapping)
       : aroundFetch(client, wrapping)),
-    ...(wrapping.provider === "openai" && refusingSockets(client, settings.isLenient)),
+    ...(wrapping.provider === "openai" && refusingSockets(client, onOld)),
   };
   for (const [name, value] of Object.entries(overrides)) {
     Object.defineProperty(client, name, { value, writable: true, configurable: true });
