@@ -5,8 +5,8 @@
  * `statehouse-openai-agents/house` or `langgraph-checkpoint-statehouse/house`.
  */
 
-export { currentCall } from "./runs/common/context.js";
 export { RunConflict, RunStopped, SessionBusy } from "./runs/common/run-info.js";
+export { currentCall } from "./runs/core/frames.js";
 export { currentRun } from "./runs/core/scope.js";
 export {
   CallRefused,

@@ -3,7 +3,6 @@
  */
 
 export { sharedState } from "./copies.js";
-export { currentSession, locateSessionWith, toolSession } from "./runs/common/context.js";
 export { toJson, toJsonWith } from "./runs/common/digest.js";
 export { locateNodeWith, locateTaskWith } from "./runs/common/graph-node.js";
 export {
@@ -33,6 +32,7 @@ export {
 export type { Usage } from "./runs/common/usage.js";
 export { isRerun, refuseInRerun } from "./runs/core/active-rerun.js";
 export { AsideCall, asideCall } from "./runs/core/aside-call.js";
+export { currentSession, locateSessionWith, toolSession } from "./runs/core/context.js";
 export { type Declaration, isJson } from "./runs/core/declaration.js";
 export { isHandedOver, noteToolInput } from "./runs/core/hand-over.js";
 export { ModelCall } from "./runs/core/model-call.js";

@@ -6,7 +6,6 @@
  */
 
 export { sharedState } from "./copies.js";
-export { type CallInfo, currentCall, currentSession, locateSessionWith, toolSession } from "./runs/common/context.js";
 export { toJson, toJsonWith } from "./runs/common/digest.js";
 export { locateNodeWith } from "./runs/common/graph-node.js";
 export { type Mask, maskSecrets } from "./runs/common/masking.js";
@@ -46,10 +45,12 @@ export { hasEnclosingGuard, refuseIfGuarded } from "./runs/compat/named-guards.j
 export { type AnyEntry, type PendingGuard, Recorder, type RecorderOptions } from "./runs/compat/recorder.js";
 export { isRerun, outsideReruns, refuseInRerun } from "./runs/core/active-rerun.js";
 export { type AsideCall, asideCall } from "./runs/core/aside-call.js";
+export { currentSession, locateSessionWith, toolSession } from "./runs/core/context.js";
 export type { CallInFlight, CancelledRun, PlacedHold, StopOptions } from "./runs/core/control.js";
 export type { Declaration, StoredSettings } from "./runs/core/declaration.js";
 export type { Dialog } from "./runs/core/dialog.js";
 export type { FollowOptions, RunUpdate } from "./runs/core/follow.js";
+export { type CallInfo, currentCall } from "./runs/core/frames.js";
 export type { ModelAbort } from "./runs/core/model-abort.js";
 export type { ModelCall } from "./runs/core/model-call.js";
 export { type ModelStep, replyOrPlaceholder } from "./runs/core/model-step.js";

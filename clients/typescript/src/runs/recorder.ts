@@ -2,13 +2,13 @@
 
 import { callsOf, type Statehouse } from "../client.js";
 import type { Json } from "../json.js";
-import { namedSession, observeReads } from "./common/context.js";
 import { maskMessages } from "./common/masker.js";
 import type { Message, ModelRequest } from "./common/messages.js";
 import type { RunInfo, RunStatus, RunStopped } from "./common/run-info.js";
 import { currentRerun } from "./core/active-rerun.js";
 import { AsideCall, asideCall } from "./core/aside-call.js";
 import { confirmation } from "./core/confirmation.js";
+import { namedSession, observeReads } from "./core/context.js";
 import type { StoredSettings } from "./core/declaration.js";
 import { ModelCall } from "./core/model-call.js";
 import { type Checkpointer, Outbox } from "./core/outbox.js";
@@ -63,7 +63,7 @@ export class BaseRecorder extends Operations {
     this.agent = settings.agent;
     this.onMessage = settings.onMessage;
     recorderCreated();
-    observeReads(() => currentRerun.getStore() !== undefined);
+    observeReads();
   }
 
   /** @internal The client for calls that are not part of any run. */

@@ -1,4 +1,4 @@
-/** Tests the shape of a value. */
+/** Helpers for plain values and maps. */
 
 export type Members = Record<string | number, unknown>;
 
@@ -16,4 +16,12 @@ export function isRecord(value: unknown): value is Record<string, unknown> {
 export function isPlain(value: unknown): boolean {
   const prototype: unknown = isObject(value) ? Object.getPrototypeOf(value) : undefined;
   return prototype === null || (isObject(prototype) && Object.hasOwn(prototype, "isPrototypeOf"));
+}
+
+/** Removes the oldest entry of a map that has exceeded its size. */
+export function dropOldest(map: Map<string, unknown>, sizeMax: number): void {
+  const [oldest] = map.keys();
+  if (oldest !== undefined && map.size > sizeMax) {
+    map.delete(oldest);
+  }
 }

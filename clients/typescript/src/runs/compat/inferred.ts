@@ -1,7 +1,7 @@
 /** Infers runs from their steps, for bindings that open no run scope. */
 
-import { dropOldest } from "../common/context.js";
 import { endsInUserMessage } from "../common/messages.js";
+import { dropOldest } from "../common/values.js";
 import type { RunInput } from "../core/ownership.js";
 import { DROPPED, type Ending, inBackground, Run } from "../core/run.js";
 import { type ScopeOptions as CoreOptions, RunScope as CoreScope, findRun, isResuming, startingScope } from "../core/scope.js";

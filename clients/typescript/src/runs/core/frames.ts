@@ -2,9 +2,21 @@
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import { sharedState } from "../../copies.js";
-import type { Lane } from "../events/events.js";
+import type { Lane, Reads } from "../events/events.js";
 import type { Run } from "./run.js";
 import type { Settings } from "./settings.js";
+
+/** Identifies the running tool call. */
+export interface CallInfo {
+  readonly sessionId: string;
+  readonly callId: string;
+  readonly tool: string;
+  /**
+   * A key shared by all attempts at this effect with these arguments, until one ends in a safe error. Pass it to providers that
+   * deduplicate requests.
+   */
+  readonly idempotencyKey: string;
+}
 
 /** A tool call while its tool runs. */
 export interface Frame {
@@ -13,6 +25,12 @@ export interface Frame {
   readonly lane: Lane;
   readonly run: Run;
   readonly settings: Settings;
+  readonly info: CallInfo;
+  /** Set once its code has called `currentCall`. */
+  isInfoRead?: boolean;
+  readonly reads: Reads;
+  /** The ids of its transactions. */
+  readonly commits: string[];
   /** The response that planned the call, or else an enclosing one. */
   readonly plan: string | undefined;
   readonly isGuarded: boolean;
@@ -52,6 +70,22 @@ export interface Sharer {
 
 export const frames = sharedState("frames/frames", () => new AsyncLocalStorage<readonly Frame[]>());
 
+/** Returns the current tool call. Throws if it is called outside a tool or a `reconcile` function. */
+export function currentCall(): CallInfo {
+  const [tool] = startingTools();
+  if (tool === undefined) {
+    throw new Error("currentCall() is available only inside a guarded function or a tool of a recorded agent");
+  }
+  tool.isInfoRead = true;
+  return tool.info;
+}
+
+/** Returns the tool that has started the calling code, unless its run has completed. */
+export function currentTool(): Frame | undefined {
+  const [tool] = startingTools();
+  return tool && !isLeft(tool) ? tool : undefined;
+}
+
 /** Returns the tool calls that the calling code is part of, innermost first. */
 export function enclosingTools(): readonly Frame[] {
   return startingTools().filter((tool) => !isLeft(tool));
@@ -65,4 +99,9 @@ export function startingTools(): readonly Frame[] {
 /** Only a guarded tool that is still executing outlives its run. */
 export function isLeft({ run, isOver, isGuarded }: Frame): boolean {
   return (run.state.ended ?? run.state.suspended) === "completed" && (isOver === true || !isGuarded);
+}
+
+/** Returns the lane of the calling code. */
+export function currentLane({ journals }: Settings, branch: string | undefined): Lane {
+  return { agent: journals.agent, parent: currentTool()?.key, branch };
 }

@@ -292,7 +292,7 @@ export class GuardedCall {
 
   private lookUp(key: string): Promise<Finding<unknown>> {
     this.events.run.pauses.onStep(this.events.key);
-    return this.events.inside(() => this.effect.lookUp(key), this.idempotencyKey(key));
+    return this.events.inside(() => this.effect.lookUp(key, this.events.frame), this.idempotencyKey(key));
   }
 
   private async lookUpBlocking(blocking: BlockingCall): Promise<Finding<unknown>> {
@@ -302,7 +302,11 @@ export class GuardedCall {
       return UNKNOWN;
     }
     events.run.pauses.onStep(events.key);
-    return events.inside(() => this.effect.lookUp(blocking.key, args), blocking.idempotency_key, blocking.call_id);
+    return events.inside(
+      () => this.effect.lookUp(blocking.key, events.frame, args),
+      blocking.idempotency_key,
+      blocking.call_id,
+    );
   }
 
   private idempotencyKey(ledgerKey: string): string {

@@ -3,15 +3,16 @@
 import { Refused } from "../../errors.js";
 import { newId } from "../../ids.js";
 import type { Json } from "../../json.js";
-import { type Reads, takeWaiting } from "../common/context.js";
 import { isSame } from "../common/digest.js";
 import { isAltered } from "../common/masker.js";
 import type { ModelReply, ModelRequest } from "../common/messages.js";
-import { callDigests, type Fields, type RunEvent } from "../events/events.js";
+import { callDigests, type Fields, type Reads, type RunEvent } from "../events/events.js";
 import type { OriginNote } from "../events/origin.js";
+import { takeWaiting } from "./context.js";
+import { currentLane } from "./frames.js";
 import { ModelStep } from "./model-step.js";
 import { runOfStep } from "./scope.js";
-import { currentLane, type Settings } from "./settings.js";
+import type { Settings } from "./settings.js";
 
 /** A request can be refused once each for an existing run, a missing run and a restarted session. */
 const REFUSALS_MAX = 3;

@@ -1,15 +1,14 @@
 /** Gives a binding the recorded replies to the application's own interrupts, in a rerun or a resumed run. */
 
-import { runningTool } from "../common/context.js";
 import { digest } from "../common/digest.js";
 import { type Question, RAISED, type Reply, repliesTo } from "../events/interrupts.js";
 import { currentRerun } from "./active-rerun.js";
+import { currentLane, startingTools } from "./frames.js";
 import type { RunScope } from "./scope.js";
-import { currentLane } from "./settings.js";
 
 /** For bindings: returns whether a rerun may answer the interrupts of the calling code. */
 export function hasRecordedReplies(): boolean {
-  return runningTool.getStore() === undefined && currentRerun.getStore()?.hasQuestions === true;
+  return startingTools().length === 0 && currentRerun.getStore()?.hasQuestions === true;
 }
 
 /**

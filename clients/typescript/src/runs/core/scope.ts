@@ -2,10 +2,10 @@
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import { sharedState } from "../../copies.js";
-import { namedSession, runningTool } from "../common/context.js";
 import type { RunInfo } from "../common/run-info.js";
 import { GuardError, type Pause } from "../guards/guard.js";
 import { currentRerun, refuseOutsideRerun } from "./active-rerun.js";
+import { namedSession } from "./context.js";
 import { Dialog } from "./dialog.js";
 import { enclosingTools, type Frame, frames, isLeft, startingTools } from "./frames.js";
 import type { Outbox } from "./outbox.js";
@@ -280,7 +280,7 @@ export function interrupt(pause: Pause): void {
 /** Runs a task as if no run enclosed it. */
 export function outsideRuns<T>(task: () => T): T {
   const detached = (): T => scopes.run(undefined, () => resumed.run(undefined, () => namedSession.run(undefined, task)));
-  return frames.run([], () => runningTool.run(undefined, () => servedRun.run(undefined, detached)));
+  return frames.run([], () => servedRun.run(undefined, detached));
 }
 
 /** Returns the run of a step. Throws `GuardError` if no invocation encloses it. */

@@ -1,9 +1,7 @@
 /** The configuration that model calls and tool calls share. */
 
 import type { Statehouse } from "../../client.js";
-import { currentTool } from "../common/context.js";
 import type { CostSettings } from "../costs/charges.js";
-import type { Lane } from "../events/events.js";
 import type { EffectSettings } from "../guards/effect.js";
 import type { OwnedRuns } from "./owned-runs.js";
 import type { RunPath } from "./run-path.js";
@@ -23,11 +21,6 @@ export interface Settings extends CostSettings, EffectSettings {
   readonly leaseMs: number;
   readonly onMessage: "supersede" | "refuse" | "queue" | "interrupt";
   readonly version: string | undefined;
-}
-
-/** Returns the lane of the calling code. */
-export function currentLane({ journals }: Settings, branch: string | undefined): Lane {
-  return { agent: journals.agent, parent: currentTool()?.key, branch };
 }
 
 /** Returns whether two recorders write to the same namespace of the same cluster. */

@@ -22,11 +22,11 @@ import {
 } from "../guards/guard.js";
 import { keyOf } from "../guards/keys.js";
 import { type ActiveRerun, currentRerun, refuseStray } from "./active-rerun.js";
-import { enclosingTools } from "./frames.js";
+import { currentLane, enclosingTools } from "./frames.js";
 import { GuardedCall } from "./guarded-call.js";
 import { functionOf, HandOver } from "./hand-over.js";
 import { runOfStep } from "./scope.js";
-import { currentLane, type Settings } from "./settings.js";
+import type { Settings } from "./settings.js";
 import { ToolEvents } from "./tool-events.js";
 import type { Execution, ToolOutcome, ToolRequest, Verdict } from "./tool-request.js";
 

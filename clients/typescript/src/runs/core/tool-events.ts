@@ -3,7 +3,6 @@
 import type { Params } from "../../calls.js";
 import type { FinishGuard } from "../../contract.js";
 import { Refused } from "../../errors.js";
-import { currentTool, type Reads, runningTool } from "../common/context.js";
 import { digest, toJson } from "../common/digest.js";
 import { areSiblings, currentTask, nodeFields } from "../common/graph-node.js";
 import { isAltered } from "../common/masker.js";
@@ -11,11 +10,11 @@ import { errorText, type ToolResult, toolMessage } from "../common/messages.js";
 import { hasPlaceholder, isPlaceholder } from "../common/placeholders.js";
 import { activeTraceId } from "../common/trace.js";
 import { warnOnce } from "../common/warn.js";
-import { type Fields, type Lane, newEvent, type RunEvent } from "../events/events.js";
+import { type Fields, type Lane, newEvent, type Reads, type RunEvent } from "../events/events.js";
 import type { Journal } from "../events/journal.js";
 import type { ContractCall, WithRecord } from "../events/write.js";
 import { type Pause, RunPaused } from "../guards/guard.js";
-import { enclosingTools, type Frame, frames, isLeft, startingTools } from "./frames.js";
+import { currentTool, enclosingTools, type Frame, frames, startingTools } from "./frames.js";
 import type { Run } from "./run.js";
 import type { Settings } from "./settings.js";
 import type { ToolRequest } from "./tool-request.js";
@@ -185,7 +184,7 @@ export class ToolEvents {
    */
   async inside<T>(task: () => PromiseLike<T> | T, guardedKey?: string, callId: string = this.call.id): Promise<T> {
     const { settings, journal, run, lane, key, call, outer, starting } = this;
-    const { reads, commits = [] } = (call.isJoined && currentTool()) || { reads: this.reads, commits: this.commits };
+    const { reads, commits } = (call.isJoined && currentTool()) || { reads: this.reads, commits: this.commits };
     const idempotencyKey = guardedKey ?? digest([settings.journals.calls.options.namespace, journal.id, this.unmaskedKey()]);
     const info = { sessionId: journal.id, callId, tool: call.name, idempotencyKey };
     const isGuarded = guardedKey !== undefined;
@@ -196,6 +195,9 @@ export class ToolEvents {
       lane,
       run,
       settings,
+      info,
+      reads,
+      commits,
       plan,
       isGuarded,
       planned: { id: call.id, plan: this.plan },
@@ -204,10 +206,9 @@ export class ToolEvents {
       succeeded: new Set(),
       sharedEffects: 0,
     };
-    const running = { key, info, reads, commits, isLeft: () => isLeft(tool) };
     const perform = async (): Promise<T> => {
       try {
-        return await runningTool.run(running, task);
+        return await task();
       } finally {
         // A framework's timeout ends the tool, but not the function that it has called.
         for (const inner of isGuarded ? tool.functions : []) {

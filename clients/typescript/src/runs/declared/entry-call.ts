@@ -1,9 +1,9 @@
 /** One attempt at an entry function, which lasts until its result has ended. */
 
 import { AsyncResource } from "node:async_hooks";
-import { namedSession } from "../common/context.js";
 import { whenIdle } from "../common/idle.js";
 import { isRerun } from "../core/active-rerun.js";
+import { namedSession } from "../core/context.js";
 import { DROPPED, inBackground, type Run } from "../core/run.js";
 import type { RunScope } from "../core/scope.js";
 import type { Settings } from "../core/settings.js";

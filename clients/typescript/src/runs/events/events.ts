@@ -1,5 +1,6 @@
 /** The events of a run, as they are stored. */
 
+import type { ReadPlace } from "../../ambient.js";
 import type { Json } from "../../json.js";
 import { digest } from "../common/digest.js";
 import { callsIn, type Message, type ToolResult } from "../common/messages.js";
@@ -11,6 +12,17 @@ export interface Lane {
   /** Tells apart the parallel branches of a graph within a lane. */
   readonly branch?: string | undefined;
 }
+
+/** A key version that a step read, and the snapshot from which it first read it. */
+export interface KeyRead extends ReadPlace {
+  readonly agent: string;
+  readonly key: string;
+  readonly version: number;
+  readonly readTs: number;
+}
+
+/** Distinct reads in the order of reading. */
+export type Reads = Map<string, KeyRead>;
 
 /** A key version in the `reads` of an event. */
 export interface ListedRead {

@@ -7,11 +7,10 @@ import { newId } from "../../ids.js";
 import { encode } from "../../json.js";
 import { MAIN } from "../../placing.js";
 import { Sessions } from "../../sessions.js";
-import type { Reads } from "../common/context.js";
 import { warn } from "../common/warn.js";
 import { Backlog, ITEM_BYTES_MAX, type Item, isCheckpoint } from "./backlog.js";
 import { hasCompound, sendCompound } from "./compound.js";
-import { newEvent, type RunEvent, runPayload } from "./events.js";
+import { newEvent, type Reads, type RunEvent, runPayload } from "./events.js";
 import { Log } from "./log.js";
 import { callOf, type MethodCall, requireCheckpoints, responseOf, sizeOf, type WithRecord, type Write } from "./write.js";
 

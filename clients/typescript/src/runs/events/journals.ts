@@ -1,7 +1,7 @@
 /** The recently used sessions of one agent, and the background retry of their buffered writes. */
 
 import type { Calls } from "../../calls.js";
-import { dropOldest } from "../common/context.js";
+import { dropOldest } from "../common/values.js";
 import { warn } from "../common/warn.js";
 import { Journal, type JournalOwner, refusal } from "./journal.js";
 

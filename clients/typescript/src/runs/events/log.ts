@@ -1,8 +1,8 @@
 /** The events of one session, indexed for recording, resuming and rerunning. */
 
-import { dropOldest } from "../common/context.js";
 import { digest } from "../common/digest.js";
 import type { Message } from "../common/messages.js";
+import { dropOldest } from "../common/values.js";
 import { expand } from "./delta.js";
 import { callDigests, callIds, laneName, type RunEvent, type Setup, stepOf, trackName } from "./events.js";
 

@@ -6,7 +6,6 @@ import { StatehouseError } from "../../errors.js";
 import { heartbeat } from "../../heartbeat.js";
 import { encode } from "../../json.js";
 import { storeResult } from "../../tool-results.js";
-import { runningTool } from "../common/context.js";
 import { digest, isSame, toJson } from "../common/digest.js";
 import type { Masker } from "../common/masker.js";
 import { errorText } from "../common/messages.js";
@@ -40,6 +39,9 @@ export interface EffectSettings {
 
 /** The members of `guard.begin` that do not identify the call. */
 export type EffectRequest = Omit<BeginGuard, "session_id" | "run" | "agent" | "parent" | "step" | "call_id" | "id">;
+
+/** The call as which `reconcile` runs. */
+type Lookup = { readonly isInfoRead?: boolean };
 
 /** Applies a guard's functions to one set of arguments. */
 export class Effect {
@@ -104,10 +106,10 @@ export class Effect {
   }
 
   /** Returns the answer of the guard's `reconcile`. */
-  async lookUp(key: string, args: unknown = this.args.values()): Promise<Finding<unknown>> {
+  async lookUp(key: string, call: Lookup | undefined, args: unknown = this.args.values()): Promise<Finding<unknown>> {
     this.lookupError = undefined;
     try {
-      const answer: unknown = this.guard.reconcile ? await this.ask(this.guard.reconcile, args) : UNKNOWN;
+      const answer: unknown = this.guard.reconcile ? await this.ask(this.guard.reconcile, call, args) : UNKNOWN;
       const found = this.args.finding(answer);
       if (found === undefined) {
         // Any longer answer may contain personal data.
@@ -142,14 +144,14 @@ export class Effect {
   }
 
   /** Throws `GuardError` instead of returning a finding that cannot be about this call. */
-  private async ask(reconcile: (args: unknown) => unknown, args: unknown): Promise<unknown> {
+  private async ask(reconcile: (args: unknown) => unknown, call: Lookup | undefined, args: unknown): Promise<unknown> {
     if (this.settings.isLenient) {
       return reconcile(args);
     }
     // The members themselves go to the provider's SDK, so they get no proxy.
     const names = Object.fromEntries(Object.keys(Object(args)).map((name) => [name, null]));
     const { answer, isBlind } = await callWatched(reconcile, () => args, names);
-    if (isBlind && answer !== UNKNOWN && !runningTool.getStore()?.isInfoRead) {
+    if (isBlind && answer !== UNKNOWN && !call?.isInfoRead) {
       const remedy = "take them by name, as in ({ invoice }) => find(invoice), or remove its parameter";
       throw new GuardError(`reconcile gets all arguments of ${this.tool} as one object, but has read none of them; ${remedy}`);
     }

@@ -2,10 +2,10 @@
 
 import type { Json } from "../../json.js";
 import type { Options } from "../../options.js";
-import { runningTool } from "../common/context.js";
 import { digest, isSame } from "../common/digest.js";
 import { callsIn, type Message, type ModelRequest, type Part } from "../common/messages.js";
 import type { PlannedCall, RecordedOutcome } from "../core/active-rerun.js";
+import { startingTools } from "../core/frames.js";
 import type { Settings } from "../core/settings.js";
 import { type RunEvent, resultOf, stepOf } from "../events/events.js";
 import type { Question, Reply } from "../events/interrupts.js";
@@ -190,7 +190,7 @@ export class LiveRerun extends Rerun implements LiveCallOwner {
 
   /** Steps share a timeline until the turn ends or a guarded call returns, whose writes only the recording has. */
   private forkAsRecorded(options: Options): Promise<number> {
-    const isNext = this.isBetweenTurns && runningTool.getStore() === undefined;
+    const isNext = this.isBetweenTurns && startingTools().length === 0;
     const { turns } = this.baseline;
     const [first] = turns[Math.max(this.turn + Number(isNext), 0)] ?? turns.at(-1) ?? this.recorded.ofType("llm_request");
     const effect = !isNext && (this.lastEffect?.sequence ?? 0) > (first?.sequence ?? 0) ? this.lastEffect : undefined;

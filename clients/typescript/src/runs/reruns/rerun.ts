@@ -5,7 +5,6 @@ import { Unsupported } from "../../errors.js";
 import { newId } from "../../ids.js";
 import type { Json } from "../../json.js";
 import type { Options } from "../../options.js";
-import { runningTool } from "../common/context.js";
 import { canonical, isSame } from "../common/digest.js";
 import { type Masker, masker } from "../common/masker.js";
 import { maskSecrets } from "../common/masking.js";
@@ -20,6 +19,7 @@ import {
   type RecordedOutcome,
   rerunsInProgress,
 } from "../core/active-rerun.js";
+import { startingTools } from "../core/frames.js";
 import type { Settings } from "../core/settings.js";
 import { callDigests, type Lane, laneName, type RunEvent, resultOf, stepOf } from "../events/events.js";
 import { type Question, RAISED, type Reply } from "../events/interrupts.js";
@@ -263,7 +263,7 @@ export class Rerun implements ActiveRerun {
     const [match] = ofRun.sort((one, other) => (other.payload.attempt ?? 1) - (one.payload.attempt ?? 1));
     if (match === undefined) {
       const [[next], pending] = [expected, [...this.pending]];
-      const isOfSubagent = mayHaveRecorder && pending.some(({ payload }) => payload.parent === runningTool.getStore()?.key);
+      const isOfSubagent = mayHaveRecorder && pending.some(({ payload }) => payload.parent === startingTools()[0]?.key);
       if (isOfSubagent || this.isReleasedFormat || (pending[0] && pending[0].payload.run === undefined)) {
         return undefined;
       }
@@ -329,7 +329,7 @@ export class Rerun implements ActiveRerun {
   }
 
   protected fork(options: Options): Promise<number> {
-    const tool = runningTool.getStore()?.key;
+    const tool = startingTools()[0]?.key;
     const request = [...this.pending].find(({ payload }) => payload.parent === undefined) ?? this.recorded.requests.at(-1);
     const start = tool ? `${tool}/called` : (request?.payload.key ?? "");
     const key = tool ? `${tool}/${this.log.events.has(`${tool}/result`) ? "result" : "error/0"}` : start;

@@ -1,73 +1,24 @@
-/** The ambient state of a run: the running tool, the session, and what they have read. */
+/** The session of the calling code, and what it has read. */
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { ReadPlace } from "../../ambient.js";
 import { hooks } from "../../calls.js";
 import { sharedState } from "../../copies.js";
 import type { Entry } from "../../values.js";
-
-/** A key version that a step read, and the snapshot from which it first read it. */
-export interface KeyRead extends ReadPlace {
-  readonly agent: string;
-  readonly key: string;
-  readonly version: number;
-  readonly readTs: number;
-}
-
-/** Distinct reads in the order of reading. */
-export type Reads = Map<string, KeyRead>;
-
-/** Identifies the running tool call. */
-export interface CallInfo {
-  readonly sessionId: string;
-  readonly callId: string;
-  readonly tool: string;
-  /**
-   * A key shared by all attempts at this effect with these arguments, until one ends in a safe error. Pass it to providers that
-   * deduplicate requests.
-   */
-  readonly idempotencyKey: string;
-}
-
-/** A tool while it runs. */
-export interface RunningTool {
-  readonly key: string;
-  readonly info: CallInfo;
-  /** Set once its code has called `currentCall`. */
-  isInfoRead?: boolean;
-  readonly reads: Reads;
-  /** The ids of its transactions. */
-  readonly commits?: string[];
-  /** Returns whether its run has completed, so that a task which it started is no longer part of it. */
-  isLeft(): boolean;
-}
+import { dropOldest } from "../common/values.js";
+import type { Reads } from "../events/events.js";
+import { isRerun } from "./active-rerun.js";
+import { currentTool, startingTools } from "./frames.js";
 
 const WAITING_SESSIONS_MAX = 1024;
 const WAITING_READS_MAX = 10_000;
 const TOOL_COMMITS_MAX = 32;
 
-export const runningTool = sharedState("context/runningTool", () => new AsyncLocalStorage<RunningTool | undefined>());
 export const namedSession = sharedState("context/namedSession", () => new AsyncLocalStorage<string | undefined>());
 
 const locators = sharedState("context/locators", () => new Set<() => string | undefined>());
 /** The reads outside tools, by session, until its next model request. */
 const waiting = sharedState("context/waiting", () => new Map<string, Reads>());
-
-/** Returns the current tool call. Throws if it is called outside a tool or a `reconcile` function. */
-export function currentCall(): CallInfo {
-  const tool = runningTool.getStore();
-  if (tool === undefined) {
-    throw new Error("currentCall() is available only inside a guarded function or a tool of a recorded agent");
-  }
-  tool.isInfoRead = true;
-  return tool.info;
-}
-
-/** Returns the tool that the calling code is part of. */
-export function currentTool(): RunningTool | undefined {
-  const tool = runningTool.getStore();
-  return tool?.isLeft() ? undefined : tool;
-}
 
 /** For bindings: returns the session of the tool that the calling code is part of. */
 export function toolSession(): string | undefined {
@@ -92,15 +43,15 @@ export function takeWaiting(session: string): Reads {
 }
 
 /** Starts recording the client's reads and commits. */
-export function observeReads(isSuspended: () => boolean): void {
+export function observeReads(): void {
   hooks.committed = (id: string): void => {
-    const commits = runningTool.getStore()?.commits;
+    const commits = startingTools()[0]?.commits;
     if (commits !== undefined && commits.length < TOOL_COMMITS_MAX) {
       commits.push(id);
     }
   };
   hooks.observe = (place: ReadPlace, agent: string, entries: readonly Entry<unknown>[]): void => {
-    const session = isSuspended() ? undefined : currentSession();
+    const session = isRerun() ? undefined : currentSession();
     if (session === undefined) {
       return;
     }
@@ -121,12 +72,4 @@ function waitingOf(session: string): Reads {
   waiting.set(session, reads);
   dropOldest(waiting, WAITING_SESSIONS_MAX);
   return reads;
-}
-
-/** Removes the oldest entry of a map that has exceeded its size. */
-export function dropOldest(map: Map<string, unknown>, sizeMax: number): void {
-  const [oldest] = map.keys();
-  if (oldest !== undefined && map.size > sizeMax) {
-    map.delete(oldest);
-  }
 }
