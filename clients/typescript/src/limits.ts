@@ -2,6 +2,7 @@
 
 import type { CallOptions, Calls, RepeatableOptions } from "./calls.js";
 import type * as contract from "./contract.js";
+import { requireKnownOptions } from "./options.js";
 import type { Money } from "./sessions.js";
 
 const OPTIONS = ["tools", "amount", "each", "max", "per", "by", "over", "approvers", "approverSettles", "id", "signal"];
@@ -52,11 +53,7 @@ export class Limits {
 
   /** Sets or replaces a limit. Requires the operator role. A change of `amount`, `per` or `by` starts new sums. */
   async set(name: string, o: LimitOptions & RepeatableOptions): Promise<Limit> {
-    const unknown = Object.keys(o).find((option) => !OPTIONS.includes(option));
-    if (unknown !== undefined) {
-      // Without `amount`, for example, the limit would count calls.
-      throw new TypeError(`unknown option ${unknown}; the options are ${OPTIONS.join(", ")}`);
-    }
+    requireKnownOptions(o, OPTIONS);
     const { tools, amount, per, by, over, approvers } = o;
     const bounds = { each: o.each?.toString(), max: o.max?.toString() };
     const params = { name, tools, amount, ...bounds, per, by, over, approvers, approver_settles: o.approverSettles };

@@ -275,3 +275,11 @@ export function variable(name: string): string {
     return "";
   }
 }
+
+/** Throws `TypeError` for a misspelled option, which would otherwise be ignored. */
+export function requireKnownOptions(options: object, known: readonly string[]): void {
+  const unknown = Object.keys(options).filter((name) => !known.includes(name));
+  if (unknown.length > 0) {
+    throw new TypeError(`unknown option ${unknown.join(", ")}; the options are ${known.join(", ")}`);
+  }
+}

@@ -22,6 +22,7 @@ import { withSharedReconcile } from "./shared-reconcile.js";
 export class ToolCall extends CoreCall {
   /** The guards whose keys are claimed in addition, each inside the one before it. */
   private readonly further: readonly EnclosingGuard[];
+  private masked = this.settings.masked;
 
   /** `first` is the function's or the recorder's own guard, or else that of an enclosing recorder. */
   constructor(

@@ -60,7 +60,7 @@ export class Recorder extends BaseRecorder {
   constructor(db: Statehouse, agent: string, options: RecorderOptions = {}) {
     const { guards = {}, ...others } = options;
     const client = db.with({ role: "recorder" });
-    super(settingsOf(() => client, agent, others, "guards"));
+    super(settingsOf(() => client, agent, others, ["guards"]));
     this.db = client;
     this.settings.isLenient = true;
     this.settings.newPath = () => new ReleasedPath();

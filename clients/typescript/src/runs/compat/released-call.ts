@@ -3,6 +3,7 @@
 import type { FinishGuard } from "../../contract.js";
 import { loadResult } from "../../tool-results.js";
 import { errorText, type ToolResult } from "../common/messages.js";
+import { warn, warnOnce } from "../common/warn.js";
 import { CALL_SESSION_PREFIX } from "../core/detached.js";
 import { type Final, GuardedCall } from "../core/guarded-call.js";
 import type { Execution, ToolOutcome, Verdict } from "../core/tool-request.js";
@@ -12,6 +13,9 @@ import { ErrorResult, isNoResult, NotStarted, type Pause } from "../guards/guard
 import { awaitOwnClaim, holders, type KeyedCall, OwnClaim } from "./own-claim.js";
 
 const OLD_NODE = "a guard without a key needs nodes of release 0.4; upgrade the nodes before the clients";
+
+/** The functions about whose resumed calls the server has warned. */
+const warned = new WeakSet<object>();
 
 /** Carries the stored result with which one of a call's further guards has replaced its execution. */
 export class Reused {
@@ -38,13 +42,26 @@ export class ReleasedCall extends GuardedCall {
   }
 
   protected override async decide(isCheckOnly = false): Promise<Final> {
-    const { journal, outer } = this.events;
+    const { journal, outer, call } = this.events;
     if (journal.id.startsWith(CALL_SESSION_PREFIX) && outer.length === 0) {
       await awaitOwnClaim(this.keyed(), this.guard.claimMs);
     }
     const decision = await super.decide(isCheckOnly);
     this.isUnidentified = !this.guard.key && decision.verdict === "execute" && !decision.is_identified;
+    if (decision.verdict === "execute" && decision.warning && !isCheckOnly && !warned.has(call.origin ?? this.guard)) {
+      warned.add(call.origin ?? this.guard);
+      warn(decision.warning);
+    }
     return decision;
+  }
+
+  protected override onMaskedResult(): void {
+    const { name, isFunction } = this.events.call;
+    if (isFunction) {
+      warnOnce(
+        `a repeated call of ${name} returns its masked result; return an id instead of the secret, or use House, which throws`,
+      );
+    }
   }
 
   protected override async execute<T>(

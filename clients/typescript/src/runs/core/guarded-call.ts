@@ -6,7 +6,6 @@ import { newId } from "../../ids.js";
 import { loadResult } from "../../tool-results.js";
 import { canonical, digest, toJson } from "../common/digest.js";
 import { errorText, type ToolResult } from "../common/messages.js";
-import { warn, warnOnce } from "../common/warn.js";
 import { callDigests } from "../events/events.js";
 import { type Decision, SERVER_WAIT_MS } from "../events/protocol.js";
 import type { Arguments } from "../guards/arguments.js";
@@ -18,9 +17,6 @@ import { rebuiltError, storedError } from "./safe-errors.js";
 import { activeScope } from "./scope.js";
 import type { ToolEvents } from "./tool-events.js";
 import type { Execution, ToolOutcome, Verdict } from "./tool-request.js";
-
-/** The functions about whose resumed calls the server has warned. */
-const warned = new WeakSet<object>();
 
 /** A decision that needs no further request. */
 export type Final = Exclude<Decision, { verdict: "wait" | "reconcile" | "revise" }>;
@@ -52,10 +48,6 @@ export class GuardedCall {
     events.ledger = decision.key;
     switch (decision.verdict) {
       case "execute":
-        if (decision.warning && !warned.has(this.events.call.origin ?? this.guard)) {
-          warned.add(this.events.call.origin ?? this.guard);
-          warn(decision.warning);
-        }
         return decision.claim === undefined
           ? this.execute(execution, decision.key, undefined)
           : this.execute(execution, decision.key, { ...closing, claim: decision.claim }).finally(
@@ -63,7 +55,10 @@ export class GuardedCall {
             );
       case "reuse": {
         const substitute = this.recorded ?? (await this.reuse(decision.output, decision.is_repeat ? undefined : closing));
-        this.requireUnmasked(substitute, decision.is_masked || undefined);
+        // Records of release 0.4 do not say whether the mask has changed their result.
+        if (decision.is_masked || canonical(substitute.content).includes("[masked]")) {
+          this.onMaskedResult();
+        }
         return { substitute };
       }
       case "refuse":
@@ -274,19 +269,10 @@ export class GuardedCall {
     return this.effect.isMissing(content) ? Promise.reject(new ResultUnavailable(String(content))) : result;
   }
 
-  /** Records of release 0.4 do not say whether the mask has changed their result. */
-  private requireUnmasked({ content }: ToolResult, isMasked = canonical(content).includes("[masked]")): void {
-    const { call, settings } = this.events;
-    if (!(isMasked && call.isFunction)) {
-      return;
-    }
-    if (!settings.isLenient) {
-      throw new ResultUnavailable(
-        `Already executed, but the result of ${call.name} is unavailable: the mask has removed a part of it.`,
-      );
-    }
-    warnOnce(
-      `a repeated call of ${call.name} returns its masked result; return an id instead of the secret, or use House, which throws`,
+  /** Called before the caller would get a result that the mask has changed. */
+  protected onMaskedResult(): void {
+    throw new ResultUnavailable(
+      `Already executed, but the result of ${this.events.call.name} is unavailable: the mask has removed a part of it.`,
     );
   }
 

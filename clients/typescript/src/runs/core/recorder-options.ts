@@ -1,6 +1,7 @@
 /** The options of a recorder, and their validation. */
 
 import { callsOf, type Statehouse } from "../../client.js";
+import { requireKnownOptions } from "../../options.js";
 import { exact, type Money } from "../../sessions.js";
 import { masker } from "../common/masker.js";
 import { type Mask, maskSecrets } from "../common/masking.js";
@@ -12,6 +13,7 @@ import { OwnedRuns } from "./owned-runs.js";
 import type { Settings } from "./settings.js";
 
 const LEASE_MS = 15_000;
+const OPTIONS = ["reserve", "reserveTokens", "labels", "price", "mask", "onError", "leaseMs", "onMessage", "version"];
 
 /** Options of a recorder. */
 export interface BaseOptions {
@@ -46,7 +48,12 @@ export interface BaseOptions {
  * Applies the defaults. `connect` is called at each use, and never before the first. Throws `TypeError` for an invalid option;
  * its message also lists `others`, which the caller has taken.
  */
-export function settingsOf(connect: () => Statehouse, agent: string, options: BaseOptions, others: string): Settings {
+export function settingsOf(
+  connect: () => Statehouse,
+  agent: string,
+  options: BaseOptions,
+  others: readonly string[],
+): Settings {
   const {
     reserve,
     reserveTokens,
@@ -57,12 +64,8 @@ export function settingsOf(connect: () => Statehouse, agent: string, options: Ba
     leaseMs = LEASE_MS,
     onMessage = "supersede",
     version,
-    ...unknown
   } = options;
-  if (Object.keys(unknown).length > 0) {
-    const known = `${others}, reserve, reserveTokens, labels, price, mask, onError, leaseMs, onMessage, version`;
-    throw new TypeError(`unknown option ${Object.keys(unknown).join(", ")}; the options are ${known}`);
-  }
+  requireKnownOptions(options, [...others, ...OPTIONS]);
   if (typeof agent !== "string" || agent === "") {
     throw new TypeError(`agent is '${agent}'; it must be a non-empty name`);
   }

@@ -2,7 +2,6 @@
 
 import type { Json } from "../../json.js";
 import { digest, toJson } from "../common/digest.js";
-import type { Masker } from "../common/masker.js";
 import { isError, type ToolResult } from "../common/messages.js";
 import { orPlaceholder } from "../common/placeholders.js";
 import { resultOf } from "../events/events.js";
@@ -35,7 +34,6 @@ export class ToolCall {
   /** Undefined if the call is only recorded. */
   guard: Guard | undefined;
   protected readonly events: ToolEvents;
-  protected masked: Masker;
   protected shown: Json;
   protected digest: string;
   private guarded: GuardedCall | undefined;
@@ -59,7 +57,6 @@ export class ToolCall {
     );
     this.events.run.members.add(settings);
     this.rerun?.join(settings);
-    this.masked = settings.masked;
     this.shown = request.planned?.shown ?? settings.masked(request.arguments);
     this.digest = digest([request.id, request.name, this.shown]);
   }

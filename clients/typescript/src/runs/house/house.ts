@@ -41,7 +41,7 @@ export class House extends Operations {
     readonly name: string,
     { client, addresses, namespace, ...options }: HouseOptions = {},
   ) {
-    super(settingsOf(connector(name, { client, addresses, namespace }), name, options, "client, addresses, namespace"));
+    super(settingsOf(connector(name, { client, addresses, namespace }), name, options, ["client", "addresses", "namespace"]));
     this.#mask = options.mask;
   }
 

@@ -3,11 +3,12 @@
 import { AssertionError } from "node:assert";
 import type { Statehouse } from "../../client.js";
 import { newId } from "../../ids.js";
+import { requireKnownOptions } from "../../options.js";
 import { errorText } from "../common/messages.js";
 import { warn } from "../common/warn.js";
 import { installHooks } from "../core/rerun-hooks.js";
 import { guardedTools } from "./baseline.js";
-import { type Recording, type RerunOptions, requireKnownOptions, rerunMode } from "./recording.js";
+import { RERUN_OPTIONS, type Recording, type RerunOptions, rerunMode } from "./recording.js";
 import { RerunReport, RerunResult } from "./report.js";
 import { Reporter } from "./reporter.js";
 import type { Rerun, RerunInput, RerunMode } from "./rerun.js";
@@ -104,7 +105,7 @@ class Batch {
     private readonly o: BatchOptions,
   ) {
     const { model = "recorded", repeats = 1, concurrency = 8, timeoutMs = 600_000, progress = process.stderr.isTTY } = o;
-    requireKnownOptions(o, OPTIONS);
+    requireKnownOptions(o, [...RERUN_OPTIONS, ...OPTIONS]);
     this.limits = { repeats, concurrency, timeoutMs };
     for (const [name, count] of Object.entries(this.limits)) {
       if (!Number.isInteger(count) || count < 1) {

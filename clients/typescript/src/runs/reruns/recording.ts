@@ -1,15 +1,16 @@
 /** A recorded conversation, with the values that its steps read. */
 
 import { readFile, writeFile } from "node:fs/promises";
-import type { Statehouse } from "../../client.js";
-import type { RunPage } from "../../contract.js";
+import { callsOf, type Statehouse } from "../../client.js";
 import { NotFound } from "../../errors.js";
 import { decode, encode } from "../../json.js";
+import { requireKnownOptions } from "../../options.js";
 import type { RunFilter } from "../../review.js";
 import type { Money } from "../../sessions.js";
 import { masker } from "../common/masker.js";
 import { type Mask, maskSecrets } from "../common/masking.js";
-import { type RunInfo, type RunOptions, runInfo } from "../common/run-info.js";
+import type { RunInfo, RunOptions } from "../common/run-info.js";
+import { listRuns } from "../core/listing.js";
 import { installHooks } from "../core/rerun-hooks.js";
 import { entryOf, type RecordedEvent, runEvents } from "../events/stored.js";
 import { Allowance } from "./allowance.js";
@@ -21,6 +22,7 @@ import { Rerun, type RerunInput, type RerunMode } from "./rerun.js";
 
 const FORMAT = "statehouse-recording";
 const FOUND_MAX = 10_000;
+export const RERUN_OPTIONS = ["model", "live", "state", "ignore", "maxCost"];
 
 /** Options of `Recording.rerun`. */
 export interface RerunOptions {
@@ -106,7 +108,8 @@ export class Recording {
         }
       }
     }
-    const runs = events.some(({ payload }) => payload.run) ? await runsOf(db, sessionId) : [];
+    const calls = callsOf(db.with({ role: "recorder" }));
+    const runs = events.some(({ payload }) => payload.run) ? await listRuns(calls, { session_id: sessionId }) : [];
     const stopped = runs.flatMap(({ id, cancellation }) => (cancellation?.isStop ? id : []));
     return new Recording(sessionId, events, state, false, optionsOf(runs), costs.reduce(addUsd, 0) || undefined, stopped);
   }
@@ -157,7 +160,7 @@ export class Recording {
   async rerun(task: (input: RerunInput) => unknown, o: RerunOptions | LiveRerunOptions = {}): Promise<unknown> {
     // Programs written for 0.2 may pass other options to an offline rerun, and import their agent inside it.
     if (o.model === "live") {
-      requireKnownOptions(o);
+      requireKnownOptions(o, RERUN_OPTIONS);
     }
     installHooks({ isRequired: o.model === "live" });
     const { result, value, thrown } = await this.prepare(rerunMode(o)).run(task);
@@ -175,15 +178,6 @@ export class Recording {
   }
 }
 
-/** Throws for an option that is neither a rerun's nor among `others`. A mistyped `maxCost` must not mean no limit. */
-export function requireKnownOptions(o: object, others: readonly string[] = []): void {
-  const known = ["model", "live", "state", "ignore", "maxCost", ...others];
-  const unknown = Object.keys(o).find((name) => !known.includes(name));
-  if (unknown !== undefined) {
-    throw new TypeError(`unknown option ${unknown}; the options are ${known.join(", ")}`);
-  }
-}
-
 /** Validates the options of a rerun. */
 export function rerunMode(o: Omit<RerunOptions, "model"> & { model?: string | undefined }): RerunMode {
   const { model = "recorded", live = [], state = "recorded" } = o;
@@ -195,17 +189,6 @@ export function rerunMode(o: Omit<RerunOptions, "model"> & { model?: string | un
   }
   const [ignore, allowance] = [new Ignore(o.ignore), new Allowance(o.maxCost)];
   return { isLive: model === "live", live: new Set(live), isCurrent: state === "current", ignore, allowance };
-}
-
-async function runsOf(db: Statehouse, sessionId: string): Promise<RunInfo[]> {
-  const runs: RunInfo[] = [];
-  let after: string | undefined;
-  do {
-    const page: RunPage = await db.with({ role: "recorder" }).query("runs.list", { session_id: sessionId, after });
-    runs.push(...page.runs.map(runInfo));
-    after = page.next ?? undefined;
-  } while (after !== undefined);
-  return runs;
 }
 
 function optionsOf(runs: readonly RunInfo[]): Record<string, RunOptions> {

@@ -4,6 +4,7 @@ import { onAbort } from "../../aborts.js";
 import { pause } from "../../calls.js";
 import type { RunInfo } from "../../contract.js";
 import { PermissionDenied, Unauthenticated } from "../../errors.js";
+import { requireKnownOptions } from "../../options.js";
 import { errorText } from "../common/messages.js";
 import { warn } from "../common/warn.js";
 import type { Run } from "../core/run.js";
@@ -239,10 +240,7 @@ class ServeLoop<P, R, C> {
 
 function checkOptions<P, R, C>({ version }: Settings, options: ServeOptions<P, R, C>): void {
   const { concurrency = CONCURRENCY, graceMs = GRACE_MS, sameVersion } = options;
-  const unknown = Object.keys(options).filter((name) => !OPTIONS.includes(name));
-  if (unknown.length > 0) {
-    throw new TypeError(`unknown option ${unknown.join(", ")}; the options are ${OPTIONS.join(", ")}`);
-  }
+  requireKnownOptions(options, OPTIONS);
   const invalid = CALLBACKS.find((name) => options[name] !== undefined && typeof options[name] !== "function");
   if (invalid !== undefined) {
     throw new TypeError(`${invalid} must be a function`);
