@@ -141,6 +141,34 @@ describe("resumed entry functions", { concurrency: true }, () => {
     assert.deepEqual(effects, []);
   });
 
+  test("a parallel call that begins just after a pause requests its approval, and none executes", async () => {
+    const { db, house, effects, step, resume } = await setUp();
+    const [ship, pay, mail, undo] = [step("ship", true), step("pay", true), step("mail"), step("undo", true)];
+    const pending = async () => (await db.approvals("").pending()).map(({ action }) => action).sort();
+    // While this call is undecided, the pause of `ship` is withheld, however slow the machine is.
+    let decide = (): void => undefined;
+    const decided = new Promise<void>((resolve) => (decide = resolve));
+    const slow = house.guard({ name: "slow", key: "order", approval: () => decided.then(() => true) }, (_: Order) => "slow");
+    const late = async () => {
+      while (!effects.includes("ship") && !(await pending()).includes("ship")) {
+        await sleep(10);
+      }
+      await sleep(200);
+      decide();
+      return Promise.all([pay(A), mail(A)]);
+    };
+    const deliver = house.entry("deliver", () => Promise.all([ship(A), slow(A), late()]).catch(() => undo(A)));
+    await assert.rejects(deliver(), RunPaused);
+    assert.deepEqual([await pending(), effects], [["pay", "ship", "slow"], []]);
+    assert.deepEqual(
+      [await resume(), effects.sort()],
+      [
+        ["ship", "slow", ["pay", "mail"]],
+        ["mail", "pay", "ship"],
+      ],
+    );
+  });
+
   test("a Recorder warns about a call after a pause", async () => {
     const { house, effects, step } = await setUp("Recorder");
     const [ship, tell] = [step("ship", true), step("tell")];

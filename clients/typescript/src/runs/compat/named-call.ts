@@ -90,6 +90,11 @@ export class ToolCall extends CoreCall {
     return new ReleasedCall(events, this.guard, args, recorded);
   }
 
+  /** A pause is raised at once, and later calls still execute. */
+  protected override siblings(): undefined {
+    return undefined;
+  }
+
   /** A tool that is guarded by name is refused only if the recording has the same call. */
   protected override refuseStray(): void {
     const { name, isFunction = false } = this.request;

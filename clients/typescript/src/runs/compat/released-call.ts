@@ -9,7 +9,7 @@ import { type Final, GuardedCall } from "../core/guarded-call.js";
 import type { Execution, ToolOutcome, Verdict } from "../core/tool-request.js";
 import { resultOf } from "../events/events.js";
 import type { Arguments, CheckedArguments } from "../guards/arguments.js";
-import { ErrorResult, isNoResult, NotStarted, type Pause } from "../guards/guard.js";
+import { ErrorResult, isNoResult, NotStarted } from "../guards/guard.js";
 import { awaitOwnClaim, holders, type KeyedCall, OwnClaim } from "./own-claim.js";
 
 const OLD_NODE = "a guard without a key needs nodes of release 0.4; upgrade the nodes before the clients";
@@ -31,14 +31,6 @@ export class ReleasedCall extends GuardedCall {
   /** The arguments, with the defaults that were stored. */
   get args(): Arguments {
     return this.effect.args;
-  }
-
-  /** Requests the approval if the call needs one, and returns the pause while it is pending. */
-  async pendingApproval(): Promise<Pause | undefined> {
-    const decision = await this.decide(true);
-    return decision.verdict === "pause" && decision.kind === "approval"
-      ? this.events.pause("approval", decision.id)
-      : undefined;
   }
 
   protected override async decide(isCheckOnly = false): Promise<Final> {

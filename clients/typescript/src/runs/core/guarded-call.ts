@@ -11,7 +11,7 @@ import { type Decision, SERVER_WAIT_MS } from "../events/protocol.js";
 import type { Arguments } from "../guards/arguments.js";
 import { restored } from "../guards/blocking.js";
 import { Effect, type EffectRequest } from "../guards/effect.js";
-import { type Guard, NOT_DONE, NotStarted, ResultUnavailable, RunPaused, UNKNOWN } from "../guards/guard.js";
+import { type Guard, NOT_DONE, NotStarted, type Pause, ResultUnavailable, RunPaused, UNKNOWN } from "../guards/guard.js";
 import type { Finding } from "../guards/outcomes.js";
 import { rebuiltError, storedError } from "./safe-errors.js";
 import { activeScope } from "./scope.js";
@@ -43,6 +43,9 @@ export class GuardedCall {
   async run<T>(execution: Execution<T>): Promise<ToolOutcome<T>> {
     const { events } = this;
     await Promise.all((activeScope()?.chain() ?? []).map(({ options }) => options.beforeClaim?.()));
+    if (events.deferredBy !== undefined) {
+      return { pause: (await this.pendingApproval()) ?? events.deferredBy };
+    }
     const decision = await this.decide();
     const closing = { ...this.identity(), key: decision.key };
     events.ledger = decision.key;
@@ -69,6 +72,14 @@ export class GuardedCall {
       case "pause":
         return { pause: events.pause(decision.kind, decision.id) };
     }
+  }
+
+  /** Requests the approval if the call needs one, and returns the pause while it is pending. */
+  async pendingApproval(): Promise<Pause | undefined> {
+    const decision = await this.decide(true);
+    return decision.verdict === "pause" && decision.kind === "approval"
+      ? this.events.pause("approval", decision.id)
+      : undefined;
   }
 
   protected async decide(isCheckOnly = false): Promise<Final> {

@@ -21,6 +21,7 @@ import { type Asked, RunPath } from "./run-path.js";
 import { RunState } from "./run-state.js";
 import { SafeErrors } from "./safe-errors.js";
 import type { Settings } from "./settings.js";
+import type { Siblings } from "./siblings.js";
 
 /** How a run was invoked. */
 export interface Invocation extends OwnershipOptions {
@@ -82,6 +83,8 @@ export class Run {
   pauses = new OpenPauses();
   /** The keys of the model requests that await a response, by their call. */
   readonly inFlight = new Map<object, string>();
+  /** By the task whose code makes them. */
+  readonly siblings = new Map<string | undefined, Siblings>();
   /** The number of times that each tool call has been entered. */
   readonly entries = new Map<string, number>();
   /** The journals that have read the log since the run was acquired. Undefined if the run is new. */

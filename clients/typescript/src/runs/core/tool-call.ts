@@ -26,6 +26,7 @@ import { GuardedCall } from "./guarded-call.js";
 import { functionOf, HandOver } from "./hand-over.js";
 import { runOfStep } from "./scope.js";
 import type { Settings } from "./settings.js";
+import { Siblings } from "./siblings.js";
 import { ToolEvents } from "./tool-events.js";
 import type { Execution, ToolOutcome, ToolRequest, Verdict } from "./tool-request.js";
 
@@ -121,8 +122,17 @@ export class ToolCall {
           "failed, or did not stop for tool use.",
       );
     }
-    this.events.throwIfPaused();
-    const running = this.run(execute, convert);
+    const siblings = this.siblings();
+    this.events.deferredBy = siblings?.withheld;
+    if (this.events.deferredBy === undefined) {
+      this.events.throwIfPaused();
+    }
+    siblings?.undecided.add(this);
+    const start: typeof execute = (checked) => {
+      siblings?.undecided.delete(this);
+      return execute(checked);
+    };
+    const running = this.run(start, convert).finally(() => siblings?.undecided.delete(this));
     for (const tool of this.enclosing) {
       tool.functions.add(running);
     }
@@ -153,6 +163,7 @@ export class ToolCall {
       if (outer?.name === this.request.name && !this.guarded?.isUnaccounted) {
         outer.harmless = { error };
       }
+      await (error instanceof RunPaused && siblings?.withhold(error.pause));
       throw error;
     }
   }
@@ -188,6 +199,15 @@ export class ToolCall {
 
   /** Called when the log has been read, before the call is looked up in it. */
   protected onLog?(): void;
+
+  /** Returns the calls with which this one shares a pause, if the application's own code may have started several. */
+  protected siblings(): Siblings | undefined {
+    const { run, task, isOwn } = this.events;
+    if (!isOwn || this.request.isJoined || this.rerun) {
+      return undefined;
+    }
+    return run.siblings.set(task, run.siblings.get(task) ?? new Siblings()).get(task);
+  }
 
   /** Counts a task as a step of the run, and keeps the pause with which it ends open. */
   protected async step<T extends object>(task: () => Promise<T>): Promise<T> {

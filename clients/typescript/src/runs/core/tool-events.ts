@@ -32,6 +32,8 @@ export class ToolEvents {
   plan: string | undefined;
   /** The call's latest execution. */
   frame: Frame | undefined;
+  /** The pause of a parallel call, because of which this one must not execute. */
+  deferredBy: Pause | undefined;
   readonly outer = enclosingTools();
   private readonly starting = startingTools();
   private readonly began = performance.now();
