@@ -38,15 +38,6 @@ export class ReleasedSignature implements Signature {
   start(settings: Settings, sessionId: string, request: ToolRequest, guard: Guard): ToolCall {
     return new ToolCall(settings, sessionId, request, guard);
   }
-
-  onResult(result: unknown): void {
-    if (result !== undefined && !isJson(result)) {
-      warnOnce(
-        `the result of ${this.name} is not JSON, but a repeated call gets its JSON form; ` +
-          "return JSON, or use House.guard, whose type includes that form",
-      );
-    }
-  }
 }
 
 class ReleasedSnapshot extends JsonArguments implements Snapshot {
@@ -91,10 +82,17 @@ class ReleasedSnapshot extends JsonArguments implements Snapshot {
     }
   }
 
-  call(target: Target, rest: readonly unknown[]): unknown {
+  async call(target: Target, rest: readonly unknown[]): Promise<unknown> {
     if (this.isChanged) {
       throw new NotStarted(`the arguments of ${this.tool} were changed during its call; pass a copy`);
     }
-    return Reflect.apply(target, this.receiver, [this.validated, ...rest]);
+    const result: unknown = await Reflect.apply(target, this.receiver, [this.validated, ...rest]);
+    if (result !== undefined && !isJson(result)) {
+      warnOnce(
+        `the result of ${this.tool} is not JSON, but a repeated call gets its JSON form; ` +
+          "return JSON, or use House.guard, whose type includes that form",
+      );
+    }
+    return result;
   }
 }

@@ -1,7 +1,7 @@
 /** Installs and checks the process-wide patches of the bindings. */
 
 import { sharedState } from "../../copies.js";
-import { warn } from "../common/warn.js";
+import { warnOnce } from "../common/warn.js";
 import { GuardError } from "../guards/guard.js";
 
 // biome-ignore lint/suspicious/noExplicitAny: any method can be wrapped
@@ -12,7 +12,6 @@ const patched = sharedState("patches/patched", () => new WeakMap<object, Set<str
 const probes = sharedState("patches/probes", () => new WeakMap<object, Set<string>>());
 /** By a patched method's current function, the result of its check. */
 const checks = sharedState("patches/checks", () => new WeakMap<object, Promise<boolean>>());
-const reported = new Set<string>();
 
 /** For bindings: replaces a method with the result of `wrap`, unless it has been replaced before. */
 export function patch<M extends Method>(owner: object, name: string, wrap: (original: M) => M): void {
@@ -53,8 +52,5 @@ export function reportFailedPatch(isNeeded: boolean, problem: string, remedy: st
   if (isNeeded) {
     throw new GuardError(`${problem}, so guards and budgets would miss calls; ${remedy}`);
   }
-  if (!reported.has(problem)) {
-    reported.add(problem);
-    warn(`${problem}, so some calls may not be recorded; ${remedy}`);
-  }
+  warnOnce(`${problem}, so some calls may not be recorded; ${remedy}`);
 }

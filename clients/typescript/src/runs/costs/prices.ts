@@ -2,7 +2,7 @@
 
 import type { Money } from "../../sessions.js";
 import type { Usage } from "../common/usage.js";
-import { warn } from "../common/warn.js";
+import { warn, warnOnce } from "../common/warn.js";
 import { loadPriceTables } from "./price-tables.js";
 
 /** Returns the cost of a model call in USD, or undefined to use the reported cost or the list price. */
@@ -27,7 +27,6 @@ const PROVIDERS = new Map([
 ]);
 
 let tables: Promise<PriceTables | undefined> | undefined;
-const unpriced = new Set<string>();
 
 /** Returns the list price from the offline tables of the optional package `@pydantic/genai-prices`. This is the default price. */
 export async function listPrice(model: string, usage: Usage): Promise<Money | undefined> {
@@ -55,9 +54,8 @@ export async function listPrice(model: string, usage: Usage): Promise<Money | un
   const cost = price ? Number(price.total_price.toFixed(DECIMALS)) : undefined;
   // Tables without rates for fast mode return the standard price.
   const lacksRates = speed === "fast" && cost && cost === (await listPrice(model, { ...usage, speed: undefined }));
-  if ((price === null || lacksRates) && !unpriced.has(model)) {
-    unpriced.add(model);
-    warn(`no list price for the model '${model}'${lacksRates ? " in fast mode" : ""}; set the option price`);
+  if (price === null || lacksRates) {
+    warnOnce(`no list price for the model '${model}'${lacksRates ? " in fast mode" : ""}; set the option price`);
   }
   return lacksRates ? undefined : cost;
 }

@@ -185,7 +185,6 @@ export class GuardedFunction {
       if (Object.prototype.toString.call(result).endsWith("Generator]")) {
         throw new NotStarted(`${this.name} returned a generator, whose body has not run; return an array`);
       }
-      this.signature.onResult?.(result);
       return result;
     };
     const outcome = await this.signature.start(this.settings, session, request, this.guard).invoke(execute, (content) => ({

@@ -54,8 +54,6 @@ export interface Signature {
   restored(settings: JsonObject): object;
   /** Starts a call under the function's guard. */
   start(settings: Settings, sessionId: string, request: ToolRequest, guard: Guard): ToolCall;
-  /** Sees each result that is about to be stored. */
-  onResult?(result: unknown): void;
 }
 
 /** The options that say which arguments identify a call. */

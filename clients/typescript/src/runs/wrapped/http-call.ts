@@ -3,7 +3,7 @@
 import { digest } from "../common/digest.js";
 import { type Bill, callsIn, type ModelReply, type ModelRequest } from "../common/messages.js";
 import { orPlaceholder } from "../common/placeholders.js";
-import { warn } from "../common/warn.js";
+import { warnOnce } from "../common/warn.js";
 import type { ModelAbort } from "../core/model-abort.js";
 import { replyOrPlaceholder } from "../core/model-step.js";
 import type { Settings } from "../core/settings.js";
@@ -19,8 +19,6 @@ export interface Wrapping {
   readonly provider: string;
   readonly client: { readonly baseURL: string };
 }
-
-let hasWarned = false;
 
 /** One attempt. The SDK's retry is another, with the same request event and a reservation of its own. */
 export class HttpCall {
@@ -53,9 +51,8 @@ export class HttpCall {
   }
 
   async finish(body: Wire): Promise<void> {
-    if (this.sent.stream && body.choices && !(body.usage || this.sent.stream_options || hasWarned)) {
-      hasWarned = true;
-      warn("a stream reported no usage, so its cost is unknown; pass stream_options: { include_usage: true }");
+    if (this.sent.stream && body.choices && !(body.usage || this.sent.stream_options)) {
+      warnOnce("a stream reported no usage, so its cost is unknown; pass stream_options: { include_usage: true }");
     }
     const reply = this.replyOf(body);
     this.notePlan(body, reply);
