@@ -183,7 +183,7 @@ class BaseRecorder(Declaring, RunControl):
 
     def missing_results(self, session_id: str, messages: Sequence[Json]) -> list[MissingResult]:
         """For bindings: returns the results to insert for the calls in `messages` that have none, in order."""
-        calls, masked = dangling_calls(messages), self._settings.masked
+        calls, masked = dangling_calls(messages), self._settings.mask
         if not calls:
             return []
         rerun, journal = active_rerun(), self._settings.journals.get(session_id)
@@ -243,7 +243,7 @@ class BaseRecorder(Declaring, RunControl):
             )
         if declared := self._function_of(name, function):
             return DeclaredToolCall(self, session_id, planned, declared)
-        return ToolCall(self, session_id, planned, None)
+        return ToolCall(self, session_id, planned)
 
 
 def _amount(reserve: Decimal | int | str) -> Decimal:

@@ -11,7 +11,6 @@ exception into a message. So the tool's call writes nothing until the function i
 
 from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any
 
 from .._common.messages import Json, ToolResult
 from .._events.log import RunEvent
@@ -28,7 +27,7 @@ class DeclaredToolCall(ToolCall):
     """A planned call that the framework will pass to the guarded function `origin`, and to nothing else."""
 
     def __init__(self, recorder: StepRecorder, session_id: str, call: PlannedCall, origin: object) -> None:
-        super().__init__(recorder, session_id, call, None)
+        super().__init__(recorder, session_id, call)
         self._function, self._lends_step = origin, False
         self._given: str | None = None
         """The digest of the arguments with which the function has used the step."""
@@ -54,9 +53,9 @@ class DeclaredToolCall(ToolCall):
             self._lends_step = not (is_released and any(one.payload["name"] == self._call.name for one in inner))
         return None if self._lends_step else super()._record_start()
 
-    def _unguarded(self, describe: Describe) -> Flow:
+    def _perform(self, describe: Describe) -> Flow:
         try:
-            outcome = yield from super()._unguarded(describe)
+            outcome = yield from super()._perform(describe)
         finally:
             if self._step:
                 self._step.lender = None
@@ -80,13 +79,7 @@ class DeclaredToolCall(ToolCall):
 
 
 def function_call(
-    owned: OwnedGuard,
-    session_id: str,
-    name: str,
-    sent: Any,
-    arguments: Arguments,
-    origin: object,
-    labels: Mapping[str, str],
+    owned: OwnedGuard, session_id: str, name: str, arguments: Arguments, origin: object, labels: Mapping[str, str]
 ) -> FunctionCall:
     """Returns the call of a guarded function, in the step of the running tool if that tool is the function."""
     running = running_tool()
@@ -96,10 +89,10 @@ def function_call(
         and owned[0]._settings is tool._settings
         and tool.lends_step_to(origin, arguments)
     ):
-        call = _CallInToolStep(owned, session_id, name, sent, arguments, origin, labels=labels)
+        call = _CallInToolStep(owned, session_id, name, arguments, origin, labels=labels)
         call.tool = tool
         return call
-    return FunctionCall(owned, session_id, name, sent, arguments, origin, labels=labels)
+    return FunctionCall(owned, session_id, name, arguments, origin, labels=labels)
 
 
 class _CallInToolStep(FunctionCall):

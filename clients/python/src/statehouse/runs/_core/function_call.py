@@ -1,11 +1,13 @@
 """The call of a guarded function."""
 
+import asyncio
 import json
 from collections.abc import Awaitable, Callable, Iterator, Mapping
 from contextlib import contextmanager
 from functools import partial
 from typing import Any, TypeVar
 
+from ..._contract import GuardDecision
 from .._common.digest import digest, to_json
 from .._common.hints import warn_once
 from .._common.masking import MASK
@@ -24,22 +26,25 @@ from .._guards.guard import (
 from .._guards.keys import key_of
 from .._guards.ledger import UNAVAILABLE, Effect
 from .enclosing_tool import is_in_guarded, outward
+from .guarded_call import GuardedCall
 from .replay import ENTRY, ErrorForms
 from .scope import current_scope
 from .settings import StepRecorder
 from .shared_call import SharedCall, new_token
 from .steps import Flow, Outcome
-from .tool import Describe, PlannedCall, ToolCall
+from .tool import Describe, PlannedCall
 
 T = TypeVar("T")
 
 LOST = "lost"
 """The member of a result's native form that says why a repeated call cannot get the result."""
 
+_SIBLING_CHECK_SECONDS = 0.02
+
 OwnedGuard = tuple[StepRecorder, Guard]
 
 
-class FunctionCall(ToolCall):
+class FunctionCall(GuardedCall):
     """A guarded call that no response has planned. Its run, its enclosing call, its key and its arguments identify it.
 
     It ends as a function does: with a value or an exception.
@@ -50,7 +55,6 @@ class FunctionCall(ToolCall):
         owned: OwnedGuard,
         session_id: str,
         name: str,
-        sent: Any,
         arguments: Arguments,
         origin: object,
         control_flow: tuple[type[BaseException], ...] = (),
@@ -58,11 +62,12 @@ class FunctionCall(ToolCall):
     ) -> None:
         recorder, guard = owned
         self._validated, self._scope, self._origin = arguments, current_scope(), origin
-        call_id = arguments.given
+        call_id, sent = arguments.as_passed, arguments.sent
         # In a track of its own, its pause stays open even if the caller goes on to call a model.
         super().__init__(recorder, session_id, PlannedCall(call_id, name, sent, None, control_flow, call_id), guard)
         self._is_started = self._is_safe = False
         self._labels, self._task = {**self._membership.added_labels, **labels}, self._membership.task()
+        self._undecided = self._scope._undecided[self._task] if self._scope and self._task is not None else set()
         self.error_forms: ErrorForms | None = None
         """Set if later attempts can get the call's safe errors again."""
         if self._scope and not self._outer and self._scope._plans.may_be_truncated(name, sent):
@@ -89,13 +94,28 @@ class FunctionCall(ToolCall):
         restore: Callable[[ToolResult], T],
     ) -> T:
         """Async version of `invoke`."""
-        start, restored = partial(self._start, execute), partial(self._restore, restore)
+        attempt = partial(self.arun, partial(self._start, execute), describe, partial(self._restore, restore))
         with self._reporting():
-            while isinstance(result := await self.arun(start, describe, restored), Pause):
+            while isinstance(result := await self._with_siblings(attempt), Pause):
                 self._interrupt(result)
             return result
 
+    async def _with_siblings(self, attempt: Callable[[], Awaitable[T | Pause]]) -> T | Pause:
+        """Decides the calls that were started together, as by `gather`, before the pause of one reaches their caller."""
+        self._undecided.add(self)
+        try:
+            # The siblings' tasks are already scheduled, so their calls begin before this one can open a pause.
+            await asyncio.sleep(0)
+            result = await attempt()
+        finally:
+            self._undecided.discard(self)
+        # The pause may end the run, which would then refuse their requests.
+        while isinstance(result, Pause) and self._undecided:
+            await asyncio.sleep(_SIBLING_CHECK_SECONDS)
+        return result
+
     def _start(self, execute: Callable[[], T]) -> T:
+        self._undecided.discard(self)
         self._is_started = True
         return execute()
 
@@ -152,9 +172,6 @@ class FunctionCall(ToolCall):
                 shared.token = new_token()
             shared.turn.release()
 
-    def _arguments(self) -> Arguments:
-        return self._validated
-
     def _ask(self, request: Json, wait: float) -> Json:
         added = dict(self._labels.items() - self._run.info.labels.items())
         return super()._ask(request | ({"labels": added} if added else {}), wait)
@@ -162,7 +179,7 @@ class FunctionCall(ToolCall):
     def _locate(self) -> None:
         run, guard = self._run, self.guard
         self._load()
-        key = guard and guard.key and key_of(guard.key, self._call.name, self._validated.values(), run.info)
+        key = guard.key and key_of(guard.key, self._call.name, self._validated.values(), run.info)
         self._key = f"tool/{self._digest}/{int(digest([run.info.id, self._lane[1], key])[:12], 16)}"
 
     def _load(self) -> None:
@@ -170,16 +187,13 @@ class FunctionCall(ToolCall):
         if not self._journal.is_loaded:
             self._journal.catch_up(is_required=True)
 
-    def _recorded(self) -> None:
-        """Leaves every repetition to the ledger, which knows whether the result is still kept."""
-
     def _replayed(self) -> Json | None:
         if self._task is None or self.error_forms is None or is_in_guarded(self._outer):
             return super()._replayed()
         own = {"is_own": True, "errors": self._run.errors.count(self._key, self._task)}
         return own | ({} if self._task == ENTRY else {"task": self._task})
 
-    def _refuse(self, verdict: Json) -> Outcome:
+    def _refuse(self, verdict: GuardDecision) -> Outcome:
         if "raised" not in verdict or self.error_forms is None:
             return super()._refuse(verdict)
         error = self.error_forms.rebuild(verdict["raised"]) or CallRefused(

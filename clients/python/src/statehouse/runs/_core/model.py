@@ -200,8 +200,6 @@ class ModelCall:
                     return None
                 except Refused as refusal:
                     reason = refusal.details.get("reason")
-                    if reason == "run_lost":
-                        raise run.lost(refusal, self._outer) from None
                     if reason == "session_restarted":
                         journal.reset()
                         journal.catch_up(is_required=True)
@@ -292,7 +290,7 @@ class ModelCall:
         write.run = write.run and write.run | {"agent": self._lane[0]}
         if write.run and is_in_guarded(self._outer):
             write.run["is_in_guarded_call"] = True
-        with self._pausing_if_held(write):
+        with self._run.fenced(self._outer), self._pausing_if_held(write):
             if self._settings.reserve:
                 try:
                     reservation = self._reserve(write, self._request.model)
@@ -410,7 +408,7 @@ class ModelCall:
         self._membership.leave(end, error)
 
     def _error(self, text: str) -> RunEvent:
-        key, fields = self._journal.log.error_key(self._key), {"error": self._settings.masked(text)}
+        key, fields = self._journal.log.error_key(self._key), {"error": self._settings.mask(text)}
         fields |= {"stopped": True} if self.meter.abort.signal.is_set else {}
         return self._event("error", key, fields, {"model": self._request.model}, self._key)
 

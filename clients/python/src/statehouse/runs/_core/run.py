@@ -5,8 +5,8 @@ import logging
 import secrets
 import threading
 import time
-from collections.abc import Callable, Sequence
-from contextlib import suppress
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 from functools import partial
 from itertools import pairwise, takewhile
@@ -358,6 +358,16 @@ class Run:
         while self.stop and parent in self.calls.copy().values():
             await asyncio.sleep(_SIBLING_CHECK_SECONDS)
 
+    @contextmanager
+    def fenced(self, outer: EnclosingTool | None) -> Iterator[None]:
+        """Encloses a step's request, and raises `RunLost` if the server refuses its fence."""
+        try:
+            yield
+        except Refused as refusal:
+            if refusal.details.get("reason") == "run_lost":
+                raise self.lost(refusal, outer) from None
+            raise
+
     def lost(self, refusal: Refused | None = None, outer: EnclosingTool | None = None) -> RunLost:
         if refusal and refusal.details.get("cause") == "cancelled":
             self.stop = cancelled_error(self.info, "is_stop" in refusal.details)
@@ -708,7 +718,7 @@ class Run:
         return False
 
     def _shown(self, error: str) -> str:
-        return str(self.settings.masked(error))[:_ERROR_CHARACTERS_MAX]
+        return str(self.settings.mask(error))[:_ERROR_CHARACTERS_MAX]
 
     def _journal(self) -> Journal:
         return self.settings.journals.get(self.info.session_id)
