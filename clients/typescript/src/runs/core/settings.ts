@@ -1,8 +1,7 @@
 /** The configuration that model calls and tool calls share. */
 
-import { currentTool } from "../common/context.js";
+import type { Statehouse } from "../../client.js";
 import type { CostSettings } from "../costs/charges.js";
-import type { Lane } from "../events/events.js";
 import type { EffectSettings } from "../guards/effect.js";
 import type { OwnedRuns } from "./owned-runs.js";
 import type { RunPath } from "./run-path.js";
@@ -10,6 +9,8 @@ import type { RunPath } from "./run-path.js";
 /** The validated options of a recorder. */
 export interface Settings extends CostSettings, EffectSettings {
   readonly agent: string;
+  /** It has the role "recorder". */
+  readonly client: Statehouse;
   readonly ownedRuns: OwnedRuns;
   /** The tools that a rerun must not execute, in addition to those that its recording guards. */
   readonly withheld: Set<string>;
@@ -20,11 +21,6 @@ export interface Settings extends CostSettings, EffectSettings {
   readonly leaseMs: number;
   readonly onMessage: "supersede" | "refuse" | "queue" | "interrupt";
   readonly version: string | undefined;
-}
-
-/** Returns the lane of the calling code. */
-export function currentLane({ journals }: Settings, branch: string | undefined): Lane {
-  return { agent: journals.agent, parent: currentTool()?.key, branch };
 }
 
 /** Returns whether two recorders write to the same namespace of the same cluster. */

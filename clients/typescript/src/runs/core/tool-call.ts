@@ -2,7 +2,6 @@
 
 import type { Json } from "../../json.js";
 import { digest, toJson } from "../common/digest.js";
-import type { Masker } from "../common/masker.js";
 import { isError, type ToolResult } from "../common/messages.js";
 import { orPlaceholder } from "../common/placeholders.js";
 import { resultOf } from "../events/events.js";
@@ -22,23 +21,20 @@ import {
 } from "../guards/guard.js";
 import { keyOf } from "../guards/keys.js";
 import { type ActiveRerun, currentRerun, refuseStray } from "./active-rerun.js";
-import { enclosingTools } from "./frames.js";
+import { currentLane, enclosingTools } from "./frames.js";
 import { GuardedCall } from "./guarded-call.js";
 import { functionOf, HandOver } from "./hand-over.js";
 import { runOfStep } from "./scope.js";
-import { currentLane, type Settings } from "./settings.js";
+import type { Settings } from "./settings.js";
+import { Siblings } from "./siblings.js";
 import { ToolEvents } from "./tool-events.js";
 import type { Execution, ToolOutcome, ToolRequest, Verdict } from "./tool-request.js";
-
-/** Starts the call of a guarded function. */
-export type StartCall = (sessionId: string, request: ToolRequest, guard: Guard) => ToolCall;
 
 /** One tool call. */
 export class ToolCall {
   /** Undefined if the call is only recorded. */
   guard: Guard | undefined;
   protected readonly events: ToolEvents;
-  protected masked: Masker;
   protected shown: Json;
   protected digest: string;
   private guarded: GuardedCall | undefined;
@@ -62,7 +58,6 @@ export class ToolCall {
     );
     this.events.run.members.add(settings);
     this.rerun?.join(settings);
-    this.masked = settings.masked;
     this.shown = request.planned?.shown ?? settings.masked(request.arguments);
     this.digest = digest([request.id, request.name, this.shown]);
   }
@@ -127,8 +122,17 @@ export class ToolCall {
           "failed, or did not stop for tool use.",
       );
     }
-    this.events.throwIfPaused();
-    const running = this.run(execute, convert);
+    const siblings = this.siblings();
+    this.events.deferredBy = siblings?.withheld;
+    if (this.events.deferredBy === undefined) {
+      this.events.throwIfPaused();
+    }
+    siblings?.undecided.add(this);
+    const start: typeof execute = (checked) => {
+      siblings?.undecided.delete(this);
+      return execute(checked);
+    };
+    const running = this.run(start, convert).finally(() => siblings?.undecided.delete(this));
     for (const tool of this.enclosing) {
       tool.functions.add(running);
     }
@@ -159,6 +163,7 @@ export class ToolCall {
       if (outer?.name === this.request.name && !this.guarded?.isUnaccounted) {
         outer.harmless = { error };
       }
+      await (error instanceof RunPaused && siblings?.withhold(error.pause));
       throw error;
     }
   }
@@ -194,6 +199,15 @@ export class ToolCall {
 
   /** Called when the log has been read, before the call is looked up in it. */
   protected onLog?(): void;
+
+  /** Returns the calls with which this one shares a pause, if the application's own code may have started several. */
+  protected siblings(): Siblings | undefined {
+    const { run, task, isOwn } = this.events;
+    if (!isOwn || this.request.isJoined || this.rerun) {
+      return undefined;
+    }
+    return run.siblings.set(task, run.siblings.get(task) ?? new Siblings()).get(task);
+  }
 
   /** Counts a task as a step of the run, and keeps the pause with which it ends open. */
   protected async step<T extends object>(task: () => Promise<T>): Promise<T> {
