@@ -2,11 +2,13 @@ package io.statehouse.spring;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.expression.spel.SpelNode;
 import org.springframework.expression.spel.ast.Assign;
@@ -29,6 +31,10 @@ import org.springframework.util.StringUtils;
 final class ExpressionCheck {
     /** The names of the parameters that the expression reads. */
     final Set<String> parameters = new HashSet<>();
+
+    /** Describes an operation whose result can be rounded or overflow; null if there is none. */
+    @Nullable
+    String inexact;
 
     private final Signature signature;
     private final Class<?> beanType;
@@ -73,6 +79,7 @@ final class ExpressionCheck {
             operands.add(typeOf(node.getChild(index), inner, inner));
         }
         if (node instanceof Operator operator && operands.size() == 2) {
+            noteIfInexact(operator, operands.get(0), operands.get(1));
             return operation(operator, operands.get(0), operands.get(1));
         }
         return ClassUtils.resolvePrimitiveIfNecessary(term(node, owner));
@@ -153,6 +160,20 @@ final class ExpressionCheck {
             return Boolean.class;
         }
         return name.equals("+") && (left == String.class || right == String.class) ? String.class : Object.class;
+    }
+
+    private void noteIfInexact(Operator operator, Class<?> left, Class<?> right) {
+        if (operator.getLeftOperand() instanceof Literal && operator.getRightOperand() instanceof Literal) {
+            return;
+        }
+        String name = operator.getOperatorName();
+        List<Class<?>> types = List.of(left, right);
+        if (name.equals("/") && (types.contains(BigDecimal.class) || !types.contains(Double.class))) {
+            inexact = "SpEL rounds the quotient " + operator.toStringAST() + "; multiply the other side instead";
+        } else if (Set.of("+", "*").contains(name)
+                && Set.of(Integer.class, Short.class).containsAll(types)) {
+            inexact = operator.toStringAST() + " can overflow an int; use a long, as in 1L * #a " + name + " #b";
+        }
     }
 
     private static boolean isNumericText(Operator operator, int operand) {

@@ -63,6 +63,7 @@ final class GuardExpression {
         Assert.isTrue(
                 type.isAssignableFrom(Boolean.class),
                 description + " is a " + type.getSimpleName() + "; it must be true or false");
+        Assert.isNull(check.inexact, () -> description + " could miss a large amount: " + check.inexact);
         return this;
     }
 

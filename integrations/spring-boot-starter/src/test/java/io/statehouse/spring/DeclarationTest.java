@@ -78,6 +78,16 @@ class DeclarationTest {
         public void pay(Order order) {}
     }
 
+    static class Quotient {
+        @Guarded(key = "#invoice", approval = "#cents / 100 > 1000")
+        public void pay(String invoice, BigDecimal cents) {}
+    }
+
+    static class Product {
+        @Guarded(key = "#invoice", approval = "#quantity * #cents > 100000")
+        public void pay(String invoice, int quantity, int cents) {}
+    }
+
     static class AmountAsText {
         @Guarded(key = "#id", approval = "#amount > '500'")
         public void pay(String id, String amount) {}
@@ -354,7 +364,7 @@ class DeclarationTest {
         @Guarded(
                 key = "#order.id + '/' + #order.way.name()",
                 approval =
-                        "#order.amount > limit or #order.amount > ${limit:7} or #order.way == T(io.statehouse.spring.DeclarationTest.Way).WIRE or !#all.?[amount > 3].isEmpty()")
+                        "1L * #order.amount * limit > 5 * 100 or #order.amount > limit or #order.amount > ${limit:7} or #order.way == T(io.statehouse.spring.DeclarationTest.Way).WIRE or !#all.?[amount > 3].isEmpty()")
         public void order(Order order, List<Order> all) {}
 
         public void payAll() {
@@ -390,6 +400,8 @@ class DeclarationTest {
                 Arguments.of(NoCondition.class, "must be true or false"),
                 Arguments.of(EnumAsText.class, "use name()"),
                 Arguments.of(AmountAsText.class, "orders numbers as text"),
+                Arguments.of(Quotient.class, "rounds the quotient"),
+                Arguments.of(Product.class, "can overflow an int"),
                 Arguments.of(ObjectAsKey.class, "must be text"),
                 Arguments.of(ConstantKey.class, "reads no parameter"),
                 Arguments.of(Sum.class, "without a separator"),
