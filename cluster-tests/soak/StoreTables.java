@@ -9,14 +9,26 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
+import org.rocksdb.ConfigOptions;
+import org.rocksdb.DBOptions;
 import org.rocksdb.Options;
+import org.rocksdb.OptionsUtil;
+import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 
-/** Compacts a disposable copy of a store, and prints its files and key names as tab-separated lines. */
+/**
+ * Compacts a disposable copy of a store, and prints its files and key names as tab-separated lines. With {@code --large}, it
+ * compresses every table like the lowest level of a large one, which holds nine tenths of its rows.
+ */
 final class StoreTables {
     private StoreTables() {}
 
@@ -25,6 +37,9 @@ final class StoreTables {
         try (RocksStore store = RocksStore.open(directory)) {
             compact(store);
             printKeys(store);
+        }
+        if (List.of(arguments).contains("--large")) {
+            recompress(directory);
         }
         printFiles(directory);
     }
@@ -36,6 +51,25 @@ final class StoreTables {
         }
         if (!store.scrub(everything).compact()) {
             throw new IllegalStateException("the compaction was canceled");
+        }
+    }
+
+    private static void recompress(Path directory) throws RocksDBException {
+        List<ColumnFamilyDescriptor> tables = new ArrayList<>();
+        List<ColumnFamilyHandle> handles = new ArrayList<>();
+        try (var config = new ConfigOptions();
+                var options = new DBOptions();
+                var all = new CompactRangeOptions().setBottommostLevelCompaction(BottommostLevelCompaction.kForce)) {
+            OptionsUtil.loadLatestOptions(config, directory.toString(), options, tables);
+            for (ColumnFamilyDescriptor table : tables) {
+                var lowest = table.getOptions().compressionPerLevel().getLast();
+                table.getOptions().setCompressionPerLevel(List.of(lowest));
+            }
+            try (RocksDB database = RocksDB.open(options, directory.toString(), tables, handles)) {
+                for (ColumnFamilyHandle handle : handles) {
+                    database.compactRange(handle, null, null, all);
+                }
+            }
         }
     }
 

@@ -9,6 +9,7 @@ from contextlib import ExitStack
 from datetime import timedelta
 from pathlib import Path
 
+from soak_calls import check_calls
 from soak_cluster import ROOT, Clock, Node, wait_until
 from soak_desk import REGULAR, Desk
 from soak_report import COMMITS, MIB, STORE, Report
@@ -187,6 +188,7 @@ def main() -> int:
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--short", action="store_true", help="about two minutes; too short to judge growth")
     parser.add_argument("--turns", action="store_true", help="only measure what a turn leaves on disk; a few minutes")
+    parser.add_argument("--calls", action="store_true", help="only measure what a guarded call stores")
     parser.add_argument("--only", choices=["retention", "bounded"], help="measure turns under one set of policies")
     parser.add_argument("--conversations", type=int, default=50, help="per day of that measurement")
     parser.add_argument("--new-users", action="store_true", help="a user per conversation there; no limit is checked")
@@ -205,11 +207,18 @@ def main() -> int:
     options.dir.mkdir(parents=True)
     clock = Clock(options.dir / "clock")
     with clock.in_clients():
-        passed = options.turns or _run_year(options, clock)
-        if options.turns or not options.short:
-            passed &= check_residue(options, clock)
+        passed = _run_checks(options, clock)
     print("PASS" if passed else "FAIL")
     return 0 if passed else 1
+
+
+def _run_checks(options: argparse.Namespace, clock: Clock) -> bool:
+    if options.calls:
+        return check_calls(options.dir, clock)
+    passed = options.turns or _run_year(options, clock)
+    if options.turns or not options.short:
+        passed &= check_residue(options, clock)
+    return passed
 
 
 def _run_year(options: argparse.Namespace, clock: Clock) -> bool:

@@ -25,16 +25,15 @@ class Tables:
     names: Counter[str] = field(default_factory=Counter)
 
 
-def measure(db: Client, node: Node) -> Tables:
-    """Takes a backup of the node, compacts it and counts what it holds."""
+def measure(db: Client, node: Node, *, as_large: bool = False) -> Tables:
+    """Takes a backup of the node, compacts it and counts what it holds. `as_large` compresses it like a large store."""
     libraries = Path(environ.get("STATEHOUSE_DIST", ROOT / "dist")) / "lib"
     with tempfile.TemporaryDirectory(dir=node.data.parent) as scratch:
         backup = db.admin.backup(node.api, Path(scratch) / "backup")
         database = next(backup.directory.rglob("CURRENT")).parent
         flags = ["--enable-native-access=ALL-UNNAMED", f"-Djava.library.path={libraries / 'native'}"]
-        lines = subprocess.check_output(
-            [node.jdk_tool("java"), *flags, "-cp", libraries / "*", _PROGRAM, database], text=True
-        )
+        command = [node.jdk_tool("java"), *flags, "-cp", libraries / "*", _PROGRAM, database]
+        lines = subprocess.check_output([*command, *(["--large"] if as_large else [])], text=True)
     tables = Tables(backup.commit_ts)
     for kind, name, *numbers in (line.split("\t") for line in lines.splitlines()):
         if kind == "file":
@@ -48,13 +47,20 @@ def measure(db: Client, node: Node) -> Tables:
 def print_growth(before: Tables, after: Tables, turns: int) -> float:
     """Prints what each turn added to each table, and the key names that it left. Returns the bytes per turn."""
     print(f"{turns:,} turns of {(after.commits - before.commits) / turns:.1f} commits each, removal included")
-    print(f"{'per turn':20}{'rows':>8}{'bytes':>8}")
-    for table in sorted({*before.sizes, *after.sizes}, key=lambda table: before.sizes[table] - after.sizes[table]):
-        rows, size = after.rows[table] - before.rows[table], after.sizes[table] - before.sizes[table]
-        if abs(size) >= turns:
-            print(f"{table:20}{rows / turns:8.2f}{size / turns:8,.0f}")
-    total = (after.sizes.total() - before.sizes.total()) / turns
-    print(f"{'total':28}{total:8,.0f}\nkey names per turn")
+    total = print_tables(before, after, turns, "turn")
+    print("key names per turn")
     for pattern, count in sorted((after.names - before.names).items()):
         print(f"{count / turns:6.2f} {pattern}", flush=True)
+    return total
+
+
+def print_tables(before: Tables, after: Tables, count: int, unit: str) -> float:
+    """Prints what each of `count` units of work added to each table. Returns the bytes per unit."""
+    print(f"{'per ' + unit:20}{'rows':>8}{'bytes':>8}")
+    for table in sorted({*before.sizes, *after.sizes}, key=lambda table: before.sizes[table] - after.sizes[table]):
+        rows, size = after.rows[table] - before.rows[table], after.sizes[table] - before.sizes[table]
+        if abs(size) >= count:
+            print(f"{table:20}{rows / count:8.2f}{size / count:8,.0f}")
+    total = (after.sizes.total() - before.sizes.total()) / count
+    print(f"{'total':28}{total:8,.0f}", flush=True)
     return total
