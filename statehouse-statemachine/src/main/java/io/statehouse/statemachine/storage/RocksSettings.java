@@ -4,6 +4,8 @@ import io.statehouse.statemachine.StoreFailedException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Properties;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.AbstractEventListener;
@@ -73,6 +75,19 @@ final class RocksSettings implements AutoCloseable {
     private static final List<CompressionType> COMPRESSION =
             List.of(CompressionType.LZ4_COMPRESSION, CompressionType.LZ4_COMPRESSION, CompressionType.ZSTD_COMPRESSION);
 
+    /** The journal only grows at its end, so its base level is not compacted again with every merge. */
+    private static final List<CompressionType> JOURNAL_COMPRESSION =
+            List.of(CompressionType.LZ4_COMPRESSION, CompressionType.ZSTD_COMPRESSION);
+
+    /**
+     * A block of the journal holds only two or three of the agent layer's commits, too few to share their key and member names.
+     * RocksDB samples each file's dictionary from that file's first rows, so rewriting a file also removes its copy of them.
+     */
+    private static final int JOURNAL_DICTIONARY_BYTES = 16 << 10;
+
+    /** By default, RocksDB would buffer a whole uncompressed file in order to sample it. */
+    private static final int JOURNAL_SAMPLED_BYTES = 1 << 20;
+
     static {
         RocksDB.loadLibrary();
     }
@@ -103,14 +118,14 @@ final class RocksSettings implements AutoCloseable {
                 .setStatsDumpPeriodSec(0)
                 .setStatsPersistPeriodSec(0)
                 .setListeners(List.of(failures));
-        tables.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, options(false, BLOCK_BYTES)));
+        tables.add(
+                new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, complete(compressed(), false, BLOCK_BYTES)));
         for (Table table : Table.values()) {
-            ColumnFamilyOptions options = options(
-                            hasPointLookups(table), table == Table.VERSIONS ? VERSIONS_BLOCK_BYTES : BLOCK_BYTES)
+            ColumnFamilyOptions options = complete(
+                            table == Table.JOURNAL ? journal() : compressed(),
+                            hasPointLookups(table),
+                            table == Table.VERSIONS ? VERSIONS_BLOCK_BYTES : BLOCK_BYTES)
                     .setCompactionStyle(isUniversal(table) ? CompactionStyle.UNIVERSAL : CompactionStyle.LEVEL);
-            if (table == Table.JOURNAL) {
-                options.setMaxCompactionBytes(JOURNAL_STEP_BYTES);
-            }
             tables.add(new ColumnFamilyDescriptor(table.diskName().getBytes(StandardCharsets.UTF_8), options));
         }
     }
@@ -162,7 +177,23 @@ final class RocksSettings implements AutoCloseable {
         return table == Table.VERSIONS || table == Table.READERS;
     }
 
-    private ColumnFamilyOptions options(boolean isFiltered, long blockBytes) {
+    private static ColumnFamilyOptions compressed() {
+        return new ColumnFamilyOptions().setCompressionPerLevel(COMPRESSION);
+    }
+
+    /** The Java binding has no setter for the size of the sampled buffer. */
+    private static ColumnFamilyOptions journal() {
+        Properties dictionary = new Properties();
+        dictionary.setProperty(
+                "compression_opts",
+                "{max_dict_bytes=" + JOURNAL_DICTIONARY_BYTES + ";max_dict_buffer_bytes=" + JOURNAL_SAMPLED_BYTES
+                        + "}");
+        return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(dictionary))
+                .setCompressionPerLevel(JOURNAL_COMPRESSION)
+                .setMaxCompactionBytes(JOURNAL_STEP_BYTES);
+    }
+
+    private ColumnFamilyOptions complete(ColumnFamilyOptions options, boolean isFiltered, long blockBytes) {
         BlockBasedTableConfig blocks = new BlockBasedTableConfig()
                 .setBlockCache(cache)
                 .setCacheIndexAndFilterBlocks(true)
@@ -177,11 +208,9 @@ final class RocksSettings implements AutoCloseable {
         if (isFiltered) {
             blocks.setFilterPolicy(bloom);
         }
-        ColumnFamilyOptions options = new ColumnFamilyOptions()
-                .setWriteBufferSize(WRITE_BUFFER_BYTES)
+        options.setWriteBufferSize(WRITE_BUFFER_BYTES)
                 .setMaxWriteBufferNumber(WRITE_BUFFERS_MAX)
                 .setLevel0FileNumCompactionTrigger(NEW_FILES_MERGED)
-                .setCompressionPerLevel(COMPRESSION)
                 .setTableFormatConfig(blocks);
         return isFiltered
                 ? options.setMemtableWholeKeyFiltering(true).setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_RATIO)
