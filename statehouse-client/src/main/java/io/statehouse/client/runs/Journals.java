@@ -23,6 +23,7 @@ final class Journals {
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
 
     final OwnedRuns runs = new OwnedRuns();
+    final Setups setups = new Setups();
 
     private final Settings settings;
     private final Map<String, Journal> cached = new LinkedHashMap<>();

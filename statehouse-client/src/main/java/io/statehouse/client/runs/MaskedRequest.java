@@ -21,7 +21,7 @@ final class MaskedRequest {
     private final Ownership ownership;
     private final Journal journal;
     private final ModelRequest request;
-    private final JsonObject setup;
+    private final Setups.Setup setup;
     private final List<String> roles;
     private List<Digests.OfMessage> allDigests = List.of();
     private List<String> digests = List.of();
@@ -32,15 +32,7 @@ final class MaskedRequest {
         this.ownership = run.ownership();
         this.journal = ownership.journal;
         this.request = request;
-        this.setup = mask.members(Trees.object(
-                "model",
-                request.model(),
-                "system_instructions",
-                request.instructions(),
-                "tool_definitions",
-                request.tools(),
-                "settings",
-                request.settings()));
+        this.setup = run.journals.setups.of(request, mask);
         this.roles = request.messages().stream().map(MaskedRequest::role).toList();
     }
 
@@ -56,7 +48,7 @@ final class MaskedRequest {
     /** Returns the request in the form of {@link Log#request}. */
     JsonObject whole() {
         return Trees.with(
-                setup.deepCopy(),
+                setup.masked().deepCopy(),
                 "messages",
                 request.messages().stream().map(mask::message).toList());
     }
@@ -65,7 +57,7 @@ final class MaskedRequest {
     String digest() {
         allDigests = request.messages().stream().map(this::messageDigests).toList();
         digests = allDigests.stream().map(one -> one.in(journal.log())).toList();
-        return Digests.ofList(run.lane.agent(), run.lane.parent(), Digests.of(setup), digests);
+        return Digests.ofList(run.lane.agent(), run.lane.parent(), setup.digest(), digests);
     }
 
     /** Returns the digests that identify a run which starts with this request. */
@@ -77,7 +69,7 @@ final class MaskedRequest {
         return new RunPath.Request(
                 run.lane,
                 run.branch,
-                Digests.of(setup),
+                setup.digest(),
                 digests,
                 Math.max(roles.lastIndexOf("user"), 0),
                 ownDigest(),
@@ -109,8 +101,7 @@ final class MaskedRequest {
             events.add(run.event(RunEvent.USER_MESSAGE, key + "/user/" + position, userFields(position)));
         }
         var added = new JsonArray();
-        String setupDigest = Digests.of(setup);
-        JsonObject fields = Trees.object("base", base, "input", delta.pieces(), "new", added, "setup", setupDigest);
+        JsonObject fields = Trees.object("base", base, "input", delta.pieces(), "new", added, "setup", setup.digest());
         if (run.isAside) {
             fields.addProperty("aside", true);
         }
@@ -121,11 +112,11 @@ final class MaskedRequest {
         if (run.lane.parent() == null && !maskedSections().isEmpty()) {
             fields.add("masked_in", Trees.of(maskedSections()));
         }
-        if (!log.hasSetup(setupDigest)) {
-            fields.add("setups", Trees.object(setupDigest, setup));
+        if (!log.hasSetup(setup.digest())) {
+            fields.add("setups", Trees.object(setup.digest(), setup.masked()));
         }
         RunEvent event = run.event(RunEvent.REQUEST, key, fields)
-                .describedBy(Trees.object("model", setup.get("model")))
+                .describedBy(Trees.object("model", setup.masked().get("model")))
                 .after(base + "/response");
         for (int position : delta.literals()) {
             String carrier = log.carrier(digests.get(position));
@@ -141,7 +132,7 @@ final class MaskedRequest {
     /** Returns the sections of the request that the mask has changed, which a worker cannot restore from the log. */
     private Set<String> maskedSections() {
         Set<String> sections = new TreeSet<>();
-        if (!Trees.of(request.instructions()).equals(setup.get("system_instructions"))) {
+        if (!Trees.of(request.instructions()).equals(setup.masked().get("system_instructions"))) {
             sections.add("instructions");
         }
         int lastUser = roles.lastIndexOf("user");
