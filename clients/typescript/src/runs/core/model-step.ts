@@ -4,13 +4,13 @@ import { NotFound, QuotaExceeded, Refused } from "../../errors.js";
 import type { Json } from "../../json.js";
 import { digest } from "../common/digest.js";
 import { nodeFields } from "../common/graph-node.js";
-import { isAltered, maskFields, maskMessage, maskMessages } from "../common/masker.js";
+import { isAltered, maskMessage, maskMessages } from "../common/masker.js";
 import { type Bill, errorText, type Message, type ModelReply, type ModelRequest, textPart } from "../common/messages.js";
 import { hasPlaceholder, orPlaceholder } from "../common/placeholders.js";
 import { activeTraceId } from "../common/trace.js";
 import { type Charge, chargeOf, settlement } from "../costs/charges.js";
 import { mayBeBilled } from "../costs/failures.js";
-import { type Fields, type Lane, newEvent, type RunEvent, type Setup } from "../events/events.js";
+import { type Fields, type Lane, newEvent, type RunEvent } from "../events/events.js";
 import type { Journal } from "../events/journal.js";
 import type { ContractCall, Write } from "../events/write.js";
 import { currentRerun, type LiveCall } from "./active-rerun.js";
@@ -20,6 +20,7 @@ import { requestEvents } from "./request-events.js";
 import type { Run } from "./run.js";
 import type { Asked } from "./run-path.js";
 import type { Settings } from "./settings.js";
+import { type MaskedSetup, maskedSetup } from "./setups.js";
 
 /** One model call. Use `run`; a streaming binding calls `begin` and then `finish` or `fail`. */
 export abstract class ModelStep {
@@ -34,7 +35,7 @@ export abstract class ModelStep {
   protected readonly live: LiveCall | undefined;
   protected key = "";
   protected began = 0;
-  private readonly setup: Setup;
+  private readonly setup: MaskedSetup;
   /** The model of the current provider call. */
   private model: string;
   private reservation: string | undefined;
@@ -55,15 +56,10 @@ export abstract class ModelStep {
       this.rerun?.stops.note(request, owner.ownership.dialog);
     }
     this.live = this.rerun?.liveCall?.(settings, request, lane.parent === undefined ? owner.ownership.dialog : undefined);
-    this.setup = maskFields(settings.masked, {
-      model: request.model,
-      system_instructions: request.instructions ?? null,
-      tool_definitions: request.tools ?? [],
-      settings: request.settings ?? {},
-    });
+    this.setup = maskedSetup(request, settings.masked);
     const messages = maskMessages(settings.masked, request.messages);
     const names = messages.map(digest);
-    this.asked = { lane, messages, names, digest: digest([lane.agent, lane.parent, digest(this.setup), names]) };
+    this.asked = { lane, messages, names, digest: digest([lane.agent, lane.parent, this.setup.digest, names]) };
   }
 
   /**
@@ -131,7 +127,7 @@ export abstract class ModelStep {
 
   /** The request as a rerun compares it. */
   protected get whole(): { readonly messages: readonly Message[] } {
-    return { ...this.setup, messages: this.asked.messages };
+    return { ...this.setup.masked, messages: this.asked.messages };
   }
 
   /** Returns whether the call's end is yet to be recorded, and notes that it now is. */

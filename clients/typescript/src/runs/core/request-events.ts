@@ -1,12 +1,12 @@
 /** Builds the events of a model request. */
 
-import { digest } from "../common/digest.js";
 import { isAltered } from "../common/masker.js";
 import type { Message, ModelRequest } from "../common/messages.js";
 import { delta, userInput } from "../events/delta.js";
-import { type Fields, laneName, newEvent, type RunEvent, type Setup } from "../events/events.js";
+import { type Fields, laneName, newEvent, type RunEvent } from "../events/events.js";
 import type { Log } from "../events/log.js";
 import type { Asked } from "./run-path.js";
+import type { MaskedSetup } from "./setups.js";
 
 const USER_EVENTS_MAX = 50;
 
@@ -14,7 +14,7 @@ const USER_EVENTS_MAX = 50;
 export function requestEvents(
   log: Log,
   key: string,
-  { lane, messages, names, setup, real }: Asked & { readonly setup: Setup; readonly real: ModelRequest },
+  { lane, messages, names, setup, real }: Asked & { readonly setup: MaskedSetup; readonly real: ModelRequest },
   common: Fields,
 ): RunEvent[] {
   if (log.events.has(key)) {
@@ -28,15 +28,14 @@ export function requestEvents(
   const sent = new Set(users.map((at) => names[at]));
   const others = literals.filter((at) => !users.includes(at)).map((at) => [names[at], messages[at]] as [string, Message]);
   const unseen = new Map(others.filter(([name]) => !log.carriers.has(name) && !sent.has(name)));
-  const setupName = digest(setup);
-  const setups = log.setups.has(setupName) ? undefined : { [setupName]: setup };
-  const fields = { ...common, base: base ?? null, input: pieces, new: [...unseen.values()], setup: setupName, setups };
+  const setups = log.setups.has(setup.digest) ? undefined : { [setup.digest]: setup.masked };
+  const fields = { ...common, base: base ?? null, input: pieces, new: [...unseen.values()], setup: setup.digest, setups };
   const causes = [`${base}/response`, ...others.map(([name]) => log.carriers.get(name))];
   return [
     ...users.map((at) => {
       const masked = isAltered(messages[at], real.messages[at]) || undefined;
       return newEvent("user_message", `${key}/user/${at}`, lane, { ...common, message: messages[at] as Message, masked });
     }),
-    newEvent("llm_request", key, lane, { ...fields, tasks: real.tasks }, { model: setup.model }, causes),
+    newEvent("llm_request", key, lane, { ...fields, tasks: real.tasks }, { model: setup.masked.model }, causes),
   ];
 }
