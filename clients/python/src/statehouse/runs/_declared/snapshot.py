@@ -16,6 +16,7 @@ from types import UnionType
 from typing import Any, Union, get_args, get_origin
 from uuid import UUID
 
+from ..._contract import DefaultArgument, TypedArgument
 from .._common.digest import canonical, digest, to_json
 from .._common.info import checked_labels
 from .._common.masker import Masker
@@ -34,6 +35,9 @@ _SCALARS = (str, int, float, bool)
 
 class Snapshot(Arguments):
     """The arguments of one call of a declared function."""
+
+    handles: Json
+    """The arguments that are passed on as they are."""
 
     @abstractmethod
     def call(self) -> Any:
@@ -85,19 +89,20 @@ class ExactSnapshot(Snapshot):
         notes: Collection[str],
     ) -> None:
         self._parameters, self._bound, self._identify, self._notes = parameters, bound, identify, notes
-        data, self._handles = parameters.split(bound)
-        self._receiver = self._handles.get(parameters.self_name or "", getattr(parameters.target, "__self__", None))
+        data, self.handles = parameters.split(bound)
+        self._receiver = self.handles.get(parameters.self_name or "", getattr(parameters.target, "__self__", None))
         taken = bound.arguments.keys() - {parameters.keywords} | ({RECEIVER} if identify else set())
         if twice := taken & bound.arguments.get(parameters.keywords or "", {}).keys():
             raise GuardError(f"{parameters.name} got two arguments named {min(twice)}; rename its parameter")
-        real: Json = {}
+        self._passed: Json = {}
+        """The JSON forms of the caller's own values, which may have a number in place of a `Decimal`."""
         self._copy: Json = {}
         self._unset: dict[str, list[list[str]]] = {}
         for name, value in data.items():
-            real[name], self._copy[name] = self._converted(name, value)
+            self._passed[name], self._copy[name] = self._converted(name, value)
         self._sorted = Defaults(self._copy)
-        shown = to_json(self._copy)
-        visible = deepcopy(real) if shown == real_form(self._copy) else shown
+        real, visible = real_form(self._copy), to_json(self._copy)
+        self._is_converted = real != self._passed
         self._identity = {RECEIVER: self._identified()} if identify else {}
         sent = to_json(self._sorted.given({name: value for name, value in data.items() if name not in notes}))
         defaults = [
@@ -106,16 +111,19 @@ class ExactSnapshot(Snapshot):
         ]
         super().__init__(self._identity | sent, self._identity | real, self._identity | visible, defaults, mask)
 
+    @property
+    def as_passed(self) -> str:
+        return digest(without(self._identity | self._passed, [*self._secret, *self._defaults]))
+
     def describe(self, needs_approval: bool) -> Json:
         members = super().describe(needs_approval)
-        if self._identity or self._notes or self._sorted.filled:
-            real = without(self.real, [(name,) for name in self._identity])
-            released = self._as_released(real, self._sorted)
+        if self._identity or self._notes or self._sorted.filled or self._is_converted:
+            released = self._as_released(self._passed, self._sorted)
             # An approval that did not show the receiver does not cover it.
             members["released"] = released | ({"digest": members["digest"]} if self._identity else {})
         return members
 
-    def revise(self, defaults: Sequence[Json]) -> None:
+    def revise(self, defaults: Sequence[DefaultArgument]) -> None:
         super().revise(defaults)
         for name in self._copy.keys() & {place[0] for place in self._defaults}:
             with suppress(Exception):
@@ -138,7 +146,7 @@ class ExactSnapshot(Snapshot):
     def types(self) -> list[Json]:
         return list(decimals_in(to_json(self._copy, lambda one: _Digits(one) if type(one) is Decimal else ""), _Digits))
 
-    def values_of(self, stored: Json, types: Sequence[Json]) -> Json:
+    def values_of(self, stored: Json, types: Sequence[TypedArgument]) -> Json:
         if any(stored.get(name) != value for name, value in self._identity.items()):
             raise ValueError("the call had another receiver")
         names = stored.keys() - self._identity.keys()
@@ -147,22 +155,23 @@ class ExactSnapshot(Snapshot):
     def call(self) -> Any:
         if self._identity and canonical(self._identified()) != canonical(self._identity[RECEIVER]):
             raise NotStarted(f"the receiver of {self._parameters.name} was changed during its call")
-        bound = self._parameters.joined(self._bound, self._handles | deepcopy(self._copy))
+        bound = self._parameters.joined(self._bound, self.handles | deepcopy(self._copy))
         return self._parameters.target(*bound.args, **bound.kwargs)
 
     def settings(self) -> Json:
         forms = {name: self.real[name] if self.real[name] == self.visible[name] else object() for name in self._copy}
-        exact = self._parameters.joined(self._bound, dict.fromkeys(self._handles, object()) | forms).arguments
-        bound = self._parameters.joined(self._bound, self._handles | self._copy)
-        return self._parameters.settings(bound, {name: exact[name] for name in exact if name not in self._handles})
+        exact = self._parameters.joined(self._bound, dict.fromkeys(self.handles, object()) | forms).arguments
+        bound = self._parameters.joined(self._bound, self.handles | self._copy)
+        return self._parameters.settings(bound, {name: exact[name] for name in exact if name not in self.handles})
 
     def _take(self, place: Place, value: Any) -> None:
-        put(self.real, place, value)
+        for forms in (self.real, self._passed):
+            put(forms, place, value)
 
     def _values(self, forms: Json, copy: Json) -> Values:
         values = Values(deepcopy({name: form for name, form in forms.items() if name not in self._notes}))
         receiver = {RECEIVER: self._receiver} if self._parameters.is_method else {}
-        values.typed = lambda: receiver | self._handles | deepcopy(copy)
+        values.typed = lambda: receiver | self.handles | deepcopy(copy)
         return values
 
     def _converted(self, name: str, value: Any) -> tuple[Any, Any]:
