@@ -40,10 +40,14 @@ class JournalCompressionTest {
                 store.write(unit);
             }
             store.flush();
-            assertThat(store.scrub(Map.of(Table.JOURNAL, List.of(KeyRange.all()))).compact()).isTrue();
+            assertThat(store.scrub(Map.of(Table.JOURNAL, List.of(KeyRange.all())))
+                            .compact())
+                    .isTrue();
         }
         try (var files = Files.list(directory)) {
-            file = files.filter(one -> one.toString().endsWith(".sst")).findFirst().orElseThrow();
+            file = files.filter(one -> one.toString().endsWith(".sst"))
+                    .findFirst()
+                    .orElseThrow();
         }
     }
 
