@@ -22,6 +22,7 @@ import { withSharedReconcile } from "./shared-reconcile.js";
 export class ToolCall extends CoreCall {
   /** The guards whose keys are claimed in addition, each inside the one before it. */
   private readonly further: readonly EnclosingGuard[];
+  private masked = this.settings.masked;
 
   /** `first` is the function's or the recorder's own guard, or else that of an enclosing recorder. */
   constructor(
@@ -87,6 +88,11 @@ export class ToolCall extends CoreCall {
       events.run.ownership.info,
     );
     return new ReleasedCall(events, this.guard, args, recorded);
+  }
+
+  /** A pause is raised at once, and later calls still execute. */
+  protected override siblings(): undefined {
+    return undefined;
   }
 
   /** A tool that is guarded by name is refused only if the recording has the same call. */

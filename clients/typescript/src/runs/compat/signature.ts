@@ -6,13 +6,17 @@ import type { Masker } from "../common/masker.js";
 import { checkLabels } from "../common/run-info.js";
 import { warnOnce } from "../common/warn.js";
 import { isJson } from "../core/declaration.js";
+import type { Settings } from "../core/settings.js";
+import type { ToolRequest } from "../core/tool-request.js";
 import { type Labels, type Signature, type Snapshot, type Target, usesThis } from "../declared/signature.js";
 import type { Identity, JsonObject } from "../guards/arguments.js";
-import { NotStarted } from "../guards/guard.js";
+import { type Guard, NotStarted } from "../guards/guard.js";
 import { JsonArguments, requireComparable } from "./arguments.js";
+import { ToolCall } from "./named-call.js";
 
 /** Accepts every declaration and call that release 0.4 accepted. */
 export class ReleasedSignature implements Signature {
+  readonly fields = [];
   private readonly isMethod: boolean;
 
   constructor(
@@ -31,18 +35,12 @@ export class ReleasedSignature implements Signature {
     return settings;
   }
 
-  onResult(result: unknown): void {
-    if (result !== undefined && !isJson(result)) {
-      warnOnce(
-        `the result of ${this.name} is not JSON, but a repeated call gets its JSON form; ` +
-          "return JSON, or use House.guard, whose type includes that form",
-      );
-    }
+  start(settings: Settings, sessionId: string, request: ToolRequest, guard: Guard): ToolCall {
+    return new ToolCall(settings, sessionId, request, guard);
   }
 }
 
 class ReleasedSnapshot extends JsonArguments implements Snapshot {
-  readonly args = this;
   readonly json = this.real as Json;
 
   constructor(
@@ -84,10 +82,17 @@ class ReleasedSnapshot extends JsonArguments implements Snapshot {
     }
   }
 
-  call(target: Target, rest: readonly unknown[]): unknown {
+  async call(target: Target, rest: readonly unknown[]): Promise<unknown> {
     if (this.isChanged) {
       throw new NotStarted(`the arguments of ${this.tool} were changed during its call; pass a copy`);
     }
-    return Reflect.apply(target, this.receiver, [this.validated, ...rest]);
+    const result: unknown = await Reflect.apply(target, this.receiver, [this.validated, ...rest]);
+    if (result !== undefined && !isJson(result)) {
+      warnOnce(
+        `the result of ${this.tool} is not JSON, but a repeated call gets its JSON form; ` +
+          "return JSON, or use House.guard, whose type includes that form",
+      );
+    }
+    return result;
   }
 }
