@@ -32,7 +32,7 @@ def measure(db: Client, node: Node, *, as_large: bool = False) -> Tables:
         backup = db.admin.backup(node.api, Path(scratch) / "backup")
         database = next(backup.directory.rglob("CURRENT")).parent
         flags = ["--enable-native-access=ALL-UNNAMED", f"-Djava.library.path={libraries / 'native'}"]
-        command = [node.jdk_tool("java"), *flags, "-cp", libraries / "*", _PROGRAM, database]
+        command: list[str | Path] = [node.jdk_tool("java"), *flags, "-cp", libraries / "*", _PROGRAM, database]
         lines = subprocess.check_output([*command, *(["--large"] if as_large else [])], text=True)
     tables = Tables(backup.commit_ts)
     for kind, name, *numbers in (line.split("\t") for line in lines.splitlines()):

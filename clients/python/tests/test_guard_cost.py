@@ -41,4 +41,4 @@ def test_first_call_takes_two_commits_and_a_repeat_one_read(db, api, is_async):
     assert repeats == [Cost(requests=1, commits=0, versions=0, bytes=0)] * 2
     assert (first.requests, first.commits) == (2, 2)
     assert first.versions <= 57, first
-    assert first.bytes <= 13_000, first
+    assert first.bytes <= 11_800, first
