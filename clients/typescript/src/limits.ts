@@ -9,8 +9,8 @@ const OPTIONS = ["tools", "amount", "each", "max", "per", "by", "over", "approve
 
 /** The settings of a limit. It needs `each`, or `max` with `per`, or both. */
 export interface LimitOptions {
-  /** The tools that share the limit. */
-  tools: readonly string[];
+  /** The tool, or the tools that share the limit. */
+  tools: string | readonly string[];
   /** The path of the argument that holds the amount, such as `payment.total`. Without it, each call counts as 1. */
   amount?: string | undefined;
   /** The bound of one call. */
@@ -20,7 +20,7 @@ export interface LimitOptions {
   /** The calendar period, in UTC. */
   per?: "day" | "week" | "month" | undefined;
   /** `label:NAME` or `argument:PATH`, whose values get separate sums. */
-  by?: readonly string[] | undefined;
+  by?: string | readonly string[] | undefined;
   /** The treatment of a call that exceeds a bound. Default: `refuse`. */
   over?: "refuse" | "ask" | "observe" | undefined;
   /** With `ask`, 2 requires two people who have signed in. Default: 1. */
@@ -32,6 +32,8 @@ export interface LimitOptions {
 /** A stored limit. Its bounds are exact decimal strings. */
 export interface Limit extends Readonly<Required<LimitOptions>> {
   readonly name: string;
+  readonly tools: readonly string[];
+  readonly by: readonly string[];
   readonly each: string | undefined;
   readonly max: string | undefined;
 }
@@ -54,7 +56,9 @@ export class Limits {
   /** Sets or replaces a limit. Requires the operator role. A change of `amount`, `per` or `by` starts new sums. */
   async set(name: string, o: LimitOptions & RepeatableOptions): Promise<Limit> {
     requireKnownOptions(o, OPTIONS);
-    const { tools, amount, per, by, over, approvers } = o;
+    const { amount, per, over, approvers } = o;
+    const tools = typeof o.tools === "string" ? [o.tools] : o.tools;
+    const by = typeof o.by === "string" ? [o.by] : o.by;
     const bounds = { each: o.each?.toString(), max: o.max?.toString() };
     const params = { name, tools, amount, ...bounds, per, by, over, approvers, approver_settles: o.approverSettles };
     const info = await this.calls.write("limits.set", params, o);

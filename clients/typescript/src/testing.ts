@@ -38,13 +38,19 @@ export async function testClient(options: StatehouseOptions = {}): Promise<State
   return new Statehouse({ ...defaults, ...options, addresses: options.addresses ?? (await testAddress()) });
 }
 
+/** `node:test` declares that a hook may get the context of a suite, although `beforeEach` gets that of its test. */
+type TestOrHookContext = { after(cleanUp: () => void): unknown } | { readonly name: string; readonly signal: AbortSignal };
+
 /**
  * Points every `House` of the process at the shared node and a new namespace until a test ends, and returns a client of that
  * namespace. `NOT_DONE` from `reconcile` then counts at once. Throws if another test of the process is using the houses.
  *
- * @param test the context of a `node:test` test, or any object whose `after` registers a cleanup
+ * @param test the context of a `node:test` test or `beforeEach` hook, or any object whose `after` registers a cleanup
  */
-export async function testHouses(test: { after(cleanUp: () => void): unknown }): Promise<Statehouse> {
+export async function testHouses(test: TestOrHookContext): Promise<Statehouse> {
+  if (!("after" in test)) {
+    throw new TypeError("testHouses needs a context with after; call it in a test or in beforeEach");
+  }
   const db = await testClient();
   if (testTarget.client !== undefined) {
     throw new Error("another test is using the houses; call testHouses once per test, and run a file's tests one at a time");

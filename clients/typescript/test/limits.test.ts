@@ -29,6 +29,13 @@ test("a refused call names its limit, and runs once there is room", async (t) =>
   assert.equal(await pay(third), "paid C");
 });
 
+test("a house's client sets a limit, and one name stands for a list", async (t) => {
+  await testHouses(t);
+  const limit = await house.client.limits.set("payee", { ...rule, tools: "pay", by: "argument:to", max: 5 });
+  assert.deepEqual([limit.tools, limit.by], [["pay"], ["argument:to"]]);
+  await assert.rejects(pay({ invoice: "A", amount: 6, to: "ada" }), CallRejected);
+});
+
 test("a misspelled option is refused", async (t) => {
   const misspelled = { tools: ["pay"], amont: "amount", max: 50, per: "day" } as const;
   await assert.rejects((await testHouses(t)).limits.set("daily", misspelled), /unknown option amont/);

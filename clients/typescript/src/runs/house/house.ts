@@ -1,5 +1,6 @@
 /** The declared API: guarded functions, entry points and their runs. */
 
+import type { Statehouse } from "../../client.js";
 import { type BaseOptions, settingsOf } from "../core/recorder-options.js";
 import { type FunctionGuard, GuardedFunction } from "../declared/guarded-function.js";
 import type { McpContext } from "../declared/mcp-context.js";
@@ -43,6 +44,11 @@ export class House extends Operations {
   ) {
     super(settingsOf(connector(name, { client, addresses, namespace }), name, options, ["client", "addresses", "namespace"]));
     this.#mask = options.mask;
+  }
+
+  /** The client of the house's namespace, as for limits and approvals. Reading it connects the house. */
+  get client(): Statehouse {
+    return this.settings.client;
   }
 
   /** Guards a function whose pause outside a run becomes a short wait, and then a text for the model. */
