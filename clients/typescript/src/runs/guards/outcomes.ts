@@ -11,8 +11,15 @@ export interface Done<Result> {
   readonly result: Result;
 }
 
-/** Returns the answer of `reconcile` for an effect that has happened. */
+/** Returns the answer of `reconcile` for an effect that has happened. Throws `TypeError` for a promise. */
 export function Done<Result = undefined>(result?: Result): Done<Result> {
+  if (typeof Object(result).then === "function") {
+    if (result instanceof Promise) {
+      // An unhandled rejection would end the process.
+      result.catch(() => undefined);
+    }
+    throw new TypeError("Done got a promise instead of a result; await the lookup in an async reconcile");
+  }
   return { [DONE]: true, result: result as Result };
 }
 

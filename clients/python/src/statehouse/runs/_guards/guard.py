@@ -4,7 +4,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, fields
 from datetime import timedelta
 from enum import Enum
-from inspect import iscoroutinefunction
+from inspect import isawaitable, iscoroutine, iscoroutinefunction
 from typing import Any, Final, Generic, Literal, TypeVar
 
 from ...exceptions import StatehouseError
@@ -18,6 +18,12 @@ class Done(Generic[T_co]):
     """An answer of `reconcile`: the effect has happened, and `result` stands for the tool's result."""
 
     result: T_co
+
+    def __post_init__(self) -> None:
+        if isawaitable(self.result):
+            if iscoroutine(self.result):
+                self.result.close()
+            raise TypeError("Done got an awaitable instead of a result; await the lookup in an async reconcile")
 
 
 class Finding(Enum):
