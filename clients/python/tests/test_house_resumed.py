@@ -14,7 +14,19 @@ from types import SimpleNamespace
 import pytest
 from houses import approve, served
 
-from statehouse import GuardError, House, Pause, ResultUnavailable, RunPaused, current_run, is_pause
+from statehouse import (
+    NOT_DONE,
+    UNKNOWN,
+    Done,
+    GuardError,
+    House,
+    Pause,
+    ResultUnavailable,
+    RunPaused,
+    current_call,
+    current_run,
+    is_pause,
+)
 from statehouse.runs import PauseSignal, Recorder, RunNotRestorable
 
 TOKEN = "eyJ" + "a" * 12 + ".eyJ" + "b" * 12 + "." + "c" * 12
@@ -325,3 +337,111 @@ def test_a_recorder_executes_a_new_call_and_warns_of_the_effect_that_it_has_not_
     resumed(db, shop.house, checkout)
     assert shop.done == ["pay", "pay", "ship"]
     assert "pass that id or list to it as an argument" in caplog.text
+
+
+class Bank:
+    """Its payment takes effect and times out. A person then reports the outcome."""
+
+    def __init__(self, db, kind=House):
+        shop = Shop(db, kind)
+        self.db, self.house, self.is_paid = db, shop.house, False
+
+        @self.house.guard(key=shop._key, name="wire")
+        def wire(order: str):
+            self.is_paid = True
+            raise TimeoutError
+
+        self._wire = wire
+
+    def pay_unless_paid(self):
+        return "not paid" if self.is_paid else self._wire("A")
+
+    def pause(self, call, status="succeeded"):
+        with pytest.raises(RunPaused):
+            call()
+        self.db.execute("tools.reconcile", {"key": "wire/A", "outcome": status, "output": "wired"})
+
+
+@pytest.mark.parametrize("form", ["served", "plain", "async", "stream", "async stream"])
+def test_a_run_that_skips_its_call_in_flight_fails_until_it_reaches_it(db, form):
+    bank = Bank(db)
+
+    async def coroutine():
+        return bank.pay_unless_paid()
+
+    def stream():
+        yield bank.pay_unless_paid()
+
+    async def async_stream():
+        yield bank.pay_unless_paid()
+
+    async def joined(chunks):
+        return "".join([chunk async for chunk in chunks])
+
+    function, read = {
+        "async": (coroutine, asyncio.run),
+        "stream": (stream, "".join),
+        "async stream": (async_stream, lambda chunks: asyncio.run(joined(chunks))),
+    }.get(form, (lambda: bank.pay_unless_paid(), str))
+    settle = bank.house.entry(name="settle")(function).with_options(session_id="s", run_id="r")
+    bank.pause(lambda: read(settle()))
+
+    def resume():
+        if form == "served":
+            raise asyncio.run(served(bank.house))
+        read(settle())
+
+    with pytest.raises(RunNotRestorable, match="without the result of its call wire/A"):
+        resume()
+    assert [run.status for run in bank.house.runs("s")] == ["failed"]
+    bank.is_paid = False
+    assert read(settle()) == "wired"
+
+
+@pytest.mark.parametrize(("kind", "status"), [(House, "failed"), (Recorder, "succeeded")])
+def test_a_run_may_skip_a_call_without_effect_and_a_recorder_any_call(db, kind, status):
+    bank = Bank(db, kind)
+    bank.pause(bank.house.entry(name="settle")(lambda: bank.pay_unless_paid()), status)
+    assert asyncio.run(served(bank.house)) == "not paid"
+
+
+def test_a_reconciled_call_stands_for_the_calls_inside_it(db):
+    bank = Bank(db)
+    outer = bank.house.guard(key="order", name="outer")(lambda order: bank.pay_unless_paid())
+    settle = bank.house.entry(name="settle")(lambda: outer("A")).with_options(session_id="s", run_id="r")
+    bank.pause(settle)
+    db.execute("tools.reconcile", {"key": "outer/A", "outcome": "succeeded", "output": "all done"})
+    assert settle() == "all done"
+
+
+def test_done_with_a_coroutine_settles_nothing(db, caplog):
+    @House("shop", client=db).guard(key="order", reconcile=lambda order: Done(asyncio.sleep(0)))
+    def wire(order: str):
+        raise TimeoutError
+
+    with pytest.raises(RunPaused):
+        wire("A")
+    assert "await the lookup" in caplog.text
+
+
+@pytest.mark.parametrize("is_in_run", [False, True])
+def test_a_repeat_reconciles_with_the_earlier_notes_and_executes_with_its_own(statehouse_houses, is_in_run):
+    house, asked, keys = House("shop"), [], []
+
+    def find(reason: str):
+        asked.append(reason)
+        return NOT_DONE if len(asked) > 1 else UNKNOWN
+
+    @house.guard(key="order", notes=["reason"], reconcile=find)
+    def refund(order: str, reason: str):
+        keys.append(current_call().idempotency_key)
+        if reason == "invalid":
+            raise ValueError(reason)
+        return reason
+
+    call = house.entry(name="handle")(lambda order, reason: refund(order, reason)) if is_in_run else refund
+    with pytest.raises(RunPaused):
+        call("A", "invalid")
+
+    assert call("A", "duplicate") == "duplicate"
+    assert (set(asked), keys) == ({"invalid"}, [keys[0]] * 2)

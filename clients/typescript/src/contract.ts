@@ -887,6 +887,7 @@ export type BeginGuard = {
   readonly digest: string;
   readonly given: string;
   readonly defaults?: ReadonlyArray<DefaultArgument> | undefined;
+  readonly notes?: ReadonlyArray<DefaultArgument> | undefined;
   readonly types?: ReadonlyArray<TypedArgument> | undefined;
   readonly displaced?: ReadonlyArray<string> | undefined;
   readonly approval: boolean;
@@ -1336,7 +1337,7 @@ export type RunCancellation = {
   readonly is_stop?: boolean;
 };
 
-/** A run. `owner` is the worker of a running run. Only `runs.get` returns the user messages in `input`, and the granted approvals whose calls the run has not reached. Only that method and `runs.acquire` return `settings`. A paused run that `is_queued` waits for its turn. */
+/** A run. `owner` is the worker of a running run. Only `runs.get` returns the user messages in `input`, and the granted approvals whose calls the run has not reached. Only that method and `runs.acquire` return `settings`, and `undelivered_calls`: the keys of the strict calls that earlier attempts have claimed, that may have taken effect, and whose results the run has not received. A paused run that `is_queued` waits for its turn. */
 export type RunInfo = {
   readonly id: string;
   readonly session_id: string;
@@ -1357,6 +1358,7 @@ export type RunInfo = {
   readonly entry?: string;
   readonly settings?: Json;
   readonly unused_approvals?: Array<string>;
+  readonly undelivered_calls?: Array<string>;
   readonly is_queued?: boolean;
 };
 

@@ -4,9 +4,20 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { test } from "node:test";
+import { beforeEach, describe, test } from "node:test";
 import { OpenAI } from "openai";
-import { CallRejected, currentCall, GuardError, House, KeyConflict, NOT_DONE, RunPaused, RunStopped } from "../src/house.js";
+import {
+  CallRejected,
+  currentCall,
+  Done,
+  GuardError,
+  House,
+  KeyConflict,
+  NOT_DONE,
+  RunPaused,
+  RunStopped,
+  UNKNOWN,
+} from "../src/house.js";
 import type { Statehouse } from "../src/index.js";
 import { freePort, testAddress, testClient, testHouses } from "../src/testing.js";
 import { ANSWER, BILL, Provider } from "./provider.js";
@@ -220,4 +231,60 @@ test("what a house lacks is refused by name", async (t) => {
   const db = await setUp(t);
   assert.throws(() => new House("a", { client: db, addresses: "localhost" }), /both client and addresses/);
   await assert.rejects(testHouses(t), /another test is using the houses/);
+});
+
+describe("an unknown outcome", () => {
+  beforeEach(async (t) => {
+    await testHouses(t);
+  });
+
+  const timeOut = (): never => {
+    throw new Error("timeout");
+  };
+
+  for (const isServed of [false, true]) {
+    test(`fails the resumed run that skips its call, ${isServed ? "in serve" : "for its caller"}`, async () => {
+      const shop = new House("shop");
+      let [isPaid, isChecking] = [false, true];
+      const wire = shop.guard({ name: "wire", key: "invoice" }, (_: Bill): string => {
+        isPaid = true;
+        return timeOut();
+      });
+      const entry = shop.entry("settle", async () => (isPaid && isChecking ? "not paid" : wire(BILL)));
+      const settle = entry.withOptions({ sessionId: "s", runId: "r" });
+      await assert.rejects(settle(), RunPaused);
+      await shop.client.execute("tools.reconcile", { key: `wire/${BILL.invoice}`, outcome: "succeeded", output: "wired" });
+
+      const end = await (isServed ? serveOne(shop) : settle().catch((error: unknown) => error));
+
+      assert.match(String(end), /^RunNotRestorable: .* without the result of its call wire\//);
+      assert.equal((await shop.runs("s"))[0]?.status, "failed");
+      isChecking = false;
+      assert.equal(await settle(), "wired");
+    });
+  }
+
+  test("is not settled by Done with a promise", async () => {
+    const reconcile = () => Done(Promise.reject(new Error("no such payment")));
+    const wire = new House("shop").guard({ name: "wire", key: "invoice", reconcile }, (_: Bill): unknown => timeOut());
+    await assert.rejects(wire(BILL), RunPaused);
+    assert.throws(reconcile, /await the lookup/);
+  });
+
+  test("is reconciled with its own notes, and repeated with the caller's under the same idempotency key", async () => {
+    type Refund = { order: string; reason: string };
+    const [asked, keys] = [[] as string[], [] as unknown[]];
+    const reconcile = ({ reason }: Refund) => (asked.push(reason) > 1 ? NOT_DONE : UNKNOWN);
+    const refund = new House("shop").guard(
+      { name: "refund", key: "order", notes: ["reason"], reconcile },
+      ({ reason }: Refund) => {
+        keys.push(currentCall().idempotencyKey);
+        return reason === "invalid" ? timeOut() : reason;
+      },
+    );
+    await assert.rejects(refund({ order: "A", reason: "invalid" }), RunPaused);
+
+    assert.equal(await refund({ order: "A", reason: "duplicate" }), "duplicate");
+    assert.deepEqual([new Set(asked), keys], [new Set(["invalid"]), [keys[0], keys[0]]]);
+  });
 });

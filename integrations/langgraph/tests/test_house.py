@@ -7,14 +7,16 @@ from uuid import uuid4
 import pytest
 from houses import approve, served, tool_calls
 from langchain.agents import create_agent
+from langchain.agents.middleware import wrap_tool_call
 from langchain_core.language_models import BaseChatModel
-from langchain_core.messages import AIMessage
+from langchain_core.messages import AIMessage, ToolMessage
 from langchain_core.outputs import ChatGeneration, ChatResult
 from langgraph.checkpoint.memory import InMemorySaver
 from langgraph.graph import START, MessagesState, StateGraph
 
 from langgraph_checkpoint_statehouse import StatehouseSaver
 from statehouse import UNKNOWN, Done, House
+from statehouse.runs import RunNotRestorable
 
 
 class Clerk(BaseChatModel):
@@ -107,6 +109,38 @@ def test_serve_repeats_a_lookup_without_adding_events_and_finishes_the_turn(shop
     assert [ask_again()[0].kind for _ in range(3)] == ["outcome_unknown"] * 3
     assert len(list(db.sessions.events("s"))) == events
     assert (ask_again()["messages"][-1].text, shop.paid) == ("found", ["A"])
+
+
+@pytest.mark.parametrize("is_served", [False, True])
+@pytest.mark.parametrize("is_settled", [False, True])
+def test_a_resumed_run_fails_if_middleware_keeps_it_from_its_call_in_flight(shop, is_served, is_settled):
+    @shop.house.guard(key="order", reconcile=lambda order: UNKNOWN)
+    def wire(order: str, amount: Decimal) -> str:
+        """Sends money."""
+        shop.paid.append(order)
+        raise TimeoutError
+
+    @wrap_tool_call
+    async def check_balance(request, handler):
+        return ToolMessage("not paid", tool_call_id=request.tool_call["id"]) if shop.paid else await handler(request)
+
+    def invoke(input):
+        return asyncio.run(graph.ainvoke(input, {"configurable": {"thread_id": "s"}}))
+
+    def resume():
+        if is_served:
+            raise asyncio.run(served(shop.house))
+        invoke(None)
+
+    graph = shop.house.attach(create_agent(Clerk(), [wire], middleware=[check_balance], checkpointer=InMemorySaver()))
+    assert invoke({"messages": [("user", "wire A 5")]})["__interrupt__"][0].value["kind"] == "outcome_unknown"
+    if is_settled:
+        shop.db.execute("tools.reconcile", {"key": "wire/A", "outcome": "succeeded", "output": "wired"})
+    else:
+        shop.db.execute("tools.ask_again", {"key": "wire/A"})
+    with pytest.raises(RunNotRestorable, match="without the result of its call wire/A"):
+        resume()
+    assert [run.status for run in shop.house.runs("s")] == ["failed"]
 
 
 def test_a_rejection_reaches_the_model(shop):

@@ -838,6 +838,7 @@ class BeginGuard(TypedDict):
     digest: str
     given: str
     defaults: NotRequired[Sequence[DefaultArgument] | None]
+    notes: NotRequired[Sequence[DefaultArgument] | None]
     types: NotRequired[Sequence[TypedArgument] | None]
     displaced: NotRequired[Sequence[str] | None]
     approval: bool
@@ -1240,7 +1241,7 @@ class RunCancellation(TypedDict):
     is_stop: NotRequired[bool]
 
 class RunInfo(TypedDict):
-    """A run. `owner` is the worker of a running run. Only `runs.get` returns the user messages in `input`, and the granted approvals whose calls the run has not reached. Only that method and `runs.acquire` return `settings`. A paused run that `is_queued` waits for its turn."""
+    """A run. `owner` is the worker of a running run. Only `runs.get` returns the user messages in `input`, and the granted approvals whose calls the run has not reached. Only that method and `runs.acquire` return `settings`, and `undelivered_calls`: the keys of the strict calls that earlier attempts have claimed, that may have taken effect, and whose results the run has not received. A paused run that `is_queued` waits for its turn."""
     id: str
     session_id: str
     agent: str
@@ -1260,6 +1261,7 @@ class RunInfo(TypedDict):
     entry: NotRequired[str]
     settings: NotRequired[Any]
     unused_approvals: NotRequired[list[str]]
+    undelivered_calls: NotRequired[list[str]]
     is_queued: NotRequired[bool]
 
 class PausedCall(TypedDict):

@@ -66,6 +66,20 @@ test("a guarded tool's error result is an unknown outcome", async (t) => {
   assert.equal((await attach(house, { answer, tools: { pay } })("s", "pay A")).kind, "outcome_unknown");
 });
 
+test("a resumed run fails if its tool no longer reaches the call that was in flight", async (t) => {
+  await testHouses(t);
+  const [house, paid] = [new House("support", { price: () => 0 }), []];
+  const wire = house.guard({ name: "wire", key: "order" }, ({ order }) => {
+    throw new Error(`timeout ${paid.push(order)}`);
+  });
+  const pay = ({ order }) => (paid.length > 0 ? "not paid" : wire({ order }));
+  const agent = house.attach(agentOf({ answer, tools: { pay } }, new MemorySaver()));
+  const config = { configurable: { thread_id: "s" } };
+  assert.equal(textOf(await agent.invoke(input("pay A"), config)).kind, "outcome_unknown");
+  await assert.rejects(agent.invoke(null, config), /without the result of its call wire\/A/);
+  assert.equal((await house.runs("s"))[0].status, "failed");
+});
+
 test("a subclass that does more than call its guarded function has its own record, so a rerun withholds it", async (t) => {
   await testHouses(t);
   const [house, effects] = [new House("support", { price: () => 0 }), []];

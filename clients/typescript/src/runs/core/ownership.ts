@@ -86,6 +86,8 @@ export class Ownership {
   /** The run's status before this invocation acquired it; undefined if this invocation started it. */
   previous: RunStatus | undefined;
   followsCutOff = false;
+  /** Whether an earlier attempt has left a guarded call without receiving its result. */
+  hadUndeliveredCalls = false;
   /** That of the scope, if the run has one. */
   dialog = new Dialog();
   /** The settings with which the run began, once it has been acquired. */
@@ -259,13 +261,14 @@ export class Ownership {
     this.origin = origin as Origin | undefined;
     this.answered ??= answer.answered;
     this.followsCutOff = answer.follows_cut_off === true;
+    this.hadUndeliveredCalls = answer.run.undelivered_calls !== undefined;
     this.answer = undefined;
     this.own();
   }
 
   /**
    * Throws if the run was cancelled or taken over after its last fenced request. If it is about to complete, also throws if
-   * it has not reached a call that was approved.
+   * it has not reached a call that was approved, or that an earlier attempt had begun.
    */
   async requireDeliverable(isComplete: boolean): Promise<void> {
     const { id, sessionId } = this.info;
@@ -275,6 +278,13 @@ export class Ownership {
     }
     if (now.status === "superseded" || now.attempt > this.info.attempt) {
       throw new RunLost(`run ${id} of session ${sessionId} was superseded, or another worker has taken it over`, "FENCED");
+    }
+    const [undelivered] = (isComplete && now.undelivered_calls) || [];
+    if (undelivered !== undefined) {
+      throw new RunNotRestorable(
+        `run ${id} of session ${sessionId} ended without the result of its call ${undelivered}, which may have taken effect; ` +
+          "make the resumed code reach that call and retry the run, or check the call's outcome and cancel the run",
+      );
     }
     const [unused] = (isComplete && now.unused_approvals) || [];
     if (unused !== undefined) {

@@ -261,11 +261,20 @@ export class Run {
     await this.release(status, ending);
   }
 
-  /** Ends the run, unless a serve loop must deliver its result first. */
+  /** Ends the run, unless a serve loop must deliver its result first. Throws if it lacks the result of a call in flight. */
   async report(ending: Ending): Promise<void> {
     this.reported = ending;
     this.awaitDetached(ending.error, []);
-    await (this.invocation.isServed || this.end(ending));
+    if (this.invocation.isServed) {
+      return;
+    }
+    if (this.ownership.hadUndeliveredCalls && this.state.phase === "owned" && this.statusOf(ending) === "completed") {
+      await this.ownership.requireDeliverable(true).catch(async (error: unknown) => {
+        await this.end({ error }).catch(() => undefined);
+        throw error;
+      });
+    }
+    await this.end(ending);
   }
 
   /** Makes the run wait, if the error is the pause of a function that it has called without its context. */

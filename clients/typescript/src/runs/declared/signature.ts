@@ -193,6 +193,7 @@ class ExactSnapshot extends Arguments implements Snapshot {
     masked: Masker,
     private readonly form: Form,
     private readonly caller: Caller,
+    private readonly unrevised?: Arguments,
   ) {
     const real = form.json as JsonObject;
     const notes = caller.signature.notes.filter((name) => Object.hasOwn(real, name)).sort();
@@ -221,7 +222,8 @@ class ExactSnapshot extends Arguments implements Snapshot {
     const before = digest(put(this.real, [RECEIVER], this.hasReceiver ? undefined : this.real[RECEIVER]));
     // Release 0.4 compared the notes. An approval that did not show the receiver does not cover it.
     const released = before === own.given ? undefined : { given: before, digest: this.hasReceiver ? own.digest : before };
-    return { ...own, released, is_strict: true };
+    const { defaults: notes } = this.unrevised ?? this;
+    return { ...own, notes: notes.length > 0 ? notes : undefined, released, is_strict: true };
   }
 
   values(form: Form = this.form): Members {
@@ -249,7 +251,7 @@ class ExactSnapshot extends Arguments implements Snapshot {
 
   withDefaults(stored: readonly Default[]): Arguments {
     const json = stored.reduce<unknown>((all, { path, value }) => put(all, path, value), this.real) as Json;
-    return new ExactSnapshot(this.masked, { json, types: this.types }, this.caller);
+    return new ExactSnapshot(this.masked, { json, types: this.types }, this.caller, this.unrevised ?? this);
   }
 
   settings(): Readonly<Record<string, unknown>> {

@@ -25,7 +25,7 @@ export type Path = Default["path"];
 export type JsonObject = Readonly<Record<string, Json>>;
 
 /** The members of `guard.begin` that identify the arguments. */
-export type Identity = Pick<BeginGuard, "input" | "digest" | "given" | "defaults" | "released" | "is_strict">;
+export type Identity = Pick<BeginGuard, "input" | "digest" | "given" | "defaults" | "notes" | "released" | "is_strict">;
 
 /** The arguments with which a guarded tool must run, because its schema may generate other defaults each time. */
 export interface CheckedArguments {

@@ -185,6 +185,7 @@ class Invocation:
         """Raises if a graph has found nothing to continue although a call was approved, as after a node was renamed."""
         if self._mode == "continue" and not self.scope.served and self.scope.previous in ("ready", "failed"):
             yield Call(self.scope.require_progress, self.scope.arequire_progress)
+        yield Call(self.scope.require_results, self.scope.arequire_results)
 
     def end(self, error: BaseException | None, is_dropped: bool) -> Plan[None]:
         """Releases the run. It has completed if the consumer has left the stream after the final answer."""

@@ -124,6 +124,8 @@ class Run:
         self.has_request: bool = False
         self.follows_unfinished: bool = False
         self.follows_cut_off: bool = False
+        self.had_undelivered_calls: bool = False
+        """Whether an earlier attempt has left a guarded call without receiving its result."""
         self.stop: RunLost | None = None
         """The hand-back or cancellation that ends this attempt, whatever the framework does with the exception."""
         self.stopped_calls: set[str] = set()
@@ -569,6 +571,7 @@ class Run:
                 stored.get("values", {}), stored.get("lost", ()), stored.get("origin", {})
             )
             self.answered = answer.get("answered")
+            self.had_undelivered_calls = "undelivered_calls" in answer["run"]
         elif answer.get("run"):
             self.info = replace(info_of(answer["run"]), context=self.info.context)
         self.follows_cut_off = bool(answer and answer.get("follows_cut_off"))
@@ -645,13 +648,22 @@ class Run:
         return self._supersede == "session" or other.agent == self.info.agent
 
     def require_deliverable(self) -> None:
-        """Raises if the run was cancelled or taken over after its last fenced request, or has skipped an approved call."""
+        """Raises if the run was cancelled or taken over after its last fenced request.
+
+        It also raises if the attempt has skipped a call that was approved, or that an earlier one had begun.
+        """
         stored = self._stored()
         now = info_of(stored)
         if now.status == "cancelled":
             self.stop = cancelled_error(now)
         if self.stop or now.status == "superseded" or now.attempt > self.info.attempt:
             raise self.lost()
+        if undelivered := stored.get("undelivered_calls"):
+            raise RunNotRestorable(
+                f"run {now.id} of session {now.session_id} ended without the result of its call {undelivered[0]}, "
+                "which may have taken effect; make the resumed code reach that call and retry the run, "
+                "or check the call's outcome and cancel the run"
+            )
         if unused := stored.get("unused_approvals"):
             raise RunNotRestorable(
                 f"run {now.id} of session {now.session_id} ended without reaching its approved call {unused[0]}; "

@@ -302,6 +302,22 @@ class RunScope:
         """Async version of `require_progress`."""
         await offload(self.require_progress)
 
+    def require_results(self) -> None:
+        """Raises `RunNotRestorable` if an attempt is about to complete without the result of a call that was in flight."""
+        for run in self._awaiting_results():
+            run.require_deliverable()
+
+    async def arequire_results(self) -> None:
+        """Async version of `require_results`."""
+        if self._awaiting_results():
+            await offload(self.require_results)
+
+    def _awaiting_results(self) -> list[Run]:
+        """`serve` checks its own run."""
+        if self.is_released or self._is_interrupted or self.pauses:
+            return []
+        return [run for run in list(self._runs.values()) if run.had_undelivered_calls and not run.is_served]
+
     def note_context(self, context: object) -> None:
         """Notes the framework's context argument. `serve` can restore it only if it is also the run's context."""
         stored = self.options.get("context")
@@ -369,6 +385,12 @@ class RunScope:
 
     def __exit__(self, kind: object, error: BaseException | None, trace: object) -> None:
         with self._entered:
+            try:
+                if error is None:
+                    self.require_results()
+            except BaseException as failure:
+                self.release(failure)
+                raise
             self.release(error)
         self.raise_if_paused(error)
 
@@ -377,6 +399,12 @@ class RunScope:
 
     async def __aexit__(self, kind: object, error: BaseException | None, trace: object) -> None:
         with self._entered:
+            try:
+                if error is None:
+                    await self.arequire_results()
+            except BaseException as failure:
+                await self.arelease(failure)
+                raise
             await self.arelease(error)
         self.raise_if_paused(error)
 

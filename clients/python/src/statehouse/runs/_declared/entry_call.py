@@ -52,6 +52,7 @@ class EntryCall:
             return stream
         with self._part():
             self._end(result)
+            self._scope.require_results()
         self._scope.release()
         return result
 
@@ -66,6 +67,7 @@ class EntryCall:
             return stream
         async with self._apart():
             self._end(result)
+            await self._scope.arequire_results()
         await self._scope.arelease()
         return result
 
@@ -87,6 +89,7 @@ class EntryCall:
             with self._part():
                 if (chunk := next(source, _END)) is _END:
                     self._close()
+                    self._scope.require_results()
                     break
                 self._result.add(chunk)
             try:
@@ -113,6 +116,7 @@ class EntryCall:
             async with self._apart():
                 if (chunk := await anext(source, _END)) is _END:
                     self._close()
+                    await self._scope.arequire_results()
                     break
                 self._result.add(chunk)
             try:

@@ -110,13 +110,14 @@ class ExactSnapshot(Snapshot):
             *((name,) for name in notes if name in real),
         ]
         super().__init__(self._identity | sent, self._identity | real, self._identity | visible, defaults, mask)
+        self._own_notes = deepcopy(self._listed(one for one in self._defaults if one[0] in notes))
 
     @property
     def as_passed(self) -> str:
         return digest(without(self._identity | self._passed, [*self._secret, *self._defaults]))
 
     def describe(self, needs_approval: bool) -> Json:
-        members = super().describe(needs_approval)
+        members = super().describe(needs_approval) | ({"notes": self._own_notes} if self._own_notes else {})
         if self._identity or self._notes or self._sorted.filled or self._is_converted:
             released = self._as_released(self._passed, self._sorted)
             # An approval that did not show the receiver does not cover it.

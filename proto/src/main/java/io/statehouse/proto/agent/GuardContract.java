@@ -115,13 +115,15 @@ public final class GuardContract {
     /**
      * The arguments of a call. {@code input} is their masked form, {@code digest} covers their real values, and
      * {@code given} covers those values without the {@code defaults}. Only calls with {@code types}, which may be empty,
-     * reconcile each other.
+     * reconcile each other. {@code notes} are the defaults that are the caller's free text, with the values that it passed;
+     * a {@code revise} verdict does not change them.
      */
     public record GuardedArguments(
             RawJson input,
             @NotEmpty String digest,
             @NotEmpty String given,
             @Nullable List<DefaultArgument> defaults,
+            @Nullable List<DefaultArgument> notes,
             @Nullable List<TypedArgument> types) {}
 
     /** The digests that a client of release 0.4 gave the same arguments. They match its approvals and claims, and are not stored. */

@@ -238,7 +238,9 @@ public final class RunLifecycleContract {
 
     /**
      * A run. {@code owner} is the worker of a running run. Only {@code runs.get} returns the user messages in {@code input}, and
-     * the granted approvals whose calls the run has not reached. Only that method and {@code runs.acquire} return {@code settings}.
+     * the granted approvals whose calls the run has not reached. Only that method and {@code runs.acquire} return {@code settings},
+     * and {@code undelivered_calls}: the keys of the strict calls that earlier attempts have claimed, that may have taken effect,
+     * and whose results the run has not received.
      * A paused run that {@code is_queued} waits for its turn.
      */
     public record RunInfo(
@@ -261,6 +263,7 @@ public final class RunLifecycleContract {
             @Omitted @Nullable String entry,
             @Omitted @Nullable RawJson settings,
             @Omitted @Nullable List<String> unusedApprovals,
+            @Omitted @Nullable List<String> undeliveredCalls,
             @Omitted @Nullable Boolean isQueued) {}
 
     /** The person who cancelled a run, and the reason. With {@code is_stop}, {@code runs.stop} or a later message did. */

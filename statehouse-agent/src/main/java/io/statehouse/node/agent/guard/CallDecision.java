@@ -166,7 +166,7 @@ final class CallDecision {
         requireSameFunction();
         StoredArguments sent = StoredArguments.of(request.arguments());
         StoredArguments kept = keptArguments(sent);
-        if (kept.hasShapeOf(sent) && !kept.hasValuesOf(sent)) {
+        if (!kept.hasValuesOf(sent)) {
             return new Verdict.Revise(requestedKey(), kept.defaults(), null);
         }
         boolean isFromOtherRun = !call.isNew() && !call.run().equals(run.id());
@@ -181,6 +181,10 @@ final class CallDecision {
             return raised;
         }
         Verdict answered = holder == null ? byRecord() : null;
+        if (answered == null && !keptArguments(sent).hasValuesOf(sent)) {
+            // The finding has settled the claim whose notes the request has. The next round restores the caller's own.
+            answered = waitFor(change, slot.key(), Objects.requireNonNull(slot.record()));
+        }
         answered = answered == null ? byEarlierEffect() : answered;
         Verdict verdict = replay.note(answered == null ? claim() : answered);
         if (verdict instanceof Verdict.Refuse refusal) {
@@ -200,7 +204,10 @@ final class CallDecision {
         }
     }
 
-    /** An unknown outcome is reconciled with the defaults that its tool ran with, even if another call made the claim. */
+    /**
+     * An unknown outcome is reconciled with the defaults that its tool ran with, even if another call made the claim. Otherwise
+     * a call keeps its defaults, but its notes only if an approval has shown them.
+     */
     private StoredArguments keptArguments(StoredArguments sent) {
         ToolRecord record = slot.record();
         DocumentBuilder guard = record == null ? null : record.guard();
@@ -209,7 +216,12 @@ final class CallDecision {
                 && record.status() == ToolStatus.AMBIGUOUS
                 && owner.maySee(record, change)
                 && StoredArguments.read(guard).hasShapeOf(sent);
-        return isUnknown ? StoredArguments.read(Objects.requireNonNull(guard)) : call.arguments();
+        if (isUnknown) {
+            return StoredArguments.read(Objects.requireNonNull(guard));
+        }
+        boolean isKnown = call.arguments().hasShapeOf(sent);
+        StoredArguments kept = isKnown ? call.arguments() : sent;
+        return isKnown && approval.exists() ? kept : kept.withNotesOf(request);
     }
 
     private String requestedKey() {

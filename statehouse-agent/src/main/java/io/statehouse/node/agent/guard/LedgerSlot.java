@@ -1,10 +1,13 @@
 package io.statehouse.node.agent.guard;
 
 import io.statehouse.node.agent.limit.CallLimits;
+import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.method.ToolCallKey;
+import io.statehouse.node.agent.run.RunFences;
+import io.statehouse.node.agent.run.UndeliveredClaims;
 import io.statehouse.node.agent.session.HoldScopes;
 import io.statehouse.node.agent.session.SessionChange;
 import io.statehouse.node.agent.tool.CallsInFlight;
@@ -243,19 +246,31 @@ final class LedgerSlot {
         if (request.policy().canReconcile()) {
             facts.with(CAN_RECONCILE, true);
         }
+        if (isAwaited(request)) {
+            facts.with(
+                    UndeliveredClaims.AWAITED_IN,
+                    RunFences.require(change, request.call().run()).attempt());
+        }
         FunctionIds.writeTo(facts, request);
         claimed.setGuard(StoredArguments.of(request.arguments()).writeTo(owner.writeTo(facts)));
         return claimed;
     }
 
-    /** Keeps the key of the previous claim if that had the same arguments and the same generation. */
+    /** An enclosing guarded call stands for this one: if it is reconciled, its function is not executed again. */
+    private static boolean isAwaited(BeginGuard request) {
+        return Defaults.isTrue(request.policy().isStrict())
+                && (request.within() == null || request.within().steps().isEmpty());
+    }
+
+    /** Keeps the key of the previous claim if that had the same generation, and the same arguments apart from notes. */
     private @Nullable String idempotencyKey(
             BeginGuard request, @Nullable ToolRecord previous, KeyGeneration generation) {
         DocumentBuilder guard =
                 previous == null || previous.keyGeneration().number() != generation.number() ? null : previous.guard();
         StoredArguments claimed = guard == null ? null : StoredArguments.read(guard);
-        boolean isEqual = claimed != null
-                && (claimed.agreesWith(StoredArguments.of(request.arguments())) || claimed.isReleasedFormOf(request));
+        StoredArguments sent = StoredArguments.of(request.arguments()).withNotesOf(request);
+        boolean isEqual =
+                claimed != null && (claimed.withNotesOf(request).agreesWith(sent) || claimed.isReleasedFormOf(request));
         String kept = guard != null && isEqual ? guard.optionalText(ToolRecord.IDEMPOTENCY_KEY) : null;
         return kept == null ? deriveIdempotencyKey(request, generation) : kept;
     }

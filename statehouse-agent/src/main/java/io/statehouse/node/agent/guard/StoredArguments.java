@@ -42,6 +42,17 @@ record StoredArguments(String given, List<DefaultArgument> defaults) {
                                 defaults.stream().map(ContractCodec::encode).toList()));
     }
 
+    /** Returns these arguments with the free text that the request's caller has passed. */
+    StoredArguments withNotesOf(BeginGuard request) {
+        Map<String, DefaultArgument> notes = new HashMap<>();
+        Defaults.orEmpty(request.arguments().notes()).forEach(note -> notes.put(canonical(note.path()), note));
+        return new StoredArguments(
+                given,
+                defaults.stream()
+                        .map(one -> notes.getOrDefault(canonical(one.path()), one))
+                        .toList());
+    }
+
     /** Returns whether the two differ at most in the values of their defaults, which validation may regenerate. */
     boolean hasShapeOf(StoredArguments other) {
         return given.equals(other.given)

@@ -208,7 +208,8 @@ final class RunViews {
 
     /** Describes a run to the attempt that has acquired it. */
     RunInfo describeToOwner(StoredRun run) {
-        return describe(run, RunStatus.RUNNING, new StoredRun.Details(null, settings(run), null));
+        return describe(
+                run, RunStatus.RUNNING, new StoredRun.Details(null, settings(run), null, undeliveredCalls(run)));
     }
 
     private RunInfo describe(StoredRun run, RunStatus status, StoredRun.Details details) {
@@ -223,7 +224,14 @@ final class RunViews {
                 .toList();
         List<String> unused = unusedApprovals(run);
         return describe(
-                run, status(run), new StoredRun.Details(input, settings(run), unused.isEmpty() ? null : unused));
+                run,
+                status(run),
+                new StoredRun.Details(input, settings(run), unused.isEmpty() ? null : unused, undeliveredCalls(run)));
+    }
+
+    private @Nullable List<String> undeliveredCalls(StoredRun run) {
+        List<String> claimed = UndeliveredClaims.ofEarlierAttempts(call, view, sessionId, run);
+        return claimed.isEmpty() ? null : claimed;
     }
 
     /** A displaced call does not count: the run has made another guarded call in its place, and cannot return to it. */

@@ -7,12 +7,14 @@ import io.statehouse.node.agent.method.ToolCallKey;
 import io.statehouse.node.agent.session.EventKeys;
 import io.statehouse.node.agent.session.Pauses;
 import io.statehouse.node.agent.session.SessionChange;
+import io.statehouse.node.agent.session.StoredRun;
 import io.statehouse.node.agent.tool.ToolRecord;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.reserved.LayerKeys;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.proto.agent.RunContract.NewPause;
 import io.statehouse.proto.agent.RunContract.PauseKind;
+import io.statehouse.proto.agent.ToolContract.ToolStatus;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.view.NamedEntry;
 import io.statehouse.statemachine.view.StateView;
@@ -20,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * <p>It outlives runs and pauses, so that a new message cannot repeat an effect whose outcome is unknown.
  */
 public final class UndeliveredClaims {
+    /** The member of a claim's facts that has the attempt which made it, if its run must not complete without the result. */
+    public static final String AWAITED_IN = "awaited_in";
+
     private static final String PREFIX = LayerKeys.CALL + "claim/";
     private static final int PER_TOOL_MAX = 1_000;
 
@@ -45,11 +51,34 @@ public final class UndeliveredClaims {
 
     /** Returns whether a session has a claim that is running, or whose outcome is unknown. */
     public static boolean hasUnsettled(Keyspace space, StateView view, String sessionId) {
+        return records(space, view, sessionId).anyMatch(record -> !record.isSettled());
+    }
+
+    /** Returns the ledger keys of the awaited claims that a run's earlier attempts have made, unless they have failed. */
+    static List<String> ofEarlierAttempts(Keyspace space, StateView view, String sessionId, StoredRun run) {
+        if (run.attempt() <= 1) {
+            return List.of();
+        }
+        return records(space, view, sessionId)
+                .filter(record -> sessionId.equals(record.session()) && record.status() != ToolStatus.FAILED)
+                .filter(record -> isAwaitedBy(run, record.guard()))
+                .map(ToolRecord::key)
+                .toList();
+    }
+
+    private static boolean isAwaitedBy(StoredRun run, @Nullable DocumentBuilder facts) {
+        return facts != null
+                && facts.has(AWAITED_IN)
+                && facts.number(AWAITED_IN) < run.attempt()
+                && run.id().equals(facts.optionalText("run"));
+    }
+
+    private static Stream<ToolRecord> records(Keyspace space, StateView view, String sessionId) {
         return Keys.entries(view, EventKeys.of(space, sessionId).agent(), PREFIX, PER_TOOL_MAX).stream()
                 .map(entry -> entry.name().substring(entry.name().lastIndexOf('/') + 1))
                 .map(name ->
                         ToolRecord.of(view.find(space.agent(ReservedKeys.TOOLS).key(name))))
-                .anyMatch(record -> record != null && !record.isSettled());
+                .filter(Objects::nonNull);
     }
 
     public void add(ToolRecord record, String step) {

@@ -507,8 +507,9 @@ public final class StoredRun {
     public record Details(
             @Nullable List<RawJson> input,
             @Nullable RawJson settings,
-            @Nullable List<String> unusedApprovals) {
-        public static final Details NONE = new Details(null, null, null);
+            @Nullable List<String> unusedApprovals,
+            @Nullable List<String> undeliveredCalls) {
+        public static final Details NONE = new Details(null, null, null, null);
     }
 
     /**
@@ -550,6 +551,7 @@ public final class StoredRun {
                 entry(),
                 details.settings(),
                 details.unusedApprovals(),
+                details.undeliveredCalls(),
                 (isQueued() && status == RunStatus.PAUSED) ? true : null);
     }
 }

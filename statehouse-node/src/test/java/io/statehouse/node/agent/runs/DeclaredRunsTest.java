@@ -213,6 +213,23 @@ class DeclaredRunsTest extends RunFixture {
     }
 
     @Test
+    void strictClaimOfAnEarlierAttemptIsListedUntilItsResultIsReceived() {
+        Attempt first = start("s", "r1");
+        String[] strict = {key("1", "1"), RECONCILES, "'is_strict':true"};
+        first.begin("t1", strict);
+        first.begin("t2", key("2", "2"));
+        assertThat(call("runs.get", first.ref()).has("undelivered_calls")).isFalse();
+        pass(CLAIM.plus(LEASE));
+        Attempt second = resume(first);
+
+        assertThat(call("runs.get", second.ref()).items("undelivered_calls"))
+                .containsExactly(DocumentBuilder.string("pay/1"));
+        String found = finding(second.begin("t1", strict), "succeeded");
+        second.finish("t1", second.begin("t1", String.join(",", strict), found), null);
+        assertThat(call("runs.get", second.ref()).has("undelivered_calls")).isFalse();
+    }
+
+    @Test
     void grantedApprovalIsListedUntilItsCallIsReached() {
         Attempt first = pausedForApproval("s", "r1");
         assertThat(call("runs.get", first.ref()).has("unused_approvals")).isFalse();
