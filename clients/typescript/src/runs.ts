@@ -6,7 +6,6 @@
  */
 
 export { sharedState } from "./copies.js";
-export { type CallInfo, currentCall, currentSession, locateSessionWith, toolSession } from "./runs/common/context.js";
 export { toJson, toJsonWith } from "./runs/common/digest.js";
 export { locateNodeWith } from "./runs/common/graph-node.js";
 export { type Mask, maskSecrets } from "./runs/common/masking.js";
@@ -43,13 +42,15 @@ export type { Usage } from "./runs/common/usage.js";
 export { RunScope, type ScopeOptions } from "./runs/compat/inferred.js";
 export { nestedToolCall, type ToolCall } from "./runs/compat/named-call.js";
 export { hasEnclosingGuard, refuseIfGuarded } from "./runs/compat/named-guards.js";
-export { Recorder, type RecorderOptions } from "./runs/compat/recorder.js";
+export { type AnyEntry, type PendingGuard, Recorder, type RecorderOptions } from "./runs/compat/recorder.js";
 export { isRerun, outsideReruns, refuseInRerun } from "./runs/core/active-rerun.js";
 export { type AsideCall, asideCall } from "./runs/core/aside-call.js";
+export { currentSession, locateSessionWith, toolSession } from "./runs/core/context.js";
 export type { CallInFlight, CancelledRun, PlacedHold, StopOptions } from "./runs/core/control.js";
 export type { Declaration, StoredSettings } from "./runs/core/declaration.js";
 export type { Dialog } from "./runs/core/dialog.js";
 export type { FollowOptions, RunUpdate } from "./runs/core/follow.js";
+export { type CallInfo, currentCall } from "./runs/core/frames.js";
 export type { ModelAbort } from "./runs/core/model-abort.js";
 export type { ModelCall } from "./runs/core/model-call.js";
 export { type ModelStep, replyOrPlaceholder } from "./runs/core/model-step.js";
@@ -66,8 +67,8 @@ export { currentRun, isInsideRun, resuming } from "./runs/core/scope.js";
 export type { ToolOutcome, ToolRequest } from "./runs/core/tool-request.js";
 export { listPrice, type Price } from "./runs/costs/prices.js";
 export { providerUsage, withProviderUsage } from "./runs/costs/provider-usage.js";
-export type { AnyEntry, Entry, EntryCallOptions, EntryOptions } from "./runs/declared/entry-function.js";
-export type { FunctionGuard, PendingGuard } from "./runs/declared/guarded-function.js";
+export type { Entry, EntryCallOptions, EntryOptions } from "./runs/declared/entry-function.js";
+export type { FunctionGuard } from "./runs/declared/guarded-function.js";
 export type { McpAuth, McpContext } from "./runs/declared/mcp-context.js";
 export type { McpGuard, McpNotice } from "./runs/declared/mcp-tool.js";
 export { type DanglingCall, UNKNOWN_OUTCOME } from "./runs/events/dangling.js";

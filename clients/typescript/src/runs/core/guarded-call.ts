@@ -6,21 +6,17 @@ import { newId } from "../../ids.js";
 import { loadResult } from "../../tool-results.js";
 import { canonical, digest, toJson } from "../common/digest.js";
 import { errorText, type ToolResult } from "../common/messages.js";
-import { warn, warnOnce } from "../common/warn.js";
 import { callDigests } from "../events/events.js";
 import { type Decision, SERVER_WAIT_MS } from "../events/protocol.js";
 import type { Arguments } from "../guards/arguments.js";
 import { restored } from "../guards/blocking.js";
 import { Effect, type EffectRequest } from "../guards/effect.js";
-import { type Guard, NOT_DONE, NotStarted, ResultUnavailable, RunPaused, UNKNOWN } from "../guards/guard.js";
+import { type Guard, NOT_DONE, NotStarted, type Pause, ResultUnavailable, RunPaused, UNKNOWN } from "../guards/guard.js";
 import type { Finding } from "../guards/outcomes.js";
 import { rebuiltError, storedError } from "./safe-errors.js";
 import { activeScope } from "./scope.js";
 import type { ToolEvents } from "./tool-events.js";
 import type { Execution, ToolOutcome, Verdict } from "./tool-request.js";
-
-/** The functions about whose resumed calls the server has warned. */
-const warned = new WeakSet<object>();
 
 /** A decision that needs no further request. */
 export type Final = Exclude<Decision, { verdict: "wait" | "reconcile" | "revise" }>;
@@ -47,15 +43,14 @@ export class GuardedCall {
   async run<T>(execution: Execution<T>): Promise<ToolOutcome<T>> {
     const { events } = this;
     await Promise.all((activeScope()?.chain() ?? []).map(({ options }) => options.beforeClaim?.()));
+    if (events.deferredBy !== undefined) {
+      return { pause: (await this.pendingApproval()) ?? events.deferredBy };
+    }
     const decision = await this.decide();
     const closing = { ...this.identity(), key: decision.key };
     events.ledger = decision.key;
     switch (decision.verdict) {
       case "execute":
-        if (decision.warning && !warned.has(this.events.call.origin ?? this.guard)) {
-          warned.add(this.events.call.origin ?? this.guard);
-          warn(decision.warning);
-        }
         return decision.claim === undefined
           ? this.execute(execution, decision.key, undefined)
           : this.execute(execution, decision.key, { ...closing, claim: decision.claim }).finally(
@@ -63,7 +58,10 @@ export class GuardedCall {
             );
       case "reuse": {
         const substitute = this.recorded ?? (await this.reuse(decision.output, decision.is_repeat ? undefined : closing));
-        this.requireUnmasked(substitute, decision.is_masked || undefined);
+        // Records of release 0.4 do not say whether the mask has changed their result.
+        if (decision.is_masked || canonical(substitute.content).includes("[masked]")) {
+          this.onMaskedResult();
+        }
         return { substitute };
       }
       case "refuse":
@@ -74,6 +72,14 @@ export class GuardedCall {
       case "pause":
         return { pause: events.pause(decision.kind, decision.id) };
     }
+  }
+
+  /** Requests the approval if the call needs one, and returns the pause while it is pending. */
+  async pendingApproval(): Promise<Pause | undefined> {
+    const decision = await this.decide(true);
+    return decision.verdict === "pause" && decision.kind === "approval"
+      ? this.events.pause("approval", decision.id)
+      : undefined;
   }
 
   protected async decide(isCheckOnly = false): Promise<Final> {
@@ -274,25 +280,16 @@ export class GuardedCall {
     return this.effect.isMissing(content) ? Promise.reject(new ResultUnavailable(String(content))) : result;
   }
 
-  /** Records of release 0.4 do not say whether the mask has changed their result. */
-  private requireUnmasked({ content }: ToolResult, isMasked = canonical(content).includes("[masked]")): void {
-    const { call, settings } = this.events;
-    if (!(isMasked && call.isFunction)) {
-      return;
-    }
-    if (!settings.isLenient) {
-      throw new ResultUnavailable(
-        `Already executed, but the result of ${call.name} is unavailable: the mask has removed a part of it.`,
-      );
-    }
-    warnOnce(
-      `a repeated call of ${call.name} returns its masked result; return an id instead of the secret, or use House, which throws`,
+  /** Called before the caller would get a result that the mask has changed. */
+  protected onMaskedResult(): void {
+    throw new ResultUnavailable(
+      `Already executed, but the result of ${this.events.call.name} is unavailable: the mask has removed a part of it.`,
     );
   }
 
   private lookUp(key: string): Promise<Finding<unknown>> {
     this.events.run.pauses.onStep(this.events.key);
-    return this.events.inside(() => this.effect.lookUp(key), this.idempotencyKey(key));
+    return this.events.inside(() => this.effect.lookUp(key, this.events.frame), this.idempotencyKey(key));
   }
 
   private async lookUpBlocking(blocking: BlockingCall): Promise<Finding<unknown>> {
@@ -302,7 +299,11 @@ export class GuardedCall {
       return UNKNOWN;
     }
     events.run.pauses.onStep(events.key);
-    return events.inside(() => this.effect.lookUp(blocking.key, args), blocking.idempotency_key, blocking.call_id);
+    return events.inside(
+      () => this.effect.lookUp(blocking.key, events.frame, args),
+      blocking.idempotency_key,
+      blocking.call_id,
+    );
   }
 
   private idempotencyKey(ledgerKey: string): string {
