@@ -3,5 +3,11 @@
 import type { Statehouse } from "./client.js";
 import { sharedState } from "./copies.js";
 
-/** `client` is set while such a test runs. */
-export const testTarget = sharedState("house/testTarget", (): { client?: Statehouse | undefined } => ({}));
+/** The members are set while such a test runs. */
+interface TestTarget {
+  client?: Statehouse | undefined;
+  /** Called when the test ends. */
+  cleanUps?: (() => void)[] | undefined;
+}
+
+export const testTarget = sharedState("house/testTarget", (): TestTarget => ({}));

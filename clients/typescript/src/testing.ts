@@ -40,7 +40,8 @@ export async function testClient(options: StatehouseOptions = {}): Promise<State
 
 /**
  * Points every `House` of the process at the shared node and a new namespace until a test ends, and returns a client of that
- * namespace. `NOT_DONE` from `reconcile` then counts at once. Throws if another test of the process is using the houses.
+ * namespace. `NOT_DONE` from `reconcile` then counts at once, and an entry point replaces one of the same name that was
+ * declared outside the test. Throws if another test of the process is using the houses.
  *
  * @param test the context of a `node:test` test, or any object whose `after` registers a cleanup
  */
@@ -50,8 +51,13 @@ export async function testHouses(test: { after(cleanUp: () => void): unknown }):
     throw new Error("another test is using the houses; call testHouses once per test, and run a file's tests one at a time");
   }
   testTarget.client = db.with({ role: "recorder" });
+  testTarget.cleanUps = [];
   test.after(() => {
+    for (const cleanUp of testTarget.cleanUps ?? []) {
+      cleanUp();
+    }
     testTarget.client = undefined;
+    testTarget.cleanUps = undefined;
   });
   return db;
 }

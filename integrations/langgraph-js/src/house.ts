@@ -4,7 +4,8 @@ import { ToolMessage } from "@langchain/core/messages";
 import type { StructuredTool } from "@langchain/core/tools";
 import { House as BaseHouse, ErrorResult, type GuardOptions, type HouseOptions } from "statehouse-client/house";
 import { beforeRerun, locateNodeWith, locateSessionWith, locateTaskWith } from "statehouse-client/internal";
-import { type Attachable, Attacher } from "./runs/attach.js";
+import { type Attachable, Attacher, graphOf } from "./runs/attach.js";
+import { rethrowCaughtPauses } from "./runs/caught-pauses.js";
 import { requireFramework } from "./runs/framework.js";
 import { threadId } from "./runs/invocations.js";
 import { nodePath, taskId } from "./runs/node-path.js";
@@ -32,7 +33,9 @@ export class House extends BaseHouse {
    */
   override attach<T extends Attachable>(graph: T, { name }: { name?: string | undefined } = {}): T {
     followFramework();
-    return new Attacher(this.recorder).attach(graph, name);
+    const attached = new Attacher(this.recorder).attach(graph, name);
+    rethrowCaughtPauses(graphOf(attached));
+    return attached;
   }
 
   /**

@@ -147,3 +147,23 @@ def test_a_redelivery_gets_the_state_of_its_own_turn(shop):
         for text in ("refund A 5", "refund B 6", "refund A 5")
     ]
     assert (states[2], len(shop.paid)) == (states[0], 2)
+
+
+@pytest.fixture(scope="module")
+def application():
+    """A house and a graph that outlive the tests, as those of an imported module do."""
+    shop = Shop(None)
+    return shop, shop.house.attach(create_agent(Clerk(), [shop.refund], checkpointer=InMemorySaver()))
+
+
+@pytest.mark.parametrize("is_own", [True, True, False])
+def test_a_test_can_attach_its_own_graph_under_a_name_that_is_taken(application, statehouse_houses, is_own):
+    shop, graph = application
+    if is_own:
+        graph = shop.house.attach(create_agent(Clerk(), [shop.refund], checkpointer=InMemorySaver()))
+        with pytest.raises(ValueError, match="already has an entry point"):
+            shop.house.attach(create_agent(Clerk(), []))
+    assert say(graph, "refund A 60") == "approval"
+    approve(statehouse_houses)
+    assert asyncio.run(served(shop.house))["messages"][-1].text == "sent 60"
+    assert graph.get_state({"configurable": {"thread_id": "s"}}).values["messages"][-1].text == "sent 60"

@@ -69,6 +69,18 @@ def test_an_answer_to_a_pause_does_not_answer_the_next_question(house, stray, is
     assert graph.invoke(Command(resume="no"), thread("s")) == {"order": "A", "first": "yes", "second": "no"}
 
 
+def test_an_answer_that_was_given_at_a_breakpoint_does_not_outlast_a_pause(house):
+    pay = guarded(house)
+    builder = StateGraph(State).add_edge(START, "settle")
+    builder.add_node("settle", lambda _: {"first": interrupt("Pay?"), "order": pay("A"), "second": interrupt("Close?")})
+    graph = house.attach(builder.compile(InMemorySaver(), interrupt_before=["settle"]))
+    graph.invoke({"order": "A"}, thread("s"))
+    assert is_pause(graph.invoke(Command(resume="yes"), thread("s"))["__interrupt__"][0])
+    approve(house.client)
+    asyncio.run(served(house))
+    assert questions(graph) == ["Close?"]
+
+
 def test_an_answer_goes_to_the_only_question_next_to_a_pause(house):
     pay = guarded(house)
     builder = StateGraph(State).add_node("pay", lambda _: {"first": pay("A")}).add_edge(START, "pay")

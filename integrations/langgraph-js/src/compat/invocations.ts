@@ -54,6 +54,7 @@ export function currentStarter(): InferringStarter | undefined {
 /** An invocation that also belongs to the recorders in its graph. */
 export class InferringInvocation extends Invocation {
   declare starter: InferringStarter | undefined;
+  override readonly raised = undefined;
 
   constructor(
     graph: Graph,

@@ -44,6 +44,7 @@ import { boundInput, contextSettings, endsWithAnswer, requestSettings, settingsO
 import type { Attachment, Graph } from "./graphs.js";
 import { continuation, EndListener, interruptsIn } from "./interrupts.js";
 import { openOutbox } from "./outbox.js";
+import { RaisedPauses } from "./raised-pauses.js";
 import { type Invoked, type Start, Starter } from "./start.js";
 
 type Chunks = AsyncGenerator<unknown, void, undefined>;
@@ -57,7 +58,12 @@ export function pauseGraph(pause: Pause): never {
   // `interrupt` would take the answer to one of the task's own interrupts. Only a decision in the store ends a pause.
   const { __pregel_read: read, checkpoint_ns: task = "" } = configurable();
   const id = createHash("sha256").update(String(task)).digest("hex").slice(0, 32);
-  throw read ? new GraphInterrupt([{ id, value: pause }]) : new RunPaused(pause);
+  if (!read) {
+    throw new RunPaused(pause);
+  }
+  const interrupt = new GraphInterrupt([{ id, value: pause }]);
+  currentInvocation.getStore()?.root.raised?.add(String(task), pause, interrupt);
+  throw interrupt;
 }
 
 /** Returns the session of the calling code, or throws `TypeError`. */
@@ -107,6 +113,8 @@ export class Invocation {
   starter: Starter | undefined;
   /** The attempt number of each node or task inside which the graph runs. */
   readonly tasks: ModelRequest["tasks"];
+  /** Set if a node that catches a pause is interrupted all the same. */
+  readonly raised: RaisedPauses | undefined = new RaisedPauses(() => this.scope.pauses);
   private readonly scope: RunScope;
   private readonly session: string | undefined;
   private readonly config: RunnableConfig;

@@ -2,8 +2,11 @@
 
 import { setImmediate } from "node:timers/promises";
 import type { BaseCheckpointSaver, CheckpointMetadata } from "@langchain/langgraph";
+import { isPause } from "statehouse-client/internal";
 
 const RUN = "statehouse_run";
+/** The task id under which LangGraph stores an answer that names no interrupt. */
+const NO_TASK = "00000000-0000-0000-0000-000000000000";
 
 const originals = new WeakMap<object, BaseCheckpointSaver>();
 
@@ -33,6 +36,26 @@ export function readOnlyAt(saver: BaseCheckpointSaver, id: string): BaseCheckpoi
     },
     put: (config) => Promise.resolve(config),
     putWrites: () => Promise.resolve(),
+  });
+}
+
+/**
+ * Hides an answer that an earlier attempt has used. LangGraph keeps it with the checkpoint, and if the graph continues without
+ * a new one, gives it to the task's next interrupt too. It is still needed if its attempt broke off before an interrupt.
+ *
+ * @param wasInterrupted whether the last attempt is known to have ended at an interrupt
+ */
+export function withoutUsedAnswer(saver: BaseCheckpointSaver, wasInterrupted: boolean): BaseCheckpointSaver {
+  let isUsed = wasInterrupted;
+  return view(saver, {
+    async getTuple(config) {
+      const tuple = await saver.getTuple(config);
+      const writes = tuple?.pendingWrites ?? [];
+      // The outermost graph is read first, and shows the pauses of all its subgraphs.
+      isUsed ||= writes.some(([, channel, value]) => channel === "__interrupt__" && [value].flat().some(isPause));
+      const pendingWrites = writes.filter(([task, channel]) => !(task === NO_TASK && channel === "__resume__"));
+      return tuple && isUsed ? { ...tuple, pendingWrites } : tuple;
+    },
   });
 }
 

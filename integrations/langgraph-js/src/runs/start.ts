@@ -19,7 +19,7 @@ import { AFTER, INPUT, isAgentGraph, messagesIn, settingsOf } from "./declaratio
 import type { Graph } from "./graphs.js";
 import { repliesOf, withoutAnswersToPauses } from "./interrupts.js";
 import { lacksQueuedInput, withCurrentState } from "./queued.js";
-import { markingInput, PendingWrites, readOnlyAt } from "./saver-views.js";
+import { markingInput, PendingWrites, readOnlyAt, withoutUsedAnswer } from "./saver-views.js";
 import { endOfTurn, storedTurn } from "./stored-turn.js";
 
 /** The parts of an invocation. */
@@ -119,9 +119,10 @@ export class Starter {
     if (input == null && this.endedAt !== undefined) {
       return readOnlyAt(saver, this.endedAt);
     }
-    const isDeclared =
-      input != null && !isCommand(input) && AFTER in { ...declared.settings, ...this.acquired.settings?.values };
-    const marking = isDeclared ? markingInput(saver, this.acquired.run.id) : saver;
+    const isNew = input != null && !isCommand(input);
+    const reading = isNew ? saver : withoutUsedAnswer(saver, this.acquired.previous === "paused");
+    const isDeclared = isNew && AFTER in { ...declared.settings, ...this.acquired.settings?.values };
+    const marking = isDeclared ? markingInput(reading, this.acquired.run.id) : reading;
     // An outbox sends the checkpoints before the claim.
     return this.fence?.outbox ? marking : this.writes.watch(marking);
   }

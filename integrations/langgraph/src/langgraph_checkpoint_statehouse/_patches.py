@@ -2,7 +2,7 @@
 
 from functools import cache
 
-from ._runs import chat_models, streams, tool_calls
+from ._runs import chat_models, raised_pauses, streams, tool_calls
 
 
 @cache
@@ -11,6 +11,7 @@ def install() -> None:
     watch_graphs()
     chat_models.install()
     tool_calls.install()
+    raised_pauses.install()
 
 
 @cache

@@ -46,9 +46,11 @@ def statehouse_client(statehouse_address: str, statehouse_namespace: str) -> Ite
 @pytest.fixture
 def statehouse_houses(statehouse_client: Client) -> Iterator[Client]:
     """Points every `House` at this test's namespace, and yields its client. `NOT_DONE` counts without `settle_after`."""
-    from ..runs._house.connection import redirected  # Every run of pytest imports this plugin.
+    # Every run of pytest imports this plugin.
+    from ..runs._house.connection import redirected
+    from ..runs._serving.registry import declaring_for_test
 
-    with redirected(statehouse_client, settle_after=0):
+    with redirected(statehouse_client, settle_after=0), declaring_for_test():
         yield statehouse_client
 
 

@@ -55,6 +55,7 @@ from .inputs import (
 )
 from .interrupts import Ending, addressed, continuations, replies_of
 from .plans import Call, Plan, Thread
+from .raised_pauses import RAISED, RaisedPauses
 from .settings import CONTEXT, INPUT, Request, note_change, stored_settings
 from .steps import FRAME, INVOCATION, AttachedCall, Frame
 from .task_results import TaskResults
@@ -257,6 +258,7 @@ class Invocation:
         scope.on_pause, scope.restarts = raise_interrupt, self._thread is None
         if recorder and recorder._settings.is_strict:
             scope.before_call = repeat_interrupt
+            self._configure({RAISED: RaisedPauses(scope)})
         scope.note_context(self.options.get("context"))
         if isinstance(self.input, dict) and self.input.keys() - {"messages"}:
             scope.origin["state"] = True

@@ -27,6 +27,7 @@ from statehouse.runs.binding import ToolResult, note_tool_error, require_live
 from .context import agent_branch, session, task_namespace
 from .conversion import output_of, result_of, validated
 from .entries import Graph
+from .raised_pauses import note_pause, repeat_earlier_pause
 from .steps import abefore_step, attached_call, before_step, running_call
 from .stops import bubbling
 
@@ -92,13 +93,18 @@ def _function_of(tool: BaseTool | None) -> object:
 def raise_interrupt(pause: Pause) -> NoReturn:
     """Interrupts the graph. Unlike `interrupt`, it takes no answer, and none of the task's own interrupts shares its id."""
     id = sha256(f"{task_namespace()}|{pause.kind}|{pause.id}".encode()).hexdigest()[:32]
-    raise GraphInterrupt([Interrupt(asdict(pause), id)])
+    interrupt = Interrupt(asdict(pause), id)
+    note_pause(pause, interrupt)
+    raise GraphInterrupt([interrupt])
 
 
 def repeat_interrupt() -> None:
-    """Raises the interrupt that the calling code is handling, as in `finally`. The node will be executed again."""
+    """Raises the interrupt that the calling code is handling, as in `finally`, or a pause that it has caught."""
     if isinstance(error := sys.exception(), GraphInterrupt):
         raise error
+    # A tool continues although another tool of its node has paused.
+    if running_call() is None:
+        repeat_earlier_pause()
 
 
 def _unless_paused(output: Any) -> Any:

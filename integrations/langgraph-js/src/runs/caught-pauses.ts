@@ -1,0 +1,37 @@
+/** Throws a pause again when the task that has caught it ends. */
+
+import type { RunnableConfig } from "@langchain/core/runnables";
+import { isGraphInterrupt } from "@langchain/langgraph";
+import { StatehouseError } from "statehouse-client";
+import { patch } from "statehouse-client/internal";
+import type { Graph } from "./graphs.js";
+import { currentInvocation, prototypes } from "./invocations.js";
+
+type Invoke = (this: object, input: unknown, config?: RunnableConfig) => Promise<unknown>;
+
+/**
+ * Wraps the class through which LangGraph calls the function of a node or a task, and then writes its result. No callback
+ * precedes that write. Outside the runs of a house, it behaves as before.
+ */
+export function rethrowCaughtPauses(graph: Graph): void {
+  const [writer] = Object.values<{ writers: object[] }>(graph.nodes).flatMap(({ writers }) => writers);
+  const owner = prototypes(writer ?? null).findLast((one) => Object.hasOwn(one, "invoke"));
+  patch(owner ?? {}, "invoke", rethrowing);
+}
+
+function rethrowing(original: Invoke): Invoke {
+  return function (input, config) {
+    const [raised, task] = [currentInvocation.getStore()?.root.raised, String(config?.configurable?.checkpoint_ns ?? "")];
+    if (raised === undefined) {
+      return original.call(this, input, config);
+    }
+    const caught = raised.within(task);
+    if (caught !== undefined) {
+      return Promise.reject(caught);
+    }
+    // An error that stands for the pause would reach the node's retry policy and its error handler.
+    return original.call(this, input, config).catch((error: unknown) => {
+      throw isGraphInterrupt(error) || error instanceof StatehouseError ? error : (raised.within(task) ?? error);
+    });
+  };
+}
