@@ -121,7 +121,8 @@ SHAPES = [node, runnable_fallback, error_handler, subgraph_node, subgraph_caller
 
 
 @pytest.mark.parametrize(
-    ("shape", "is_async"), [*((one, False) for one in SHAPES), (node, True), (async_gather, True), (error_handler, True)]
+    ("shape", "is_async"),
+    [*((one, False) for one in SHAPES), (node, True), (async_gather, True), (error_handler, True)],
 )
 def test_a_caught_pause_interrupts_its_node_which_pays_after_the_approval(shop, shape, is_async):
     graph, given = shop.house.attach(shape(shop)), ({"order": "A"}, thread("s"))

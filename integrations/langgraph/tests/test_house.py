@@ -156,10 +156,10 @@ def application():
     return shop, shop.house.attach(create_agent(Clerk(), [shop.refund], checkpointer=InMemorySaver()))
 
 
-@pytest.mark.parametrize("is_own", [True, True, False])
-def test_a_test_can_attach_its_own_graph_under_a_name_that_is_taken(application, statehouse_houses, is_own):
+@pytest.mark.parametrize("owner", ["one test", "another test", "module"])
+def test_a_test_can_attach_its_own_graph_under_a_name_that_is_taken(application, statehouse_houses, owner):
     shop, graph = application
-    if is_own:
+    if owner != "module":
         graph = shop.house.attach(create_agent(Clerk(), [shop.refund], checkpointer=InMemorySaver()))
         with pytest.raises(ValueError, match="already has an entry point"):
             shop.house.attach(create_agent(Clerk(), []))

@@ -60,6 +60,7 @@ from .settings import CONTEXT, INPUT, Request, note_change, stored_settings
 from .steps import FRAME, INVOCATION, AttachedCall, Frame
 from .task_results import TaskResults
 from .tool_calls import raise_interrupt, repeat_interrupt
+from .used_answers import without_used_answer
 
 RUN = "statehouse_run"
 """The checkpoint metadata that names the run, if that was known before the graph started."""
@@ -133,6 +134,7 @@ class Invocation:
                 self.scope.replay_in_order()
         if self._mode != "new" and not self.is_at_breakpoint:
             yield from self._take_answer()
+            self._hide_used_answer()
         if self._durability == "exit":
             self.scope.origin["unstored"] = True
         self._watch_input()
@@ -401,6 +403,11 @@ class Invocation:
             self.input = replace(command, resume=None if is_empty else answers)
             self.input = None if is_empty and not (command.update or command.goto) else self.input
         yield Call(record_replies, arecord_replies, self.scope, replies_of(answers, command, state, self._mask))
+
+    def _hide_used_answer(self) -> None:
+        if self._thread and any(one._settings.has_guards for one in self._recorders()):
+            saver = self.config["configurable"].get(CONFIG_KEY_CHECKPOINTER, self._thread.saver)
+            self._configure({CONFIG_KEY_CHECKPOINTER: without_used_answer(saver, self.scope.previous == "paused")})
 
     def _answered_state(self, thread: Thread) -> Plan[StateSnapshot | None]:
         return (yield from thread.state(self._merged.get("checkpoint_id")))
