@@ -25,7 +25,8 @@ public final class StatehouseRuns {
      * @param recorder the recorder, with its guards
      * @param tools objects with {@code @Tool} methods, {@link ToolCallback}s, providers or collections of them
      * @return {@code builder}
-     * @throws GuardException if a guard names none of the tools, or its tool has Spring AI's confirmation or a retry annotation
+     * @throws GuardException if a guard names none of the tools, or its tool has Spring AI's confirmation or a retry annotation,
+     *     or if an object with a {@code @Guarded} method is not a bean's proxy
      */
     public static ChatClient.Builder install(ChatClient.Builder builder, Recorder recorder, Object... tools) {
         List<ToolCallback> callbacks = callbacks(List.of(tools));
@@ -156,8 +157,10 @@ public final class StatehouseRuns {
         if (tools instanceof Object[] array) {
             return callbacks(List.of(array));
         }
-        return tools instanceof Collection<?> several
-                ? several.stream().flatMap(one -> callbacks(one).stream()).toList()
-                : List.of(ToolCallbacks.from(tools));
+        if (tools instanceof Collection<?> several) {
+            return several.stream().flatMap(one -> callbacks(one).stream()).toList();
+        }
+        GuardableTools.requireProxy(tools);
+        return List.of(ToolCallbacks.from(tools));
     }
 }

@@ -18,6 +18,7 @@ import io.statehouse.client.runs.Recorder;
 import io.statehouse.client.runs.RunCancelledException;
 import io.statehouse.client.runs.RunPausedException;
 import io.statehouse.junit.StatehouseTest;
+import io.statehouse.spring.Guarded;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.mockito.Mockito;
 import org.slf4j.LoggerFactory;
 import org.springframework.ai.chat.client.ChatClient;
 import org.springframework.ai.chat.memory.ChatMemoryRepository;
@@ -46,6 +48,7 @@ import org.springframework.ai.chat.prompt.Prompt;
 import org.springframework.ai.model.tool.ToolCallingChatOptions;
 import org.springframework.ai.tool.annotation.Tool;
 import org.springframework.ai.tool.function.FunctionToolCallback;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -64,6 +67,14 @@ class GuardedApplicationTest {
         @Tool(description = "Refunds an order")
         String refund(String order, LocalDate day, UUID card, int cents, ToolContext context) {
             paid.add(order);
+            return "refunded";
+        }
+    }
+
+    public static class Annotated {
+        @Tool(description = "Refunds an order")
+        @Guarded
+        public String refund() {
             return "refunded";
         }
     }
@@ -102,6 +113,22 @@ class GuardedApplicationTest {
         });
 
         assertThat(paid).containsExactlyInAnyOrder("method", "function");
+    }
+
+    @Test
+    void annotatedToolWithoutAProxyIsRefused(StatehouseClient client) {
+        Recorder recorder = Recorder.builder(client, "support").build();
+        for (Object tool : List.of(new Annotated(), List.of(new Annotated()), Mockito.spy(new Annotated()))) {
+            assertThatThrownBy(() -> ask(recorder, tool, "{}", Map.of()))
+                    .isInstanceOf(GuardException.class)
+                    .hasMessageContainingAll("Annotated.refund", "injected bean");
+        }
+        Annotated mock = Mockito.mock();
+        Mockito.when(mock.refund()).thenReturn("mocked");
+
+        assertThat(ask(recorder, new ProxyFactory(new Annotated()).getProxy(), "{}", Map.of()))
+                .contains("refunded");
+        assertThat(ask(recorder, mock, "{}", Map.of())).contains("mocked");
     }
 
     @Test
