@@ -10,7 +10,10 @@ import org.springframework.test.context.TestPropertySource;
 
 /**
  * Gives a {@code @SpringBootTest} an in-memory node, whatever the application's properties name. {@code NOT_DONE} then counts
- * without waiting for {@link Guarded#settleAfter}. Tests that share an application context share its keys.
+ * without waiting for {@link Guarded#settleAfter}.
+ *
+ * <p>After each test, the namespace is erased, except for the limits that it had before the test. Tests that run concurrently
+ * in one application context share their keys.
  *
  * <p>It needs the test dependency {@code io.statehouse:statehouse-node}, or a node in {@code STATEHOUSE_TEST_ADDRESS}.
  */

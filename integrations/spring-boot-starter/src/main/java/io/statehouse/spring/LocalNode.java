@@ -3,6 +3,7 @@ package io.statehouse.spring;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.logging.LogLevel;
@@ -16,6 +17,9 @@ import org.springframework.util.ReflectionUtils;
 final class LocalNode implements AutoCloseable {
     /** Called by reflection, because the node needs Java 21 and does not belong in a deployed application. */
     private static final String NODE = "io.statehouse.node.EmbeddedStatehouse";
+
+    /** The namespace of this application context under {@link AutoConfigureStatehouse}. */
+    final String testNamespace = "test-" + UUID.randomUUID();
 
     private final StatehouseSettings settings;
     private final Environment environment;

@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -52,7 +51,7 @@ record StatehouseSettings(
     ClientOptions options(Map<String, String> environment, LocalNode node) {
         if (test) {
             return ClientOptions.of(node.address())
-                    .namespace("test-" + UUID.randomUUID())
+                    .namespace(node.testNamespace)
                     .callTimeout(Duration.ofMinutes(1));
         }
         boolean hasAddresses = addresses != null && !addresses.isEmpty();
