@@ -19,7 +19,7 @@ final class GuardProblems {
         ProblemDetail problem = problem(pause, "pending");
         if (pause.kind() == RunPausedException.Kind.OUTCOME_UNKNOWN) {
             // The message is for the operator, and quotes the method's exception.
-            problem.setDetail("Pending: the outcome is unknown, and the call may have taken effect.");
+            problem.setDetail("Pending: the outcome is unknown, and the call may have taken effect or may still run.");
         }
         problem.setProperty("reason", pause.kind().name().toLowerCase(Locale.ROOT));
         problem.setProperty("id", pause.id());

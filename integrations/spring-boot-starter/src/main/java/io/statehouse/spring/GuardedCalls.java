@@ -100,8 +100,8 @@ final class GuardedCalls {
             result = own.isEmpty() ? method.signature.result(stored) : own.get(0);
         } catch (Exception failure) {
             if (failure instanceof RunPausedException && failure.getCause() != null) {
-                // The caller may be a web request or a model, neither of which would log the method's exception.
-                LOG.warn("A call of " + method.name + " failed, and its outcome is unknown", failure.getCause());
+                // The caller may be a web request or a model, neither of which would log the exception or the remedies.
+                LOG.warn("A call of " + method.name + " failed. " + failure.getMessage(), failure.getCause());
             }
             publish(new GuardedCallEvent(
                     method.name, snapshot, GuardedCallEvent.Outcome.of(failure), null, isBackground));

@@ -14,6 +14,7 @@ import io.statehouse.client.StatehouseClient;
 import io.statehouse.client.runs.CallRefusedException;
 import io.statehouse.client.runs.Finding;
 import io.statehouse.client.runs.GuardException;
+import io.statehouse.client.runs.Recorder;
 import io.statehouse.client.runs.ResultUnavailableException;
 import io.statehouse.client.runs.RunPausedException;
 import io.statehouse.client.runs.ToolResult;
@@ -26,6 +27,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -349,6 +353,32 @@ class GuardedCallsTest {
             assertThatThrownBy(() -> payments.wire("A"))
                     .hasMessageContainingAll("a repeat cannot settle it", "tool reconcile 'wire/A'");
         });
+    }
+
+    @Test
+    void callThatAlwaysThrowsIsRepeatedUntilTheAdvisedCommandsFreeItsKey() {
+        var attempts = new AtomicInteger();
+        bank.before = () -> {
+            // Keeps the call from a third attempt, so that the commands do not race with it.
+            bank.isDown = attempts.incrementAndGet() > 1;
+            throw new IOException("numeric overflow");
+        };
+        application.run(context -> {
+            Payments payments = context.getBean(Payments.class);
+            var pause = catchThrowableOfType(RunPausedException.class, () -> payments.pay("A", BigDecimal.TEN, ""));
+            assertThat(pause).hasMessageContainingAll("run again by itself", "tool reconcile 'pay/A'");
+            assertThat(pause.forModel("")).hasMessageContaining("run again by itself");
+            Matcher cancel = Pattern.compile("runs cancel '(.+?)' (\\w+)").matcher(pause.getMessage());
+            assertThat(cancel.find()).isTrue();
+            await().atMost(Applications.DEADLINE)
+                    .until(() -> attempts.get() == 2 && bank.events.stream().anyMatch(GuardedCallEvent::isBackground));
+
+            context.getBean(Recorder.class).cancel(cancel.group(1), cancel.group(2), "wrong amount");
+            context.getBean(StatehouseClient.class).agentLayer().tools("ada").reconcileAsFailed("pay/A", "overflow");
+            bank.before = () -> null;
+            payments.pay("A", BigDecimal.ONE, "corrected");
+        });
+        assertThat(bank.paid).containsExactly("A 1 corrected");
     }
 
     @Test

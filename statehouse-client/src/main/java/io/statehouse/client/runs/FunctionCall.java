@@ -203,7 +203,10 @@ final class FunctionCall {
             });
         } catch (RunPausedException pause) {
             pause.stopsAgent = outer == null || !outer.inner().isOver();
-            throw declared == null || outer != null ? pause : pause.pending(name, isServed(), owner);
+            throw declared == null || outer != null
+                    ? pause
+                    : pause.pending(
+                            name, isServed(), owner, run.ownership().info().id());
         }
         if (result.status() != ToolResult.Status.OK && result.status() != ToolResult.Status.REUSED) {
             Json content = result.content();

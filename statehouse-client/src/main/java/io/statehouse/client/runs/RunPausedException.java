@@ -75,9 +75,11 @@ public final class RunPausedException extends RuntimeException {
     }
 
     /** Returns this pause with a message for the caller of a function outside any run. */
-    RunPausedException pending(String function, boolean isServed, OwnedGuard owner) {
+    RunPausedException pending(String function, boolean isServed, OwnedGuard owner, String runId) {
         String advice = kind == Kind.OUTCOME_UNKNOWN
-                ? causeText(owner.settings()) + reconcileText(owner.guard().reconcile != null, isServed)
+                ? causeText(owner.settings())
+                        + reconcileText(owner.guard().reconcile != null, isServed)
+                        + (isServed ? cancelText(runId) : "")
                 : "The same arguments cannot execute it twice.";
         return new RunPausedException(this, function, isServed, "the approval " + id, advice);
     }
@@ -102,13 +104,19 @@ public final class RunPausedException extends RuntimeException {
                 + "' --succeeded (or --failed)";
     }
 
+    private String cancelText(String runId) {
+        return ". To free its key without another attempt, as for wrong arguments, precede --failed with:"
+                + " statehousectl runs cancel '" + sessionId + "' " + runId;
+    }
+
     private static String pendingText(Kind kind, String function, boolean isServed, String approval) {
         String sequel = isServed ? " and will then run by itself." : " and runs only at a later call.";
         return switch (kind) {
             case APPROVAL -> "Pending, not executed: " + function + " awaits " + approval + sequel;
             case HOLD -> "Pending, not executed: " + function + " is on hold" + sequel;
             case OUTCOME_UNKNOWN ->
-                "Pending: the outcome of " + function + " is unknown, and it may have taken effect.";
+                "Pending: the outcome of " + function + " is unknown, and it may have taken effect."
+                        + (isServed ? " If it turns out to have had none, it will run again by itself." : "");
         };
     }
 
