@@ -1,13 +1,19 @@
 package io.statehouse.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.statehouse.client.Json;
+import io.statehouse.client.StatehouseClient;
+import io.statehouse.client.runs.Guard;
 import io.statehouse.client.runs.GuardException;
+import io.statehouse.client.runs.Recorder;
+import io.statehouse.client.runs.Run;
+import io.statehouse.client.runs.RunOptions;
 import io.statehouse.client.runs.RunPausedException;
 import java.io.EOFException;
 import java.io.IOException;
@@ -16,14 +22,19 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Import;
 import org.springframework.dao.DataAccessException;
@@ -154,6 +165,28 @@ class GuardedTransactionsTest {
 
         assertThat(credits.credit("inside", "")).isEqualTo(credits.credit("inside", ""));
         assertThat(rows("inside")).isEqualTo(1);
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void recordersToolInsideTheCallersTransactionGetsOneWarning(CapturedOutput log) throws Exception {
+        try (Recorder recorder = Recorder.builder(context.getBean(StatehouseClient.class), "support")
+                .guard("refund", Guard.perKey(arguments -> arguments.text("id")))
+                .build()) {
+            Run run = recorder.open("s", RunOptions.DEFAULT);
+            Consumer<String> refund = id -> assertThatCode(() ->
+                            run.callTool(id, "refund", Json.of(Map.of("id", id)), valid -> {}, () -> Json.of("paid")))
+                    .doesNotThrowAnyException();
+            refund.accept("A");
+            assertThat(log.getAll()).doesNotContain("refund was called inside");
+
+            transactions.executeWithoutResult(status -> List.of("B", "C").forEach(refund));
+            run.complete();
+        }
+
+        assertThat(log.getAll())
+                .containsOnlyOnce("refund was called inside a transaction")
+                .contains("@Guarded");
     }
 
     @Test

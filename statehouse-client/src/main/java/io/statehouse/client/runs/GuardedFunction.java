@@ -3,7 +3,6 @@ package io.statehouse.client.runs;
 import io.statehouse.client.Json;
 import io.statehouse.client.RunHooks;
 import io.statehouse.client.StatehouseException;
-import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GuardedFunction<A, R> implements Function<A, R> {
     static final String UNAVAILABLE = "Already executed, but the result is unavailable: ";
-
-    private static final @Nullable Method IN_TRANSACTION = transactionProbe();
 
     final OwnedGuard owner;
     final String name;
@@ -130,7 +127,7 @@ public final class GuardedFunction<A, R> implements Function<A, R> {
             throw new IllegalArgumentException(
                     "the arguments of " + name + " are not a JSON object; pass a record or a map");
         }
-        warnOfTransaction();
+        CallerTransaction.warnIfActive(name);
         try {
             List<R> own = new ArrayList<>();
             return FunctionCall.of(owner, name, json, () -> labels.apply(arguments))
@@ -147,30 +144,6 @@ public final class GuardedFunction<A, R> implements Function<A, R> {
                 throw new CallRefusedException(ToolResult.Status.ERROR, RunEvent.errorText(checked), checked);
             }
             throw checked;
-        }
-    }
-
-    /** Spring is not a dependency, but its transactions are the usual way to undo an effect whose result is stored. */
-    private void warnOfTransaction() {
-        try {
-            if (IN_TRANSACTION != null && Boolean.TRUE.equals(IN_TRANSACTION.invoke(null))) {
-                Journals.warnOnce(
-                        "transaction " + name,
-                        name + " was called inside a transaction, and its result is"
-                                + " stored even if that is rolled back; unless its effect is external, call it outside the"
-                                + " transaction, or use @Guarded of statehouse-spring-boot-starter");
-            }
-        } catch (ReflectiveOperationException failure) {
-            Journals.LOG.log(System.Logger.Level.DEBUG, "the transaction cannot be read", failure);
-        }
-    }
-
-    private static @Nullable Method transactionProbe() {
-        try {
-            return Class.forName("org.springframework.transaction.support.TransactionSynchronizationManager")
-                    .getMethod("isActualTransactionActive");
-        } catch (ReflectiveOperationException absent) {
-            return null;
         }
     }
 

@@ -113,6 +113,9 @@ final class ToolCall {
             Json text = Json.of("Not executed: invalid arguments: " + invalid.getMessage());
             return recordedResult != null ? recordedResult : done(new ToolResult(text, ToolResult.Status.ERROR), null);
         }
+        if (!isFunction) {
+            CallerTransaction.warnIfActive(tool);
+        }
         return guarded(validated).run(body);
     }
 
