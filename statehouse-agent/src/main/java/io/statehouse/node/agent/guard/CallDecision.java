@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides one guarded call whose identity is known: by its ledger record, the session's other effects and its approval. */
 final class CallDecision {
-    private static final String OTHER_OWNER = "Not executed: this action was already requested.";
     private static final String NOT_KEPT =
             "Not executed: this call was already attempted, and its outcome is no longer kept.";
 
@@ -102,7 +101,7 @@ final class CallDecision {
             case CallFinder.Found.Call(GuardedCall call) ->
                 call.isNew() || owner.maySee(call.owner(), true)
                         ? new CallDecision(change, request, permissions, run, effects, call).decide()
-                        : new Verdict.Refuse(key, RefusalStatus.CONFLICT, OTHER_OWNER);
+                        : ofOtherOwner(key, owner, call.owner());
         };
         if (verdict instanceof Verdict.Revise) {
             change.discard();
@@ -147,7 +146,7 @@ final class CallDecision {
         CallOwner owner = CallOwner.of(request.call().agent(), run.user());
         GuardedCall call = GuardedCall.find(change, request.call().step());
         if (call != null && !call.run().equals(run.id()) && !owner.maySee(call.owner(), true)) {
-            return new Verdict.Refuse(key, RefusalStatus.CONFLICT, OTHER_OWNER);
+            return ofOtherOwner(key, owner, call.owner());
         }
         if (call != null
                 && call.run().equals(run.id())
@@ -156,6 +155,15 @@ final class CallDecision {
             call.save();
         }
         return new Verdict.Reuse(key, ContractCodec.raw(DocumentBuilder.NULL), false);
+    }
+
+    /** Reveals neither the other owner's name nor the outcome of its call. */
+    private static Verdict ofOtherOwner(String key, CallOwner owner, @Nullable CallOwner other) {
+        String by = other == null || other.agent().equals(owner.agent())
+                ? ""
+                : " by another agent, which may have executed it";
+        return new Verdict.Refuse(
+                key, RefusalStatus.CONFLICT, "Not executed: this action was already requested" + by + ".");
     }
 
     private static Verdict waitFor(SessionChange change, String key, ToolRecord running) {
@@ -279,10 +287,10 @@ final class CallDecision {
         if (record.isErased()) {
             return null;
         }
-        if (!owner.maySee(record, change)) {
-            return new Verdict.Refuse(requestedKey(), RefusalStatus.CONFLICT, OTHER_OWNER);
-        }
         DocumentBuilder guard = record.guard();
+        if (!owner.maySee(record, change)) {
+            return ofOtherOwner(requestedKey(), owner, guard == null ? null : CallOwner.read(guard));
+        }
         boolean isEqual = guard == null
                 ? record.inputHash()
                         .equals(ToolClaims.inputHash(request.arguments().input()))

@@ -91,7 +91,9 @@ class GuardLedgerTest extends RunFixture {
                 .isEqualTo(OTHER_OWNER);
         assertThat(start("nobody", "r").begin("t1", ORDER).text("text")).isEqualTo(OTHER_OWNER);
         Attempt ada = start("ada-2", "r", user("ada"));
-        assertThat(ada.begin("t1", ORDER, "'agent':'b'").text("text")).isEqualTo(OTHER_OWNER);
+        assertThat(ada.begin("t1", ORDER, "'agent':'b'").text("text"))
+                .isEqualTo(
+                        "Not executed: this action was already requested by another agent, which may have executed it.");
         assertThat(ada.begin("t2", ORDER).text("output")).isEqualTo("paid");
     }
 
