@@ -161,7 +161,7 @@ class GuardedArgumentsTest {
 
     /** Returns a set that promises no order, like {@code Set.of}, and has the given one. */
     @SafeVarargs
-    @SuppressWarnings("varargs")
+    @SuppressWarnings("varargs") // List.of only copies the array.
     private static <T> Set<T> unordered(T... items) {
         return new AbstractSet<>() {
             @Override
