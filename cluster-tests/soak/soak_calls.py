@@ -15,7 +15,7 @@ REPEAT_BYTES_MAX = 20
 
 _CALLS = 1_000
 _EARLIER_CALLS = 100
-"""What is written only once, such as each table's first file, must be in every measurement."""
+"""Every measurement must include one-time writes, such as each table's first file."""
 
 
 def check_calls(home: Path, clock: Clock) -> bool:
