@@ -308,12 +308,15 @@ final class CallDecision {
                         .equals(ToolClaims.inputHash(request.arguments().input()))
                 : StoredArguments.read(guard).given().equals(request.arguments().given())
                         || StoredArguments.read(guard).isReleasedFormOf(request);
-        return call.hasClaimed(record) || (isEqual && record.tool().equals(request.tool()))
-                ? null
-                : new Verdict.Refuse(
-                        requestedKey(),
-                        RefusalStatus.CONFLICT,
-                        "Not executed: " + requestedKey() + " was already requested with different arguments.");
+        if (call.hasClaimed(record) || (isEqual && record.tool().equals(request.tool()))) {
+            return null;
+        }
+        String text = "Not executed: " + requestedKey() + " was already requested with different arguments.";
+        if (new UndeliveredClaims(change)
+                .deliverByConflict(record, request.call().run())) {
+            text += " That earlier call was executed.";
+        }
+        return new Verdict.Refuse(requestedKey(), RefusalStatus.CONFLICT, text);
     }
 
     private static Verdict reuse(String key, ToolRecord record) {

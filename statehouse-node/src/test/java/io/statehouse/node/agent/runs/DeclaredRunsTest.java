@@ -230,6 +230,21 @@ class DeclaredRunsTest extends RunFixture {
     }
 
     @Test
+    void runThatReachesItsExecutedClaimWithOtherArgumentsLearnsOfTheEffect() {
+        Attempt first = start("s", "r1");
+        first.begin("t1", key("1", "1"), "'is_strict':true");
+        pass(CLAIM.plus(LEASE));
+        asOperator("tools.reconcile", "{'key':'pay/1','outcome':'succeeded'}");
+        Attempt second = resume(first);
+        assertThat(call("runs.get", second.ref()).has("undelivered_calls")).isTrue();
+
+        DocumentBuilder refusal = second.begin("t2", key("1", "1"), amount(6), "'is_strict':true");
+
+        assertThat(call("runs.get", second.ref()).has("undelivered_calls")).isFalse();
+        assertThat(refusal.text("text")).contains("That earlier call was executed");
+    }
+
+    @Test
     void grantedApprovalIsListedUntilItsCallIsReached() {
         Attempt first = pausedForApproval("s", "r1");
         assertThat(call("runs.get", first.ref()).has("unused_approvals")).isFalse();
