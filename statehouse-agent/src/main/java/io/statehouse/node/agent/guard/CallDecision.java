@@ -312,8 +312,14 @@ final class CallDecision {
             return null;
         }
         String text = "Not executed: " + requestedKey() + " was already requested with different arguments.";
-        if (new UndeliveredClaims(change)
-                .deliverByConflict(record, request.call().run())) {
+        var undelivered = new UndeliveredClaims(change);
+        // After a deployment, a run may reach its own claim with other arguments. It can never get that result, so the
+        // refusal must report the effect.
+        if (undelivered.isAwaited(record, run)) {
+            if (!record.isSettled()) {
+                return behind(record);
+            }
+            undelivered.remove(record.tool(), record.key());
             text += " That earlier call was executed.";
         }
         return new Verdict.Refuse(requestedKey(), RefusalStatus.CONFLICT, text);

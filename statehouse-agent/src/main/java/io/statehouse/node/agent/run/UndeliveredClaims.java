@@ -14,7 +14,6 @@ import io.statehouse.node.reserved.LayerKeys;
 import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.proto.agent.RunContract.NewPause;
 import io.statehouse.proto.agent.RunContract.PauseKind;
-import io.statehouse.proto.agent.RunLifecycleContract.RunFence;
 import io.statehouse.proto.agent.ToolContract.ToolStatus;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.view.NamedEntry;
@@ -90,21 +89,9 @@ public final class UndeliveredClaims {
         change.delete(key(tool, ledgerKey));
     }
 
-    /**
-     * Removes an earlier attempt's executed claim that its run has reached with other arguments, as after a deployment, and
-     * returns whether it is one. The refusal must then report the effect, because the run can never get the result.
-     */
-    public boolean deliverByConflict(ToolRecord record, RunFence fence) {
-        DocumentBuilder facts = record.guard();
-        boolean isOwn = record.status() == ToolStatus.SUCCEEDED
-                && change.sessionId().equals(record.session())
-                && facts != null
-                && facts.has(AWAITED_IN)
-                && isAwaitedBy(RunFences.require(change, fence), facts);
-        if (isOwn) {
-            remove(record.tool(), record.key());
-        }
-        return isOwn;
+    /** Returns whether an earlier attempt of the run has made the claim, and the run must not complete without its result. */
+    public boolean isAwaited(ToolRecord record, StoredRun run) {
+        return change.sessionId().equals(record.session()) && isAwaitedBy(run, record.guard());
     }
 
     /** Indexes the claim for which a pause waits, if the session made it through {@code tools.claim}. */

@@ -245,6 +245,21 @@ class DeclaredRunsTest extends RunFixture {
     }
 
     @Test
+    void runThatReachesItsUnknownOutcomeWithOtherArgumentsPausesUntilItIsSettled() {
+        Attempt first = start("s", "r1");
+        first.begin("t1", key("1", "1"), "'is_strict':true");
+        pass(CLAIM.plus(LEASE));
+        Attempt second = resume(first);
+        String[] changed = {key("1", "1"), amount(6), "'is_strict':true"};
+
+        assertThat(verdict(second.begin("t2", changed))).isEqualTo("pause");
+
+        asOperator("tools.reconcile", "{'key':'pay/1','outcome':'succeeded'}");
+        assertThat(second.begin("t2", changed).text("text")).contains("That earlier call was executed");
+        assertThat(call("runs.get", second.ref()).has("undelivered_calls")).isFalse();
+    }
+
+    @Test
     void grantedApprovalIsListedUntilItsCallIsReached() {
         Attempt first = pausedForApproval("s", "r1");
         assertThat(call("runs.get", first.ref()).has("unused_approvals")).isFalse();
