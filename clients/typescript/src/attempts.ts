@@ -126,7 +126,7 @@ export class Attempts {
       return { error: this.end };
     }
     if (this.wasShed && this.waitMs === 0 && !this.nodes.pace.takeRetry(now)) {
-      if (left < now - this.start) {
+      if (left < now - this.start && !this.isInDoubt) {
         // Calls that wait longer would keep the cluster overloaded after the load has fallen.
         this.end = this.giveUp("the cluster is overloaded");
         return { error: this.end };

@@ -148,7 +148,7 @@ class Attempts:
         if self._end is not None:
             return Raise(self._end)
         if self._is_shed and self._wait == 0 and not self._nodes.pace.take_retry(now):
-            if left < passed:
+            if left < passed and not self.is_in_doubt:
                 # Calls that wait longer would keep the cluster overloaded after the load has fallen.
                 self._end = self.give_up("the cluster is overloaded")
                 return Raise(self._end)

@@ -114,9 +114,12 @@ final class RunningCall<Q, R> {
         }
     }
 
-    /** Gives up after half of the timeout. Calls that wait longer would keep the cluster overloaded after the load has fallen. */
+    /**
+     * Gives up after half of the timeout, unless that would leave the outcome unknown. Calls that wait longer would keep the cluster
+     * overloaded after the load has fallen.
+     */
     private void awaitRetryBudget(Duration left) {
-        if (left.compareTo(timeout.dividedBy(2)) < 0) {
+        if (!inDoubt && left.compareTo(timeout.dividedBy(2)) < 0) {
             giveUp("the cluster is overloaded");
         } else {
             retryAfter(failover.delay(Integer.MAX_VALUE));

@@ -359,6 +359,26 @@ class ClientFailoverTest {
     }
 
     @Test
+    void aShedWriteThatMayHaveBeenAppliedUsesItsWholeTimeout() {
+        try (var cluster = new FakeCluster(1);
+                var client = cluster.connectAndWait(o -> o.callTimeout(Duration.ofSeconds(5)))) {
+            FakeNode node = cluster.node(0);
+            node.failure = FakeNode.error(ErrorCode.OUTCOME_UNKNOWN, "no longer the leader", Map.of());
+            node.deed = FakeNode.Deed.FAIL;
+
+            var put = CompletableFuture.runAsync(() -> client.put("ada", "task", VALUE));
+            await().until(() -> node.commitIds.size() >= 2);
+            node.failure = FakeNode.error(
+                    ErrorCode.OVERLOADED, "busy", Map.of("limit", "newWorkWaitMillisMax", "retry_after_ms", "1"));
+
+            assertThatThrownBy(put::join)
+                    .cause()
+                    .isInstanceOf(StatehouseException.OutcomeUnknown.class)
+                    .hasMessageContaining("no response within 5000 ms");
+        }
+    }
+
+    @Test
     void aTransferToAnyoneIsNotRepeatedWhenItMayHaveBeenDone() {
         try (var cluster = new FakeCluster(2);
                 var client = cluster.connect()) {
