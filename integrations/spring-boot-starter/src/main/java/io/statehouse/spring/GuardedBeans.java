@@ -114,6 +114,7 @@ final class GuardedBeans implements SmartInstantiationAwareBeanPostProcessor, Sm
                 }
             }
         }
+        UnproxiedTools.refuse(beans, type -> !annotated(type).isEmpty());
         if (!byFunction.isEmpty()) {
             ThreadStateCheck.require(beans);
         }

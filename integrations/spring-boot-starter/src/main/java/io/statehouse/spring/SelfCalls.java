@@ -3,7 +3,6 @@ package io.statehouse.spring;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Method;
-import java.nio.ByteBuffer;
 import java.util.EventObject;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -12,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.Handle;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
@@ -39,8 +37,6 @@ import org.springframework.util.ReflectionUtils;
  * on another reference, such as the bean's own injected proxy, is allowed.
  */
 final class SelfCalls {
-    private static final int MAJOR_VERSION_OFFSET = 6;
-
     /** Stands for {@code this} of the bean. Its type differs from that of all other values, which is how ASM compares them. */
     private static final BasicValue SELF = new BasicValue(Type.getObjectType("self"));
 
@@ -97,15 +93,13 @@ final class SelfCalls {
     }
 
     private void load(String className) {
-        var type = new ClassNode();
+        ClassNode type;
         try (InputStream stream = loader.getResourceAsStream(className + ".class")) {
-            if (stream == null || classes.putIfAbsent(className, type) != null) {
+            if (stream == null || classes.containsKey(className)) {
                 return;
             }
-            byte[] bytes = stream.readAllBytes();
-            // ASM rejects the version of a newer JDK, although the instructions are the same.
-            ByteBuffer.wrap(bytes).putShort(MAJOR_VERSION_OFFSET, (short) Opcodes.V17);
-            new ClassReader(bytes).accept(type, ClassReader.SKIP_DEBUG);
+            type = ApplicationClasses.parse(stream.readAllBytes());
+            classes.put(className, type);
         } catch (IOException failure) {
             throw unreadable(className, failure);
         }

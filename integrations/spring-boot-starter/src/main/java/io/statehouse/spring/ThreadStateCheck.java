@@ -1,17 +1,11 @@
 package io.statehouse.spring;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.core.env.Environment;
-import org.springframework.core.io.Resource;
-import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -40,14 +34,12 @@ final class ThreadStateCheck {
             return;
         }
         inspectBeans(beans);
-        if (AutoConfigurationPackages.has(beans)) {
-            for (String name : AutoConfigurationPackages.get(beans)) {
-                // The default package would include all libraries.
-                if (!name.isEmpty()) {
-                    inspectPackage(name, new PathMatchingResourcePatternResolver(beans.getBeanClassLoader()));
-                }
+        ApplicationClasses.forEach(beans, file -> {
+            Matcher reference = REFERENCE.matcher(file.text());
+            if (reference.find()) {
+                throw refusal(file.name() + " uses " + reference.group(1));
             }
-        }
+        });
     }
 
     private static void inspectBeans(ConfigurableListableBeanFactory beans) {
@@ -65,19 +57,6 @@ final class ThreadStateCheck {
             if (scope != null && Set.of("request", "session").contains(scope)) {
                 throw refusal("the bean " + name + " has the scope " + scope);
             }
-        }
-    }
-
-    private static void inspectPackage(String name, PathMatchingResourcePatternResolver resolver) {
-        try {
-            for (Resource file : resolver.getResources("classpath*:" + name.replace('.', '/') + "/**/*.class")) {
-                Matcher reference = REFERENCE.matcher(file.getContentAsString(StandardCharsets.ISO_8859_1));
-                if (reference.find()) {
-                    throw refusal(file.getFilename() + " uses " + reference.group(1));
-                }
-            }
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
         }
     }
 

@@ -493,6 +493,18 @@ class DeclarationTest {
     }
 
     @Test
+    void toolThatIsCreatedWithNewStopsTheApplication() {
+        for (String name : List.of("inline", "field")) {
+            inPackage("io.statehouse.tooling." + name)
+                    .run(context -> assertThat(context)
+                            .getFailure()
+                            .hasMessageContainingAll("Cannot guard Refunds", name, "make it a bean"));
+        }
+        inPackage("io.statehouse.tooling.bean")
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
     void circularReferenceGetsTheGuardedBean() {
         application(InCycle.class).withAllowCircularReferences(true).run(context -> {
             InCycle bean = context.getBean(InCycle.class);
