@@ -221,7 +221,7 @@ def main() -> None:
     elif chosen.oldest or chosen.newest:
         end, resolution = ("oldest", "lowest-direct") if chosen.oldest else ("newest", "highest")
         # Not the dev group, because grpcio-tools would choose the versions. A skipped test fails ./scripts/test --all.
-        tools = ["pytest", "duckdb", "opentelemetry-api", "genai-prices; python_version >= '3.11'"]
+        tools = ["pytest", "django", "duckdb", "opentelemetry-api", "genai-prices; python_version >= '3.11'"]
         enter(home.with_name(f"{home.name}-{end}"), tools, [f"--resolution={resolution}", f"--editable={CLIENT}"])
         ignored = [f"--ignore=tests/test_{name}.py" for name in ("made", "layout", "wrap")]
         checks.tests([CLIENT], [*ignored, *for_pytest])

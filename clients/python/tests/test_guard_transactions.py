@@ -3,7 +3,11 @@
 import sqlite3
 from contextlib import closing
 
+import django
 import pytest
+from django.conf import settings
+from django.db import transaction
+from django.test import TestCase
 
 from statehouse import NOT_DONE, Done, GuardError, House, RunPaused
 from statehouse.runs import Recorder
@@ -77,6 +81,26 @@ def test_an_external_effect_may_read_inside_a_transaction(db, books):
 
     insert(books, "own")
     assert mail("A", books) == ["own"]
+
+
+def test_djangos_transaction_is_found_without_a_handle(db):
+    settings.configure(DATABASES={"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": ":memory:"}})
+    django.setup()
+
+    @House("shop", client=db).guard(key="id")
+    def credit(id: str) -> str:
+        with transaction.atomic():
+            return id
+
+    with transaction.atomic(), pytest.raises(GuardError, match="Django's database 'default' is in a transaction"):
+        credit("A")
+    assert credit("A") == "A"
+
+    blocks = TestCase._enter_atomics()
+    try:
+        assert credit("B") == "B"
+    finally:
+        TestCase._rollback_atomics(blocks)
 
 
 def test_a_recorder_warns_of_an_uncommitted_write(db, books, caplog):

@@ -1,5 +1,6 @@
 """Finds an open database transaction among a call's handles. Its rollback would undo the effect, but keep the result."""
 
+import sys
 from collections.abc import Callable
 from contextlib import suppress
 from functools import lru_cache
@@ -12,13 +13,19 @@ _LIBPQ_IN_TRANSACTION = (2, 3)
 
 _Check = Callable[[Any], bool]
 
+
+def _is_atomic(connection: Any) -> bool:
+    """The block of a `TestCase` does not count, as for Django's own `durable`: nothing outlives it."""
+    return any(not getattr(block, "_from_testcase", False) for block in connection.atomic_blocks)
+
+
 _CHECKS: dict[tuple[str, ...], _Check] = {
     ("sqlite3", "aiosqlite"): lambda handle: _connection(handle).in_transaction,
     ("psycopg",): lambda handle: _connection(handle).info.transaction_status in _LIBPQ_IN_TRANSACTION,
     ("asyncpg",): lambda handle: handle.is_in_transaction(),
     ("sqlalchemy.orm.scoping", "sqlalchemy.ext.asyncio.scoping"): lambda sessions: sessions().in_transaction(),
     ("sqlalchemy",): lambda handle: handle.in_transaction(),
-    ("django.db.backends", "django.utils.connection"): lambda handle: handle.in_atomic_block,
+    ("django.db.backends", "django.utils.connection"): _is_atomic,
 }
 """By the prefixes of a library's modules. Any other object is left alone, since reading a member may send a request."""
 
@@ -30,12 +37,23 @@ class Uncommitted(StatehouseError):
 def open_transaction(handles: Json, receiver: object) -> str | None:
     """Returns the name of a connection, cursor or session in a transaction. It may be an attribute of the receiver."""
     attributes = {f"self.{name}": one for name, one in dict(getattr(receiver, "__dict__", {})).items()}
-    for name, handle in (handles | {"self": receiver} | attributes).items():
+    for name, handle in (handles | {"self": receiver} | attributes | _django_connections()).items():
         # Not every class of these libraries has transactions.
         with suppress(Exception):
             if (check := _check_for(type(handle).__mro__)) and check(handle):
                 return name
     return None
+
+
+def _django_connections() -> Json:
+    """Returns this thread's connections, which a model uses without being given one."""
+    if (module := sys.modules.get("django.db")) is None:
+        return {}
+    # Django may be imported without settings.
+    with suppress(Exception):
+        connections = module.connections.all(initialized_only=True)
+        return {f"Django's database {one.alias!r}": one for one in connections}
+    return {}
 
 
 @lru_cache(maxsize=1024)
