@@ -156,6 +156,9 @@ for (const api of ["house", "recorder"] as const) {
 
 const NUMERIC: [(call: Call) => boolean | Promise<boolean>, doubtful: unknown[], clear: unknown[]][] = [
   [({ value }) => value > 500, [null, "9,000", "$900", "lots", "", true, [900, 1], { cents: 9 }], [5, "5", "5.25", 5n]],
+  [({ value }) => Number.parseFloat(value) > 500, [null, "9,000", "€900"], [5, "5.25"]],
+  [(call) => Number.parseInt(call.value, 10) > 500, ["$900"], ["5"]],
+  [({ value }) => Number.parseFloat(value.replace("€", "")) > 500, ["€900"], ["€5"]],
   [async (call) => Math.abs(await call.value) * 2 >= 500, [null, "9 000"], [-5]],
   [({ value }) => value.unit === "USD" && value.amount > 500, [{ unit: "USD", amount: null }], [{ unit: "EUR", amount: null }]],
   [
@@ -419,5 +422,42 @@ test("the error for a misspelled option lists all options", async (t) => {
     /'aproval'.* keepMs, name, labels, executeApproved, .*, ignore, notes, receiver$/,
   );
   assert.throws(() => house.mcpGuard(guard, key), /receiver, caller, anonymous, sharedKey$/);
-  assert.throws(() => recorder.guard(guard, key), /name, labels, executeApproved, pending, waitMs, dashboard$/);
+  assert.throws(() => recorder.guard(guard, key), /name, labels, executeApproved, pending, waitMs, dashboard, external$/);
+});
+
+/** Each has the members by which its library's handles are recognized. */
+const TRANSACTIONS: Record<string, (isOpen: boolean) => object> = {
+  prisma: (isOpen) => ({ $executeRaw() {}, ...(!isOpen && { $connect() {} }) }),
+  knex: (isOpen) => Object.assign(() => {}, isOpen && { isTransaction: true }),
+  sqlite: (isOpen) => Object.create({ inTransaction: isOpen }),
+  mongodb: (isOpen) => Object.create({ inTransaction: () => isOpen }),
+  pg: (isOpen) => Object.create({ getTransactionStatus: () => (isOpen ? "T" : "I") }),
+  drizzle: (isOpen) => ({ dialect: {}, ...(isOpen && { rollback() {} }) }),
+  sequelize: (isOpen) => ({ sequelize: {}, afterCommit() {}, finished: isOpen ? undefined : "commit" }),
+  typeorm: (isOpen) => ({ queryRunner: Object.create({ isTransactionActive: isOpen }) }),
+};
+
+test("a call inside a database transaction is refused, and leaves its key free", async (t) => {
+  const { house } = await setUp(t);
+  const credit = house.guard({ name: "credit", key, ignore: ["value"] }, (_: Call, _handle?: object) => "paid");
+  class Ledger {
+    constructor(readonly books: object) {}
+    credit = credit;
+  }
+  for (const [id, handle] of Object.entries(TRANSACTIONS)) {
+    await assert.rejects(credit({ id, value: handle(true) }), /value is in a transaction .* set external/, id);
+    await assert.rejects(credit({ id }, handle(true)), /argument 2 is in a transaction/, id);
+    await assert.rejects(new Ledger(handle(true)).credit({ id }), /this.books is in a transaction/, id);
+    assert.equal(await credit({ id, value: handle(false) }), "paid");
+  }
+  assert.equal(await credit({ id: "data", value: { isTransaction: true, queryRunner: null } }), "paid");
+});
+
+test("an external effect may use a transaction, and a Recorder warns of one", async (t) => {
+  const { house, recorder, hints } = await setUp(t);
+  const open = Object.create({ inTransaction: true });
+  const pay = (_: Call, _handle: object): string => "paid";
+  assert.equal(await house.guard({ name: "mail", key, external: true }, pay)({ id: "A" }, open), "paid");
+  assert.equal(await recorder.guard({ name: "credit", key }, pay)({ id: "A" }, open), "paid");
+  assert.equal(hints("is in a transaction"), 1);
 });

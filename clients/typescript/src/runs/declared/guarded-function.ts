@@ -3,7 +3,8 @@
 import { newId } from "../../ids.js";
 import { digest } from "../common/digest.js";
 import { checkLabels, type RunInfo } from "../common/run-info.js";
-import { isRecord } from "../common/values.js";
+import { isRecord, type Members } from "../common/values.js";
+import { warnOnce } from "../common/warn.js";
 import { isRerun, RERUN_ID_PREFIX, refuseStray } from "../core/active-rerun.js";
 import { storable } from "../core/declaration.js";
 import { CALL_SESSION_PREFIX, detachedPauses } from "../core/detached.js";
@@ -21,6 +22,7 @@ import { keyOf, oncePerRun } from "../guards/keys.js";
 import { checkFunction, type Resumed } from "./entry-function.js";
 import { Pending, type PendingOptions } from "./pending.js";
 import type { Labels, Signature, Snapshot, Target } from "./signature.js";
+import { openTransaction } from "./transactions.js";
 
 interface Call {
   readonly snapshot: Snapshot;
@@ -30,7 +32,7 @@ interface Call {
 }
 
 const FIRST_RUN = "1";
-const FIELDS = ["name", "labels", "executeApproved", "pending", "waitMs", "dashboard"];
+const FIELDS = ["name", "labels", "executeApproved", "pending", "waitMs", "dashboard", "external"];
 
 export const NAME_REMEDY = "set the option name, since a bundler may change that of the function";
 
@@ -44,6 +46,8 @@ export interface FunctionGuard<Arguments> extends Guard<Arguments> {
   readonly labels?: Labels | ((args: Arguments) => Labels) | undefined;
   /** Whether `serve` executes an approved call that was made outside a run. The function then gets only its first argument. */
   readonly executeApproved?: boolean | undefined;
+  /** Allows a handle's open database transaction, because the function only reads through it. */
+  readonly external?: boolean | undefined;
 }
 
 /** Carries out the calls of one function. */
@@ -62,7 +66,7 @@ export class GuardedFunction {
     /** The names of the options that the caller has taken. */
     taken: readonly string[] = [],
   ) {
-    const { name, labels = {}, executeApproved, pending, waitMs, dashboard, ...guard } = options;
+    const { name, labels = {}, executeApproved, pending, waitMs, dashboard, external: _, ...guard } = options;
     checkFunction(name, target, NAME_REMEDY);
     checkGuard(name, guard, [...FIELDS, ...signature.fields, ...taken]);
     checkLabels(typeof labels === "function" ? {} : labels);
@@ -144,6 +148,16 @@ export class GuardedFunction {
       rest.some((one) => !(one === undefined || typeof one === "function" || isRecord(one)))
     ) {
       throw new GuardError(`${this.name} is guarded; pass all its arguments in one object, such as { invoice, amount }`);
+    }
+    const handle = this.options.external ? undefined : openTransaction(args as Members, rest, receiver);
+    if (handle !== undefined) {
+      const doubt =
+        `${handle} is in a transaction before the call of ${this.name}, so a rollback could undo the effect but keep its ` +
+        `result; begin and commit the transaction in the function, or set external if it only reads through ${handle}`;
+      if (!this.settings.isLenient) {
+        throw new GuardError(doubt);
+      }
+      warnOnce(doubt);
     }
     return { snapshot, rest };
   }

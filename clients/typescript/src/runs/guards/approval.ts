@@ -80,10 +80,13 @@ async function usesAsNumber(
   isChosen: (...read: Parameters<Reader>) => boolean,
 ): Promise<boolean> {
   let isConverted = false;
+  // parseFloat converts its argument to a text, as a template does. It makes NaN of "€50", and 9 of "9,000".
+  const isParsed = (path: string): boolean =>
+    new RegExp(`\\bparse(Float|Int)\\(\\s*(\\w+\\??\\.)*${nameOf(path)}\\s*[,)]`).test(String(predicate));
   const standIn: Reader = (path, member) => {
     // The operator + gives the hint "default", also when it joins two texts.
     const convert = (hint: string): unknown => {
-      isConverted ||= hint === "number" || (hint === "default" && isAmount(member));
+      isConverted ||= hint === "number" || (hint === "default" ? isAmount(member) : isParsed(path));
       return isObject(member) ? "" : member;
     };
     return isChosen(path, member) ? Object.assign(Object(member), { [Symbol.toPrimitive]: convert }) : member;
@@ -108,6 +111,9 @@ function isAmount(value: unknown): boolean {
 
 /** `tip !== null && tip > 50` gives the same answers as `tip > 50`, so only its code shows that null is expected. */
 function testsForNull(predicate: Predicate, path: string): boolean {
-  const name = /\w+(?=(\[\])*$)/.exec(path)?.[0];
-  return new RegExp(`\\b${name}\\s*(\\?\\?|[!=]==?\\s*null\\b)`).test(String(predicate));
+  return new RegExp(`\\b${nameOf(path)}\\s*(\\?\\?|[!=]==?\\s*null\\b)`).test(String(predicate));
+}
+
+function nameOf(path: string): string | undefined {
+  return /\w+(?=(\[\])*$)/.exec(path)?.[0];
 }
