@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.scope.ScopedProxyUtils;
-import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -205,9 +204,11 @@ final class GuardedBeans implements SmartInstantiationAwareBeanPostProcessor, Sm
         }
         Method details =
                 ClassUtils.getMethod(ClassUtils.resolveClassName(MOCKITO, loader), "mockingDetails", Object.class);
-        var found = new BeanWrapperImpl(Objects.requireNonNull(ReflectionUtils.invokeMethod(details, null, bean)));
-        return Boolean.TRUE.equals(found.getPropertyValue("mock"))
-                && Boolean.FALSE.equals(found.getPropertyValue("spy"));
+        Object found = ReflectionUtils.invokeMethod(details, null, bean);
+        // Not read as bean properties: the details have getMock too, and Spring takes whichever the JVM lists first.
+        Predicate<String> answers = name -> Boolean.TRUE.equals(
+                ReflectionUtils.invokeMethod(ClassUtils.getMethod(details.getReturnType(), name), found));
+        return answers.test("isMock") && !answers.test("isSpy");
     }
 
     private static boolean isHiddenTool(Method method) {
