@@ -1,10 +1,12 @@
 """A guarded call does not count as done while a rollback can undo its effect."""
 
 import sqlite3
-from contextlib import closing
+from contextlib import closing, contextmanager
+from types import SimpleNamespace
 
 import django
 import pytest
+from asgiref.sync import async_to_sync, sync_to_async
 from django.conf import settings
 from django.db import transaction
 from django.test import TestCase
@@ -83,16 +85,42 @@ def test_an_external_effect_may_read_inside_a_transaction(db, books):
     assert mail("A", books) == ["own"]
 
 
-def test_djangos_transaction_is_found_without_a_handle(db):
-    settings.configure(DATABASES={"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": ":memory:"}})
-    django.setup()
+def test_a_transaction_is_found_inside_a_handle(db, books):
+    @House("shop", client=db).guard(key="id", ignore=["context"])
+    def credit(id: str, context) -> str:
+        return id
 
-    @House("shop", client=db).guard(key="id")
-    def credit(id: str) -> str:
+    insert(books, "own")
+    with pytest.raises(GuardError, match=r"context\.ledger\.books is in a transaction"):
+        credit("A", {"ledger": SimpleNamespace(books=books)})
+
+
+@contextmanager
+def without_autocommit():
+    transaction.set_autocommit(False)
+    try:
+        yield
+    finally:
+        transaction.set_autocommit(True)
+
+
+@pytest.mark.parametrize("is_async", [False, True])
+@pytest.mark.parametrize("begin", [transaction.atomic, without_autocommit])
+def test_djangos_transaction_is_found_without_a_handle(db, begin, is_async):
+    if not settings.configured:
+        settings.configure(DATABASES={"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": ":memory:"}})
+        django.setup()
+
+    def write(id: str) -> str:
         with transaction.atomic():
             return id
 
-    with transaction.atomic(), pytest.raises(GuardError, match="Django's database 'default' is in a transaction"):
+    async def awrite(id: str) -> str:
+        return await sync_to_async(write)(id)
+
+    guard = House("shop", client=db).guard(key="id")
+    credit = async_to_sync(guard(awrite)) if is_async else guard(write)
+    with begin(), pytest.raises(GuardError, match=r"'default' is in a transaction .* non_atomic_requests"):
         credit("A")
     assert credit("A") == "A"
 

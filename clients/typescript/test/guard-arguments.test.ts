@@ -445,12 +445,12 @@ test("a call inside a database transaction is refused, and leaves its key free",
     credit = credit;
   }
   for (const [id, handle] of Object.entries(TRANSACTIONS)) {
-    await assert.rejects(credit({ id, value: handle(true) }), /value is in a transaction .* set external/, id);
-    await assert.rejects(credit({ id }, handle(true)), /argument 2 is in a transaction/, id);
-    await assert.rejects(new Ledger(handle(true)).credit({ id }), /this.books is in a transaction/, id);
+    await assert.rejects(credit({ id, value: handle(true) }), /value(.queryRunner)? is in a transaction .* set external/, id);
+    await assert.rejects(credit({ id }, { trx: handle(true) }), /argument 2.trx.* is in a transaction/, id);
+    await assert.rejects(new Ledger(handle(true)).credit({ id }), /this.books.* is in a transaction/, id);
     assert.equal(await credit({ id, value: handle(false) }), "paid");
   }
-  assert.equal(await credit({ id: "data", value: { isTransaction: true, queryRunner: null } }), "paid");
+  assert.equal(await credit({ id: "data", value: { isTransaction: true, rollback: true, dialect: "pg" } }), "paid");
 });
 
 test("an external effect may use a transaction, and a Recorder warns of one", async (t) => {

@@ -153,7 +153,7 @@ export class GuardedFunction {
     if (handle !== undefined) {
       const doubt =
         `${handle} is in a transaction before the call of ${this.name}, so a rollback could undo the effect but keep its ` +
-        `result; begin and commit the transaction in the function, or set external if it only reads through ${handle}`;
+        `result; pass a handle without a transaction and begin one in the function, or set external if it only reads`;
       if (!this.settings.isLenient) {
         throw new GuardError(doubt);
       }

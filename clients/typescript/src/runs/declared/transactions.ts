@@ -10,32 +10,47 @@ const FLAGS: readonly (readonly [member: string, inside: unknown])[] = [
   ["getTransactionStatus", "T"], // node-postgres
 ];
 
-/** Returns the name of a handle that is in a transaction. It may be a member of the receiver. */
+/** Reaches `this.repository.db`. */
+const DEPTH = 2;
+const MEMBERS_MAX = 100;
+
+/** Returns the name of a handle that is in a transaction. It may be inside an argument or the receiver. */
 export function openTransaction(args: Members, rest: readonly unknown[], receiver: unknown): string | undefined {
-  const handles = [
-    ...Object.entries(args),
-    ...rest.map((one, index) => [`argument ${index + 2}`, one] as const),
-    ["this", receiver] as const,
-    // Calls no getter. The receiver of a plain function may be a module's exports.
-    ...Object.entries(Object.getOwnPropertyDescriptors(isPlain(receiver) ? {} : Object(receiver))).map(
-      ([name, { value }]) => [`this.${name}`, value] as const,
-    ),
-  ];
-  return handles.find(([, handle]) => isInTransaction(handle))?.[0];
+  const roots = [...Object.entries(args), ...rest.map((one, index) => [`argument ${index + 2}`, one] as const)];
+  // The receiver of a plain function may be a module's exports.
+  return search(isPlain(receiver) ? roots : [...roots, ["this", receiver]], DEPTH);
+}
+
+function search(candidates: readonly (readonly [string, unknown])[], depth: number): string | undefined {
+  for (const [name, value] of candidates) {
+    if (!(isObject(value) || typeof value === "function") || Array.isArray(value) || ArrayBuffer.isView(value)) {
+      continue;
+    }
+    try {
+      const found = isInTransaction(value as Members) ? name : search(depth > 0 ? membersOf(name, value) : [], depth - 1);
+      if (found !== undefined) {
+        return found;
+      }
+    } catch {
+      // A closed connection, or a proxy that refuses to be inspected.
+    }
+  }
+  return undefined;
+}
+
+/** Calls no getter. */
+function membersOf(path: string, owner: object): [string, unknown][] {
+  const names = Object.keys(owner).slice(0, MEMBERS_MAX);
+  return names.map((name) => [`${path}.${name}`, Object.getOwnPropertyDescriptor(owner, name)?.value]);
 }
 
 /** Reads only the members that a handle declares, since a proxy for a remote object would send a request for any other. */
-function isInTransaction(value: unknown): boolean {
-  if (!(isObject(value) || typeof value === "function")) {
-    return false;
-  }
-  const handle = value as Members;
-  const has = (member: string): boolean => member in handle;
-  const read = (member: string): unknown => (typeof handle[member] === "function" ? handle[member]() : handle[member]);
-  const isPrisma = has("$executeRaw") && !has("$connect");
-  const isDrizzle = has("rollback") && has("dialect");
-  const isSequelize = has("afterCommit") && has("sequelize") && !handle.finished;
-  const isTypeOrm = has("queryRunner") && isInTransaction(handle.queryRunner);
-  const isFlagged = !isPlain(handle) && FLAGS.some(([member, inside]) => has(member) && read(member) === inside);
-  return isPrisma || isDrizzle || isSequelize || isTypeOrm || isFlagged;
+function isInTransaction(handle: Members): boolean {
+  const can = (method: string): boolean => method in handle && typeof handle[method] === "function";
+  const read = (member: string): unknown => (can(member) ? (handle[member] as () => unknown)() : handle[member]);
+  const isPrisma = can("$executeRaw") && !can("$connect");
+  const isDrizzle = can("rollback") && "dialect" in handle;
+  const isSequelize = can("afterCommit") && "sequelize" in handle && !handle.finished;
+  const isFlagged = !isPlain(handle) && FLAGS.some(([member, inside]) => member in handle && read(member) === inside);
+  return isPrisma || isDrizzle || isSequelize || isFlagged;
 }

@@ -19,7 +19,7 @@ from .by_name import ByName
 from .forms import can_rebuild, rebuilt
 from .parameters import Parameters
 from .snapshot import RECEIVER, ExactSnapshot, Snapshot, Values
-from .transactions import Uncommitted, open_transaction
+from .transactions import DJANGO, Uncommitted, open_transaction
 
 Labels = Mapping[str, str] | Callable[[Json], Mapping[str, str]]
 
@@ -104,10 +104,12 @@ class Function(Parameters):
         """Raises if a handle is in a database transaction. After the function has run, that leaves the outcome unknown."""
         if name := self._open_transaction(handles):
             when, remedy = ("after", "in the function") if has_run else ("before", "before the call")
+            # A function cannot commit inside Django's atomic block, where its own block is only a savepoint.
+            other = "; a view can use non_atomic_requests" if name.startswith(DJANGO) else " or commits its own writes"
             raise (Uncommitted if has_run else GuardError)(
                 f"{name} is in a transaction {when} the call of {self.name}, so a rollback could undo the effect but keep "
                 f"its result; end the transaction {remedy}, or pass external=True if the function only reads through "
-                f"{name} or commits its own writes"
+                f"{name}{other}"
             )
 
     def checked(self, result: Any) -> Any:

@@ -34,6 +34,7 @@ from .lazy import is_unstarted
 from .pending import Pending
 from .snapshot import Snapshot
 from .stored_values import SafeErrors
+from .transactions import in_callers_thread
 
 CallKind = Callable[..., FunctionCall]
 
@@ -71,6 +72,7 @@ class GuardedFunction:
 
     async def acall(self, bound: BoundArguments, pending: Pending | None) -> Any:
         snapshot = self.snapshot(bound)
+        await in_callers_thread(partial(self._function.require_committed, {}, has_run=False))
         if session_id := _ambient_session():
             await await_all(_admitted())
             return await self._call(session_id, snapshot, self._added_labels(snapshot)).arun()

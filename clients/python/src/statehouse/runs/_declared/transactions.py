@@ -4,18 +4,27 @@ import sys
 from collections.abc import Callable
 from contextlib import suppress
 from functools import lru_cache
+from itertools import islice
+from types import ModuleType
 from typing import Any
 
 from ...exceptions import StatehouseError
 from .._common.messages import Json
 
+DJANGO = "Django's database"
+
 _LIBPQ_IN_TRANSACTION = (2, 3)
+_DEPTH = 2
+"""Reaches `self.repository.session`."""
+_MEMBERS_MAX = 100
 
 _Check = Callable[[Any], bool]
 
 
 def _is_atomic(connection: Any) -> bool:
     """The block of a `TestCase` does not count, as for Django's own `durable`: nothing outlives it."""
+    if not connection.atomic_blocks:
+        return connection.connection is not None and not connection.autocommit
     return any(not getattr(block, "_from_testcase", False) for block in connection.atomic_blocks)
 
 
@@ -35,13 +44,30 @@ class Uncommitted(StatehouseError):
 
 
 def open_transaction(handles: Json, receiver: object) -> str | None:
-    """Returns the name of a connection, cursor or session in a transaction. It may be an attribute of the receiver."""
-    attributes = {f"self.{name}": one for name, one in dict(getattr(receiver, "__dict__", {})).items()}
-    for name, handle in (handles | {"self": receiver} | attributes | _django_connections()).items():
-        # Not every class of these libraries has transactions.
-        with suppress(Exception):
-            if (check := _check_for(type(handle).__mro__)) and check(handle):
-                return name
+    """Returns the name of a connection, cursor or session in a transaction. It may be inside a handle or the receiver."""
+    roots = handles | {"self": receiver} | _django_connections()
+    return next((found for name, handle in roots.items() if (found := _search(name, handle, _DEPTH))), None)
+
+
+async def in_callers_thread(check: Callable[[], None]) -> None:
+    """Repeats a check in the thread that waits in Django's `async_to_sync`, if one does. The ORM would run there."""
+    if "django.db" in sys.modules and (bridge := sys.modules.get("asgiref.sync")):
+        # That thread may have stopped waiting.
+        with suppress(RuntimeError):
+            if getattr(bridge.AsyncToSync.executors, "current", None):
+                await bridge.sync_to_async(check)()
+
+
+def _search(name: str, handle: Any, depth: int) -> str | None:
+    # Not every class of these libraries has transactions, and not every other object has attributes.
+    with suppress(Exception):
+        if check := _check_for(type(handle).__mro__):
+            return name if check(handle) else None
+        if depth > 0 and not issubclass(type(handle), ModuleType):
+            members = handle if type(handle) is dict else object.__getattribute__(handle, "__dict__")
+            for key, member in list(islice(members.items(), _MEMBERS_MAX)):
+                if found := _search(f"{name}.{key}", member, depth - 1):
+                    return found
     return None
 
 
@@ -51,8 +77,7 @@ def _django_connections() -> Json:
         return {}
     # Django may be imported without settings.
     with suppress(Exception):
-        connections = module.connections.all(initialized_only=True)
-        return {f"Django's database {one.alias!r}": one for one in connections}
+        return {f"{DJANGO} {one.alias!r}": one for one in module.connections.all(initialized_only=True)}
     return {}
 
 
