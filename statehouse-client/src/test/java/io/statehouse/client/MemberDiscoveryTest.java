@@ -116,7 +116,7 @@ class MemberDiscoveryTest {
         List<String> logged = new CopyOnWriteArrayList<>();
         var handler = new StreamHandler() {
             @Override
-            public void publish(LogRecord entry) {
+            public synchronized void publish(LogRecord entry) {
                 if (entry.getThrown() instanceof RejectedExecutionException) {
                     logged.add(entry.getMessage() + ": " + entry.getThrown());
                 }

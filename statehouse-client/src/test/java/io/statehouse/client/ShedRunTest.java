@@ -16,6 +16,7 @@ import io.statehouse.proto.v1.AgentResponse;
 import io.statehouse.proto.v1.AgentServiceGrpc;
 import io.statehouse.proto.v1.ErrorCode;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -46,7 +47,7 @@ class ShedRunTest {
 
     @Test
     void guardedRunIsRefusedBeforeItsModelCall() throws IOException {
-        Server node = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        Server node = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(new Overloaded())
                 .build()
                 .start();

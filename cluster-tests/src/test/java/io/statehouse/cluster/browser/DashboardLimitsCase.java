@@ -65,8 +65,9 @@ class DashboardLimitsCase extends BrowserCase {
 
             // A tab that has not seen the vote yet would send this.
             String again =
-                    "import(new URL('actions.js', document.querySelector('script').src)).then(({ decide }) => decide('default', { id: '%s', status: 'pending' }, 'approved', '')).catch(error => error.kind)";
-            assertThat(browser.evalAsync(again.formatted(id))).isEqualTo("RULE_BROKEN");
+                    "import(new URL('actions.js', document.querySelector('script').src)).then(({ decide }) => decide('default', { id: '%s', status: 'pending' }, 'approved', '')).catch(error => error.kind)"
+                            .formatted(id);
+            assertThat(browser.evalAsync(again)).isEqualTo("RULE_BROKEN");
             assertThat(begin(agents, "chat", "INV-7", 450).get("verdict")).isEqualTo("pause");
 
             signIn("approvals", "ben@example.org", "support", 390);

@@ -1,5 +1,6 @@
 package io.statehouse.cluster.cases;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -52,8 +53,8 @@ class PayablesExampleCase {
 
         assertThat(pay("A", 5)).isEqualTo(pay("A", 5)).containsEntry("invoice", "A");
         assertThat(pay("B", 900)).containsEntry("call", "pending");
-        var request = (Map<?, ?>) ((List<?>) send(HttpRequest.newBuilder(URI.create(url + "overview")))
-                        .get("pending"))
+        var request = (Map<?, ?>) ((List<?>) requireNonNull(send(HttpRequest.newBuilder(URI.create(url + "overview")))
+                        .get("pending")))
                 .getFirst();
         post(
                 "decisions",

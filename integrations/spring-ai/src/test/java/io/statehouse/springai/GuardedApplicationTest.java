@@ -1,5 +1,6 @@
 package io.statehouse.springai;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -227,12 +228,12 @@ class GuardedApplicationTest {
                                         .build())));
             }
         };
-        return StatehouseRuns.install(ChatClient.builder(model), recorder, tool)
+        return requireNonNull(StatehouseRuns.install(ChatClient.builder(model), recorder, tool)
                 .build()
                 .prompt("Refund it")
                 .toolContext(context)
                 .advisors(StatehouseRuns.session(UUID.randomUUID().toString()))
                 .call()
-                .content();
+                .content());
     }
 }

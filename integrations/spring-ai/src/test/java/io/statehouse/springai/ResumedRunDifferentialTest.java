@@ -1,5 +1,6 @@
 package io.statehouse.springai;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -209,8 +210,10 @@ class ResumedRunDifferentialTest {
             try {
                 return chain.copy(this).nextCall(request);
             } catch (RunPausedException pause) {
-                ChatOptions other =
-                        request.prompt().getOptions().mutate().model("fallback").build();
+                ChatOptions other = requireNonNull(request.prompt().getOptions())
+                        .mutate()
+                        .model("fallback")
+                        .build();
                 return chain.copy(this)
                         .nextCall(request.mutate()
                                 .prompt(new Prompt(request.prompt().getInstructions(), other))

@@ -1,5 +1,6 @@
 package io.statehouse.springai;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -68,7 +69,7 @@ class ServedRunCasesTest {
     @ParameterizedTest
     @MethodSource("cases")
     void sharedCase(Map<?, ?> given, StatehouseClient client) {
-        var settings = (Map<?, ?>) given.get("request");
+        var settings = (Map<?, ?>) requireNonNull(given.get("request"));
         model.onCall = prompt -> seen.add(TenantShop.seen(prompt));
         send(chat(Recorder.builder(client, "control").build(), "").build(), "control", settings);
         List<String> expected = List.copyOf(seen);
@@ -78,13 +79,13 @@ class ServedRunCasesTest {
         documents.addAndGet(given.containsKey("between") ? 1 : 0);
         String change = String.valueOf(given.get("worker"));
 
-        if (given.get("expect").equals("not_taken")) {
+        if ("not_taken".equals(given.get("expect"))) {
             assertOnlyOwnRunIsTaken(client, chat(recorder(client), change).build());
             return;
         }
         RunInfo run = serve(client, change, given.get("prepare") instanceof Map<?, ?> prepared ? prepared : Map.of());
 
-        if (given.get("expect").equals("fails")) {
+        if ("fails".equals(given.get("expect"))) {
             assertThat(run.error()).startsWith("RunNotRestorableException");
             assertThat(seen).isEqualTo(expected.subList(0, 1));
             recorder(client).retry("s", run.id());
@@ -171,8 +172,9 @@ class ServedRunCasesTest {
     /** The worker finishes a later run of its own, so it has been offered all that it would take. */
     private void assertOnlyOwnRunIsTaken(StatehouseClient client, ChatClient other) {
         Recorder recorder = RequestDefaults.of(other.prompt()).request().getAdvisors().stream()
-                .flatMap(one ->
-                        one instanceof ToolWrappingAdvisor own ? Stream.of(own.installation.recorder) : Stream.empty())
+                .flatMap(one -> one instanceof ToolWrappingAdvisor own
+                        ? Stream.of(requireNonNull(own.installation).recorder)
+                        : Stream.empty())
                 .findFirst()
                 .orElseThrow();
         TenantShop.approveAll(client);

@@ -1,5 +1,7 @@
 package io.statehouse.springai;
 
+import static java.util.Objects.requireNonNull;
+
 import io.statehouse.client.StatehouseClient;
 import io.statehouse.client.runs.Recorder;
 import io.statehouse.client.runs.RunInfo;
@@ -45,8 +47,8 @@ final class TenantShop {
 
     /** Describes all that a model sees of a request's settings. Retrieval appends its changing text after {@code ~}. */
     static String seen(Prompt prompt) {
-        var options = (ToolCallingChatOptions) prompt.getOptions();
-        Set<String> tools = options.getToolCallbacks().stream()
+        var options = (ToolCallingChatOptions) requireNonNull(prompt.getOptions());
+        Set<String> tools = requireNonNull(options.getToolCallbacks()).stream()
                 .map(RecordedTool::name)
                 .collect(Collectors.toCollection(TreeSet::new));
         List<String> system = prompt.getInstructions().stream()
@@ -58,7 +60,7 @@ final class TenantShop {
                         "" + options.getTemperature(),
                         tools,
                         system,
-                        prompt.getUserMessage().getText().replaceAll("~\\d+", ""))
+                        requireNonNull(prompt.getUserMessage().getText()).replaceAll("~\\d+", ""))
                 .toString();
     }
 

@@ -1,5 +1,6 @@
 package io.statehouse.spring;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -192,7 +193,7 @@ class DeclarationTest {
 
     static class Hidden {
         @Guarded(key = "#id")
-        @SuppressWarnings("UnusedMethod") // Only its declaration is tested.
+        @SuppressWarnings({"UnusedMethod", "UnusedVariable"}) // Only its declaration is tested.
         private void pay(String id) {}
     }
 
@@ -508,7 +509,8 @@ class DeclarationTest {
     void circularReferenceGetsTheGuardedBean() {
         application(InCycle.class).withAllowCircularReferences(true).run(context -> {
             InCycle bean = context.getBean(InCycle.class);
-            assertThat(((InCycle) GuardedProxy.of(bean).target()).self).isSameAs(bean);
+            assertThat(((InCycle) requireNonNull(GuardedProxy.of(bean)).target()).self)
+                    .isSameAs(bean);
         });
     }
 
@@ -533,6 +535,7 @@ class DeclarationTest {
     }
 
     @Test
+    @SuppressWarnings("NullAway") // Without a local directory, the node is not used.
     void thereIsNoDefaultNode() {
         var settings = new Binder(List.of()).bindOrCreate("statehouse", StatehouseSettings.class);
 

@@ -81,6 +81,7 @@ class GuardedArgumentsTest {
         }
 
         @Guarded(key = "#id")
+        @SuppressWarnings("FutureReturnValueIgnored") // The guard must find a future that the type hides.
         public Object start(String id) {
             return new CompletableFuture<String>();
         }
@@ -121,6 +122,7 @@ class GuardedArgumentsTest {
     }
 
     @Test
+    @SuppressWarnings("NullAway") // A caller may pass null.
     void eachPartOfAKeyFollowsTheRulesOfAKey() {
         run(payments -> {
             payments.charge(line("tea"), new BigDecimal("9"));

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -48,7 +49,7 @@ class GuardedBackgroundTest {
         }
 
         @Override
-        public void runAs(String tenant, String user, Runnable call) {
+        public void runAs(@Nullable String tenant, @Nullable String user, Runnable call) {
             TENANT.set(tenant);
             USER.set(user);
             try {
@@ -62,7 +63,7 @@ class GuardedBackgroundTest {
 
     static class ForgetsTheTenant extends Callers {
         @Override
-        public void runAs(String tenant, String user, Runnable call) {
+        public void runAs(@Nullable String tenant, @Nullable String user, Runnable call) {
             super.runAs("main", user, call);
         }
     }

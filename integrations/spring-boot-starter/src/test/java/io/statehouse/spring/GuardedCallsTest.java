@@ -51,6 +51,7 @@ import org.springframework.validation.beanvalidation.MethodValidationPostProcess
 class GuardedCallsTest {
     private static final BigDecimal LARGE = new BigDecimal("900.00");
 
+    @SuppressWarnings("NullAway.Init") // The JSON mapper sets its fields.
     public static class Receipt {
         private String number;
         private OffsetDateTime at;
@@ -272,6 +273,7 @@ class GuardedCallsTest {
     }
 
     @Test
+    @SuppressWarnings("NullAway") // A caller may pass null.
     void callThatNeverStartedLeavesItsKeyFree() {
         application.run(context -> {
             Payments payments = context.getBean(Payments.class);

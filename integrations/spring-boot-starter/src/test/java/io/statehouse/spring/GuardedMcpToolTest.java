@@ -1,5 +1,6 @@
 package io.statehouse.spring;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -216,6 +217,6 @@ class GuardedMcpToolTest {
     @SuppressWarnings("unchecked") // The metadata is untyped.
     private static Map<String, String> status(CallToolResult result) {
         assertThat(result.meta()).as("%s", result).isNotNull();
-        return (Map<String, String>) result.meta().get("io.statehouse/call");
+        return (Map<String, String>) requireNonNull(result.meta().get("io.statehouse/call"));
     }
 }

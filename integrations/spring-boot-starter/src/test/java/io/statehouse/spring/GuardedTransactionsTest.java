@@ -1,5 +1,6 @@
 package io.statehouse.spring;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -257,6 +258,6 @@ class GuardedTransactionsTest {
     }
 
     private long rows(String id) {
-        return database.queryForObject("select count(*) from credit where id = ?", Long.class, id);
+        return requireNonNull(database.queryForObject("select count(*) from credit where id = ?", Long.class, id));
     }
 }

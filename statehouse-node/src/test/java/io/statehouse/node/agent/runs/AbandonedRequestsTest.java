@@ -47,9 +47,9 @@ class AbandonedRequestsTest extends RunFixture {
     void claimOfACompoundRequestIsReleased() {
         Attempt run = start("s", "r");
         String items =
-                "'method':'compound','items':[{'method':'events.record','params':%s},{'method':'guard.begin','params':%s}]";
-        assertThat(connect("lost", "AgentService/Execute", items.formatted(run.fenced(), run.beginning("t1"))))
-                .contains("execute");
+                "'method':'compound','items':[{'method':'events.record','params':%s},{'method':'guard.begin','params':%s}]"
+                        .formatted(run.fenced(), run.beginning("t1"));
+        assertThat(connect("lost", "AgentService/Execute", items)).contains("execute");
 
         assertThat(abandon(run, "lost")).isTrue();
     }
