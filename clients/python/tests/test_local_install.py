@@ -131,7 +131,7 @@ def test_readme_program_and_support_desk(packages, project):
 
     variables = environment(project, programs)
     assert shutil.which("java", path=variables["PATH"]) is None
-    (project / "example.py").write_text(readme_example("python"))
+    (project / "example.py").write_text(readme_example("python", "@house.guard"))
     ran = subprocess.run(
         ["python", "example.py"], cwd=project, env=variables, input="\n", capture_output=True, text=True, timeout=600
     )
