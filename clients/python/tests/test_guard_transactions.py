@@ -1,7 +1,9 @@
 """A guarded call does not count as done while a rollback can undo its effect."""
 
 import sqlite3
+from collections import namedtuple
 from contextlib import closing, contextmanager
+from dataclasses import dataclass, field
 from types import SimpleNamespace
 
 import django
@@ -85,14 +87,25 @@ def test_an_external_effect_may_read_inside_a_transaction(db, books):
     assert mail("A", books) == ["own"]
 
 
-def test_a_transaction_is_found_inside_a_handle(db, books):
+@dataclass(slots=True)
+class Slotted:
+    books: object
+    unset: object = field(init=False)
+
+
+@pytest.mark.parametrize(
+    ("path", "holder"),
+    [("books", SimpleNamespace), ("books", Slotted), ("0", namedtuple("Deps", "books")), ("0", lambda books: [books])],
+)
+def test_a_transaction_is_found_inside_a_handle(db, books, path, holder):
     @House("shop", client=db).guard(key="id", ignore=["context"])
     def credit(id: str, context) -> str:
         return id
 
     insert(books, "own")
-    with pytest.raises(GuardError, match=r"context\.ledger\.books is in a transaction"):
-        credit("A", {"ledger": SimpleNamespace(books=books)})
+    with pytest.raises(GuardError, match=rf"context\.ledger\.{path} is in a transaction"):
+        credit("A", {"ledger": holder(books=books)})
+    assert credit("A", SimpleNamespace(pooled=[books])) == "A"
 
 
 @contextmanager
@@ -104,13 +117,17 @@ def without_autocommit():
         transaction.set_autocommit(True)
 
 
-@pytest.mark.parametrize("is_async", [False, True])
-@pytest.mark.parametrize("begin", [transaction.atomic, without_autocommit])
-def test_djangos_transaction_is_found_without_a_handle(db, begin, is_async):
+@pytest.fixture
+def django_project():
     if not settings.configured:
         settings.configure(DATABASES={"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": ":memory:"}})
         django.setup()
 
+
+@pytest.mark.usefixtures("django_project")
+@pytest.mark.parametrize("is_async", [False, True])
+@pytest.mark.parametrize("begin", [transaction.atomic, without_autocommit])
+def test_djangos_transaction_is_found_without_a_handle(db, begin, is_async):
     def write(id: str) -> str:
         with transaction.atomic():
             return id
@@ -129,6 +146,17 @@ def test_djangos_transaction_is_found_without_a_handle(db, begin, is_async):
         assert credit("B") == "B"
     finally:
         TestCase._rollback_atomics(blocks)
+
+
+@pytest.mark.long
+@pytest.mark.usefixtures("django_project")
+def test_an_mcp_tool_finds_djangos_transaction(db):
+    @House("shop", client=db).mcp_guard(key="id", anonymous="desk")
+    async def credit(id: str) -> str:
+        return id
+
+    with transaction.atomic(), pytest.raises(GuardError, match="'default' is in a transaction"):
+        async_to_sync(credit)("A")
 
 
 def test_a_recorder_warns_of_an_uncommitted_write(db, books, caplog):

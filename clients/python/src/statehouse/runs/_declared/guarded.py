@@ -62,6 +62,11 @@ class GuardedFunction:
         self._function.require_committed(snapshot.handles, has_run=False)
         return snapshot
 
+    async def asnapshot(self, bound: BoundArguments) -> Snapshot:
+        snapshot = self.snapshot(bound)
+        await in_callers_thread(partial(self._function.require_committed, {}, has_run=False))
+        return snapshot
+
     def call(self, bound: BoundArguments, pending: Pending | None) -> Any:
         snapshot = self.snapshot(bound)
         if session_id := _ambient_session():
@@ -71,8 +76,7 @@ class GuardedFunction:
         return pending.call(attempt, pending.text) if pending else attempt()
 
     async def acall(self, bound: BoundArguments, pending: Pending | None) -> Any:
-        snapshot = self.snapshot(bound)
-        await in_callers_thread(partial(self._function.require_committed, {}, has_run=False))
+        snapshot = await self.asnapshot(bound)
         if session_id := _ambient_session():
             await await_all(_admitted())
             return await self._call(session_id, snapshot, self._added_labels(snapshot)).arun()

@@ -38,7 +38,8 @@ class McpTool:
         self._function.is_fastmcp = is_fastmcp_request()
         try:
             user = self._caller()
-            return await self._pending.acall(partial(self._shielded, self._guarded.snapshot(bound), user), self._paused)
+            snapshot = await self._guarded.asnapshot(bound)
+            return await self._pending.acall(partial(self._shielded, snapshot, user), self._paused)
         except Unfinished as safe:
             return safe.result
         except NoResult as refusal:

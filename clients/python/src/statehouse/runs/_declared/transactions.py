@@ -1,11 +1,11 @@
 """Finds an open database transaction among a call's handles. Its rollback would undo the effect, but keep the result."""
 
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from functools import lru_cache
 from itertools import islice
-from types import ModuleType
+from types import MemberDescriptorType, ModuleType
 from typing import Any
 
 from ...exceptions import StatehouseError
@@ -64,11 +64,33 @@ def _search(name: str, handle: Any, depth: int) -> str | None:
         if check := _check_for(type(handle).__mro__):
             return name if check(handle) else None
         if depth > 0 and not issubclass(type(handle), ModuleType):
-            members = handle if type(handle) is dict else object.__getattribute__(handle, "__dict__")
-            for key, member in list(islice(members.items(), _MEMBERS_MAX)):
+            for key, member in list(islice(_members(handle), _MEMBERS_MAX)):
                 if found := _search(f"{name}.{key}", member, depth - 1):
                     return found
     return None
+
+
+def _members(owner: Any) -> Iterator[tuple[object, Any]]:
+    """Calls no property. Skips the lists of an instance, in which a pool keeps the connections of other callers."""
+    if type(owner) is dict:
+        return iter(owner.items())
+    if type(owner) is list or issubclass(type(owner), tuple):
+        return enumerate(owner)
+    return ((name, member) for name, member in _attributes(owner) if type(member) is not list)
+
+
+def _attributes(owner: object) -> Iterator[tuple[str, Any]]:
+    for slot in _slots(type(owner).__mro__):
+        with suppress(AttributeError):
+            yield slot.__name__, slot.__get__(owner)
+    with suppress(AttributeError):
+        yield from object.__getattribute__(owner, "__dict__").items()
+
+
+@lru_cache(maxsize=1024)
+def _slots(classes: tuple[type, ...]) -> list[MemberDescriptorType]:
+    declared = (member for one in classes if "__slots__" in vars(one) for member in vars(one).values())
+    return [member for member in declared if type(member) is MemberDescriptorType]
 
 
 def _django_connections() -> Json:
