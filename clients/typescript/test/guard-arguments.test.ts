@@ -429,6 +429,7 @@ test("the error for a misspelled option lists all options", async (t) => {
 const TRANSACTIONS: Record<string, (isOpen: boolean) => object> = {
   prisma: (isOpen) => ({ $executeRaw() {}, ...(!isOpen && { $connect() {} }) }),
   knex: (isOpen) => Object.assign(() => {}, isOpen && { isTransaction: true }),
+  "knex-query": (isOpen) => ({ client: { acquireConnection() {}, transacting: isOpen }, transacting: assert.fail }),
   sqlite: (isOpen) => Object.create({ inTransaction: isOpen }),
   mongodb: (isOpen) => Object.create({ inTransaction: () => isOpen }),
   pg: (isOpen) => Object.create({ getTransactionStatus: () => (isOpen ? "T" : "I") }),
@@ -445,13 +446,50 @@ test("a call inside a database transaction is refused, and leaves its key free",
     credit = credit;
   }
   for (const [id, handle] of Object.entries(TRANSACTIONS)) {
-    await assert.rejects(credit({ id, value: handle(true) }), /value(.queryRunner)? is in a transaction .* set external/, id);
+    await assert.rejects(
+      credit({ id, value: handle(true) }),
+      /value(.queryRunner|.client)? is in a transaction .* set external/,
+      id,
+    );
     await assert.rejects(credit({ id }, { trx: handle(true) }), /argument 2.trx.* is in a transaction/, id);
     await assert.rejects(new Ledger(handle(true)).credit({ id }), /this.books.* is in a transaction/, id);
     assert.equal(await credit({ id, value: handle(false) }), "paid");
   }
   assert.equal(await credit({ id: "data", value: { isTransaction: true, rollback: true, dialect: "pg" } }), "paid");
 });
+
+test("a transaction is found in an object literal and in an array, but not among a pool's connections", async (t) => {
+  const { house } = await setUp(t);
+  const books = Object.create({ inTransaction: true });
+  const credit = house.guard({ name: "credit", key, ignore: ["value"] }, (_: Call) => "paid");
+  class Pool {
+    readonly clients = [books];
+  }
+  await assert.rejects({ books, credit }.credit({ id: "A" }), /this.books is in a transaction/);
+  await assert.rejects(credit({ id: "A", value: { shards: [books] } }), /value.shards.0 is in a transaction/);
+  assert.equal(await credit({ id: "A", value: new Pool() }), "paid");
+});
+
+for (const end of ["commit", "rollback"] as const) {
+  for (const failure of [undefined, new Error("timeout")]) {
+    test(`an uncommitted write is reconciled only after its ${end}, ${failure ? "with" : "without"} an error`, async (t) => {
+      const { house } = await setUp(t);
+      const books = Object.create({ inTransaction: false });
+      let [rows, isFirst] = [0, true];
+      const reconcile = () => (rows > 0 ? Done("paid") : NOT_DONE);
+      const credit = house.guard({ name: "credit", key, ignore: ["value"], reconcile, settleAfterMs: 0 }, (_: Call) => {
+        rows += 1;
+        books.inTransaction = isFirst;
+        return isFirst && failure ? Promise.reject(failure) : Promise.resolve("paid");
+      });
+      const isUnknown = (error: unknown) => error instanceof RunPaused && error.pause.kind === "outcome_unknown";
+      await assert.rejects(credit({ id: "A", value: books }), isUnknown);
+      [rows, isFirst, books.inTransaction] = [end === "commit" ? 1 : 0, false, false];
+      assert.equal(await credit({ id: "A", value: books }), "paid");
+      assert.equal(rows, 1);
+    });
+  }
+}
 
 test("an external effect may use a transaction, and a Recorder warns of one", async (t) => {
   const { house, recorder, hints } = await setUp(t);

@@ -288,8 +288,12 @@ export class GuardedCall {
   }
 
   private lookUp(key: string): Promise<Finding<unknown>> {
-    this.events.run.pauses.onStep(this.events.key);
-    return this.events.inside(() => this.effect.lookUp(key, this.events.frame), this.idempotencyKey(key));
+    const { events } = this;
+    events.run.pauses.onStep(events.key);
+    return events.inside(
+      () => this.effect.lookUp(key, events.frame, { before: events.call.beforeLookup }),
+      this.idempotencyKey(key),
+    );
   }
 
   private async lookUpBlocking(blocking: BlockingCall): Promise<Finding<unknown>> {
@@ -300,7 +304,7 @@ export class GuardedCall {
     }
     events.run.pauses.onStep(events.key);
     return events.inside(
-      () => this.effect.lookUp(blocking.key, events.frame, args),
+      () => this.effect.lookUp(blocking.key, events.frame, { args }),
       blocking.idempotency_key,
       blocking.call_id,
     );

@@ -30,6 +30,8 @@ export interface ToolRequest {
   readonly labels?: Readonly<Record<string, string>> | undefined;
   /** @internal The guarded function that makes the call. */
   readonly origin?: object | undefined;
+  /** @internal Throws if `reconcile` could find writes that may still be rolled back. */
+  readonly beforeLookup?: (() => void) | undefined;
   /** Set if the framework shows the model any error of the call. An outage then halts the run. */
   readonly areErrorsShown?: boolean | undefined;
   /** @internal Identifies the execution under an enclosing claim. */

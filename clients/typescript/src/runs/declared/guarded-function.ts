@@ -1,5 +1,6 @@
 /** A function whose every call passes its guard: in a tool, in a run, or in a run of its own. */
 
+import { StatehouseError } from "../../errors.js";
 import { newId } from "../../ids.js";
 import { digest } from "../common/digest.js";
 import { checkLabels, type RunInfo } from "../common/run-info.js";
@@ -27,6 +28,8 @@ import { openTransaction } from "./transactions.js";
 interface Call {
   readonly snapshot: Snapshot;
   readonly rest: readonly unknown[];
+  /** Throws if the function has left a handle in a database transaction. */
+  readonly requireCommitted: () => void;
   /** The labels that the guard adds to those of the caller's run. */
   readonly labels?: Labels | undefined;
 }
@@ -149,17 +152,27 @@ export class GuardedFunction {
     ) {
       throw new GuardError(`${this.name} is guarded; pass all its arguments in one object, such as { invoice, amount }`);
     }
-    const handle = this.options.external ? undefined : openTransaction(args as Members, rest, receiver);
-    if (handle !== undefined) {
-      const doubt =
-        `${handle} is in a transaction before the call of ${this.name}, so a rollback could undo the effect but keep its ` +
-        `result; pass a handle without a transaction and begin one in the function, or set external if it only reads`;
-      if (!this.settings.isLenient) {
-        throw new GuardError(doubt);
-      }
-      warnOnce(doubt);
+    const find = (): string | undefined =>
+      this.options.external ? undefined : openTransaction(args as Members, rest, receiver);
+    const open = find();
+    this.requireCommitted(open, "before");
+    return { snapshot, rest, requireCommitted: () => this.requireCommitted(open === undefined ? find() : undefined, "after") };
+  }
+
+  /** Throws if `handle` names one in a transaction. After the function has run, that leaves the outcome unknown. */
+  private requireCommitted(handle: string | undefined, when: "before" | "after"): void {
+    if (handle === undefined) {
+      return;
     }
-    return { snapshot, rest };
+    const remedy =
+      when === "before" ? "pass a handle without a transaction and begin one in the function" : "end it in the function";
+    const doubt =
+      `${handle} is in a transaction ${when} the call of ${this.name}, so a rollback could undo the effect but keep its ` +
+      `result; ${remedy}, or set external if it only reads`;
+    if (!this.settings.isLenient) {
+      throw when === "before" ? new GuardError(doubt) : new StatehouseError(doubt);
+    }
+    warnOnce(doubt);
   }
 
   private labeled(call: Call): Call {
@@ -189,16 +202,19 @@ export class GuardedFunction {
     return sharer.result;
   }
 
-  private async attempt(session: string, { snapshot, rest, labels }: Call, more: Partial<ToolRequest> = {}): Promise<unknown> {
+  private async attempt(session: string, call: Call, more: Partial<ToolRequest> = {}): Promise<unknown> {
+    const { snapshot, rest, labels, requireCommitted } = call;
     const [{ name }, { json }] = [this, snapshot];
     const id = digest(json);
     // In a track of its own, its pause stays open even if the caller goes on to call a model.
-    const request = { id, branch: id, name, arguments: json, args: snapshot, labels, isFunction: true, origin: this, ...more };
+    const own = { id, branch: id, name, arguments: json, args: snapshot, labels, isFunction: true, origin: this };
+    const request = { ...own, beforeLookup: requireCommitted, ...more };
     const execute = async (checked?: CheckedArguments): Promise<unknown> => {
       const result = await snapshot.call(this.target, rest, checked);
       if (Object.prototype.toString.call(result).endsWith("Generator]")) {
         throw new NotStarted(`${this.name} returned a generator, whose body has not run; return an array`);
       }
+      requireCommitted();
       return result;
     };
     const outcome = await this.signature.start(this.settings, session, request, this.guard).invoke(execute, (content) => ({

@@ -17,13 +17,12 @@ const MEMBERS_MAX = 100;
 /** Returns the name of a handle that is in a transaction. It may be inside an argument or the receiver. */
 export function openTransaction(args: Members, rest: readonly unknown[], receiver: unknown): string | undefined {
   const roots = [...Object.entries(args), ...rest.map((one, index) => [`argument ${index + 2}`, one] as const)];
-  // The receiver of a plain function may be a module's exports.
-  return search(isPlain(receiver) ? roots : [...roots, ["this", receiver]], DEPTH);
+  return search([...roots, ["this", receiver]], DEPTH);
 }
 
 function search(candidates: readonly (readonly [string, unknown])[], depth: number): string | undefined {
   for (const [name, value] of candidates) {
-    if (!(isObject(value) || typeof value === "function") || Array.isArray(value) || ArrayBuffer.isView(value)) {
+    if (!(isObject(value) || typeof value === "function") || ArrayBuffer.isView(value)) {
       continue;
     }
     try {
@@ -38,10 +37,13 @@ function search(candidates: readonly (readonly [string, unknown])[], depth: numb
   return undefined;
 }
 
-/** Calls no getter. */
+/** Calls no getter. Skips the arrays of an instance, in which a pool keeps the connections of other callers. */
 function membersOf(path: string, owner: object): [string, unknown][] {
-  const names = Object.keys(owner).slice(0, MEMBERS_MAX);
-  return names.map((name) => [`${path}.${name}`, Object.getOwnPropertyDescriptor(owner, name)?.value]);
+  const isData = isPlain(owner) || Array.isArray(owner);
+  const names = Object.keys(Array.isArray(owner) ? owner.slice(0, MEMBERS_MAX) : owner).slice(0, MEMBERS_MAX);
+  return names
+    .map((name): [string, unknown] => [`${path}.${name}`, Object.getOwnPropertyDescriptor(owner, name)?.value])
+    .filter(([, member]) => isData || !Array.isArray(member));
 }
 
 /** Reads only the members that a handle declares, since a proxy for a remote object would send a request for any other. */
@@ -52,5 +54,7 @@ function isInTransaction(handle: Members): boolean {
   const isDrizzle = can("rollback") && "dialect" in handle;
   const isSequelize = can("afterCommit") && "sequelize" in handle && !handle.finished;
   const isFlagged = !isPlain(handle) && FLAGS.some(([member, inside]) => member in handle && read(member) === inside);
-  return isPrisma || isDrizzle || isSequelize || isFlagged;
+  // The client of a Knex query builder. The builder itself has a method of this name.
+  const isKnex = can("acquireConnection") && handle.transacting === true;
+  return isPrisma || isDrizzle || isSequelize || isFlagged || isKnex;
 }

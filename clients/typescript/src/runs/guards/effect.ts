@@ -42,6 +42,7 @@ export type EffectRequest = Omit<BeginGuard, "session_id" | "run" | "agent" | "p
 
 /** The call as which `reconcile` runs. */
 type Lookup = { readonly isInfoRead?: boolean };
+type LookupOptions = { readonly args?: unknown; readonly before?: (() => void) | undefined };
 
 /** Applies a guard's functions to one set of arguments. */
 export class Effect {
@@ -105,10 +106,17 @@ export class Effect {
     return heartbeat(this.settings.journals.calls, { key, token }, this.claimMs);
   }
 
-  /** Returns the answer of the guard's `reconcile`. */
-  async lookUp(key: string, call: Lookup | undefined, args: unknown = this.args.values()): Promise<Finding<unknown>> {
+  /** Returns the answer of the guard's `reconcile`. An error of `before` counts as one of the lookup. */
+  async lookUp(
+    key: string,
+    call: Lookup | undefined,
+    { args = this.args.values(), before }: LookupOptions = {},
+  ): Promise<Finding<unknown>> {
     this.lookupError = undefined;
     try {
+      if (this.guard.reconcile) {
+        before?.();
+      }
       const answer: unknown = this.guard.reconcile ? await this.ask(this.guard.reconcile, call, args) : UNKNOWN;
       const found = this.args.finding(answer);
       if (found === undefined) {
