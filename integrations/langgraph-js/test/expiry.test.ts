@@ -10,6 +10,8 @@ import { expect, test } from "vitest";
 import { StatehouseSaver } from "../src/index.js";
 import { options } from "./common.js";
 
+/** A session in any namespace keeps the threads with its id, and other tests leave paused ones on this node. */
+const FINISHED = "to-expire";
 const MARKER = "0/statehouse-thread/langgraph-js";
 const expected = JSON.parse(readFileSync(new URL("../../../clients/marker-cases.json", import.meta.url), "utf8"))[
   "langgraph-js"
@@ -23,16 +25,16 @@ async function keysOf(db: Statehouse, agent: string): Promise<string[]> {
   return keys;
 }
 
-/** Keeps idle expiry on until the agent `t` has only the key `note`. A pass visits the agents in the order of their names. */
+/** Keeps idle expiry on until `FINISHED` has only the key `note`. A pass visits the agents in the order of their names. */
 async function expire(opened: StatehouseOptions): Promise<void> {
   const [db, admin, namespace] = [new Statehouse(opened), new Admin(opened), String(opened.namespace)];
-  await db.put("t", "note", "mine");
+  await db.put(FINISHED, "note", "mine");
   await admin.setRetention(namespace, { idleMs: 1 });
-  for (const deadline = Date.now() + 30_000; (await keysOf(db, "t")).length > 1 && Date.now() < deadline; ) {
+  for (const deadline = Date.now() + 30_000; (await keysOf(db, FINISHED)).length > 1 && Date.now() < deadline; ) {
     await setTimeout(100);
   }
   await admin.setRetention(namespace);
-  assert.deepEqual(await keysOf(db, "t"), ["note"]);
+  assert.deepEqual(await keysOf(db, FINISHED), ["note"]);
 }
 
 test("a marked thread expires unless it waits or has a next step that has not failed", async () => {
@@ -53,12 +55,12 @@ test("a marked thread expires unless it waits or has a next step that has not fa
   await graph.invoke({ messages: ["hi"] }, { ...thread("stopped"), interruptBefore: ["joined"] });
   await expect(graph.invoke({ messages: ["fail"] }, thread("failed"))).rejects.toThrow("the node");
   await entrypoint({ checkpointer, name: "function" }, async (text: string) => reply(text)).invoke("hi", thread("function"));
-  await graph.invoke({ messages: ["x".repeat(5000), "hi"] }, thread("t"));
+  await graph.invoke({ messages: ["x".repeat(5000), "hi"] }, thread(FINISHED));
   await graph.invoke({ messages: ["hi"] }, thread("gone"));
   await checkpointer.deleteThread("gone");
 
   const pending: string[] = [];
-  for (const agent of ["asks", "stopped", "function", "t"]) {
+  for (const agent of ["asks", "stopped", "function", FINISHED]) {
     const [marker, head] = await db.getMany<{ id?: string; pending?: boolean }>(agent, [MARKER, expected.head]);
     expect(marker).toMatchObject({ value: { ...expected, waiting: `w//${head?.value?.id}/*/-3` }, commitTs: head?.commitTs });
     pending.push(...(marker?.value?.pending ? [agent] : []));

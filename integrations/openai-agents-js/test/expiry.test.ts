@@ -13,6 +13,8 @@ import { options } from "./common.js";
 
 setTracingDisabled(true);
 
+/** A session in any namespace keeps the threads with its id, and other tests leave paused ones on this node. */
+const FINISHED = "to-expire";
 const MARKER = "0/statehouse-thread/openai-agents-js";
 const expected = JSON.parse(readFileSync(new URL("../../../../clients/marker-cases.json", import.meta.url), "utf8"))[
   "openai-agents-js"
@@ -26,16 +28,16 @@ async function keysOf(db: Statehouse, agent: string): Promise<string[]> {
   return keys;
 }
 
-/** Keeps idle expiry on until the agent `t` has only the key `note`. A pass visits the agents in the order of their names. */
+/** Keeps idle expiry on until `FINISHED` has only the key `note`. A pass visits the agents in the order of their names. */
 async function expire(opened: StatehouseOptions): Promise<void> {
   const [db, admin, namespace] = [new Statehouse(opened), new Admin(opened), String(opened.namespace)];
-  await db.put("t", "note", "mine");
+  await db.put(FINISHED, "note", "mine");
   await admin.setRetention(namespace, { idleMs: 1 });
-  for (const deadline = Date.now() + 30_000; (await keysOf(db, "t")).length > 1 && Date.now() < deadline; ) {
+  for (const deadline = Date.now() + 30_000; (await keysOf(db, FINISHED)).length > 1 && Date.now() < deadline; ) {
     await setTimeout(100);
   }
   await admin.setRetention(namespace);
-  assert.deepEqual(await keysOf(db, "t"), ["note"]);
+  assert.deepEqual(await keysOf(db, FINISHED), ["note"]);
 }
 
 test("a marked session expires unless it waits for an approval", async () => {
@@ -58,8 +60,8 @@ test("a marked session expires unless it waits for an approval", async () => {
     return () => run(agent, state, { session });
   };
   await ask("asks");
-  await (await ask("t"))();
-  const [marker, head] = await db.getMany("t", [MARKER, expected.head]);
+  await (await ask(FINISHED))();
+  const [marker, head] = await db.getMany(FINISHED, [MARKER, expected.head]);
   assert.deepEqual([marker?.value, marker?.commitTs], [expected, head?.commitTs]);
   const waiting = await keysOf(db, "asks");
 
