@@ -10,16 +10,15 @@ interface Diagnostics {
 /** The options of undici's `Agent`. */
 interface AgentOptions {
   readonly connect?: { readonly rejectUnauthorized?: boolean };
+  /** Defaults for `connect`. */
+  readonly tls?: object;
 }
 
+const DISPATCHER = Symbol.for("undici.globalDispatcher.2");
+/** Holds a wrapper of `DISPATCHER`, unless the application has set it through an older undici. */
 const OLD_DISPATCHER = Symbol.for("undici.globalDispatcher.1");
-const NEW_DISPATCHER = Symbol.for("undici.globalDispatcher.2");
-const DISPATCHERS = [OLD_DISPATCHER, NEW_DISPATCHER];
 
-const scope = globalThis as { fetch?: object; process?: { versions?: { undici?: string } } } & Record<
-  symbol,
-  object | undefined
->;
+const scope = globalThis as { fetch?: object } & Record<symbol, object | undefined>;
 const inspected = new WeakMap<object, boolean>();
 
 /**
@@ -30,7 +29,7 @@ export function isPlainNode(): boolean {
   return (
     scope.fetch !== undefined &&
     inspect(scope.fetch, (one) => /internal\/deps\/undici|lazyUndici/.test(String(one)) && hasFiles()) &&
-    DISPATCHERS.every((name) => scope[name] === undefined || inspect(scope[name], isDefaultDispatcher)) &&
+    [scope[DISPATCHER], scope[OLD_DISPATCHER]].every((one) => one === undefined || inspect(one, isDefaultDispatcher)) &&
     inspect(builtin<HttpModule>("node:http").request, (one) => String(one).includes("new ClientRequest(")) &&
     !builtin<Diagnostics>("node:diagnostics_channel").hasSubscribers("undici:request:create")
   );
@@ -45,15 +44,20 @@ export function secureDispatcher(secureContext: object): () => object | undefine
   return () => {
     // Node installs its dispatcher when a part of `fetch` is first used.
     new Headers();
-    const current = scope[Number.parseInt(scope.process?.versions?.undici ?? "", 10) >= 8 ? NEW_DISPATCHER : OLD_DISPATCHER];
+    const current = scope[DISPATCHER];
     const options = current && agentOptions(current);
     if (current === undefined || options === undefined || typeof options.connect === "function") {
       return undefined;
     }
     if (!copies.has(current)) {
       // The client's CA is verified even if the application's other requests skip verification.
-      const { rejectUnauthorized: _, ...connect } = options.connect ?? {};
-      const changed = { ...options, factory: field(current, "factory"), connect: { ...connect, secureContext } };
+      const { rejectUnauthorized: _, ...connect } = { ...options.tls, ...options.connect };
+      const changed = {
+        ...options,
+        tls: undefined,
+        factory: field(current, "factory"),
+        connect: { ...connect, secureContext },
+      };
       copies.set(current, Reflect.construct(current.constructor, [changed]));
     }
     return copies.get(current);
@@ -61,6 +65,9 @@ export function secureDispatcher(secureContext: object): () => object | undefine
 }
 
 function isDefaultDispatcher(dispatcher: object): boolean {
+  if (dispatcher === scope[OLD_DISPATCHER] && dispatcher.constructor.name === "Dispatcher1Wrapper") {
+    return true;
+  }
   const options = agentOptions(dispatcher);
   return (
     options !== undefined && Object.values(options).every((value) => value === undefined || value === Number.POSITIVE_INFINITY)

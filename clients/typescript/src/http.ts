@@ -50,7 +50,7 @@ const UNHEARD: readonly (readonly [RegExp, string])[] = [
   // Without the `connect` prefix, the error is from an established connection that carried the request.
   [/connect (EHOSTUNREACH|ENETUNREACH|ETIMEDOUT)|UND_ERR_CONNECT_TIMEOUT|FailedToOpenSocket/, "the host cannot be reached"],
   [
-    /HPE_INVALID_CONSTANT|Malformed_HTTP_Response|invalid HTTP version/i,
+    /HPE_INVALID_CONSTANT|Expected HTTP\/|Malformed_HTTP_Response|invalid HTTP version/i,
     "the server does not speak HTTP; use the HTTP port (http.addr, 3030 by default)",
   ],
   [

@@ -58,10 +58,13 @@ test("a failure is understood as every platform tells it", async () => {
 
 test("what does not speak HTTP is told", async () => {
   const retry = { ...quick, tryTimeoutMs: 60_000 };
-  const db = new Statehouse({ addresses: await listener("\0\0\x12\x04\0\0\0\0\0"), timeoutMs: 60_000, retry });
-  await assert.rejects(db.put("ada", "plan", 1), (error) => {
-    return error instanceof Unavailable && /does not speak HTTP; use the HTTP port/.test(error.message);
-  });
+  const addresses = await listener("\0\0\x12\x04\0\0\0\0\0");
+  for (const transport of ["node", "fetch"] as const) {
+    const db = new Statehouse({ addresses, timeoutMs: 60_000, retry, transport });
+    await assert.rejects(db.put("ada", "plan", 1), (error) => {
+      return error instanceof Unavailable && /does not speak HTTP; use the HTTP port/.test(error.message);
+    });
+  }
 });
 
 test("what a proxy answers in the place of a node is a refusal", async () => {

@@ -38,12 +38,12 @@ function selfSigned(name: string): { ca: string; certificate: string; key: strin
 }
 
 /** Installs an `Agent` as the global dispatcher, or a subclass that stands for a proxy. */
-function useDispatcher(t: TestContext, kind: "agent" | "proxy", connect: object): void {
+function useDispatcher(t: TestContext, kind: "agent" | "proxy", options: object): void {
   new Headers();
-  const name = Symbol.for("undici.globalDispatcher.1");
+  const name = Symbol.for("undici.globalDispatcher.2");
   const standard = Reflect.get(globalThis, name);
   const type = kind === "agent" ? standard.constructor : class ProxyAgent extends standard.constructor {};
-  Reflect.set(globalThis, name, new type({ connect }));
+  Reflect.set(globalThis, name, new type(options));
   t.after(() => Reflect.set(globalThis, name, standard));
 }
 
@@ -63,16 +63,18 @@ test("a replaced fetch gets the requests, and the files still apply", async (t) 
 
 test("a lenient dispatcher does not weaken tls.ca", async (t) => {
   for (const kind of ["agent", "proxy"] as const) {
-    await t.test(kind, async (t) => {
-      useDispatcher(t, kind, { rejectUnauthorized: false });
-      await assert.rejects(new Statehouse({ ...where, ...singleAttempt, tls: { ca: foreign.ca } }).health(), /not trusted/);
-    });
+    for (const option of ["connect", "tls"]) {
+      await t.test(`${kind}, ${option}`, async (t) => {
+        useDispatcher(t, kind, { [option]: { rejectUnauthorized: false } });
+        await assert.rejects(new Statehouse({ ...where, ...singleAttempt, tls: { ca: foreign.ca } }).health(), /not trusted/);
+      });
+    }
   }
 });
 
 test("the CA variable does not bypass a proxy that trusts the node", async (t) => {
   useCaVariable(t);
-  useDispatcher(t, "proxy", { ca });
+  useDispatcher(t, "proxy", { connect: { ca } });
   assert.equal(await new Statehouse(where).health(), "fetch");
 });
 

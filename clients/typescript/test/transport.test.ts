@@ -12,7 +12,7 @@ import { address } from "./common.js";
 import { PATIENT } from "./nodes.js";
 import { server } from "./servers.js";
 
-const DISPATCHER = Symbol.for("undici.globalDispatcher.1");
+const DISPATCHER = Symbol.for("undici.globalDispatcher.2");
 
 /** Returns a client whose `health` reports how the request was sent. Only `fetch` sends Sec-Fetch-Mode. */
 async function reporting(options: StatehouseOptions = {}): Promise<Statehouse> {
