@@ -8,14 +8,14 @@ interface FileSystem {
 
 const runtime = globalThis as { process?: { getBuiltinModule?: (name: string) => unknown } };
 
-/** Returns whether the runtime can read files: Node 20.16 or later, Deno and Bun can. */
+/** Returns whether the runtime can read files: Node, Deno and Bun can. */
 export const hasFiles = (): boolean => runtime.process?.getBuiltinModule?.("node:fs") !== undefined;
 
 /** Returns one of Node's modules. */
 export function builtin<Module>(name: string): Module {
   const found = runtime.process?.getBuiltinModule?.(name);
   if (found === undefined) {
-    throw new TypeError("tokenFile and tls need Node 20.16 or later; elsewhere pass token and fetch");
+    throw new TypeError("tokenFile and tls need Node, Deno or Bun; elsewhere pass token and fetch");
   }
   return found as Module;
 }

@@ -27,7 +27,7 @@ export function plainTransport(name: TransportName): Transport {
       return { fetch: globalFetch, post: fetched };
     case "node":
       if (!hasFiles()) {
-        throw new TypeError("transport 'node' needs Node 20.16 or later; use 'fetch'");
+        throw new TypeError("transport 'node' needs Node, Deno or Bun; use 'fetch'");
       }
       return { fetch: nodeFetch(sharedPool), post: direct };
     default:

@@ -130,7 +130,7 @@ test("a test cluster outlives its leader", async () => {
 test("a test node exits when its test run is killed", async () => {
   const start = 'const { nodes } = await api.Cluster.start(1, { STATEHOUSE_USE_MEMORY: "true" });';
   const { child, lines } = run("../src/testing.js", `${start} console.log(nodes[0].log); process.stdin.resume();`);
-  const folder = join((await lines.next()).value, "..");
+  const folder = join(String((await lines.next()).value), "..");
   assert.equal(processes(folder).length, 1);
   child.kill("SIGKILL");
   await until(() => processes(folder).length === 0);

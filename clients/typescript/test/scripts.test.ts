@@ -12,7 +12,7 @@ test("a Node that is too old is told, with what to do", () => {
   const folder = mkdtempSync(join(tmpdir(), "statehouse-node-"));
   after(() => rmSync(folder, { recursive: true, force: true }));
   writeFileSync(join(folder, "npm"), "#!/bin/sh\n", { mode: 0o755 });
-  const answers = { "v18.20.4": 1, "v20.9.0": 1, "v20.10.0": 0, "v22.1.0": 0, "": 1 };
+  const answers = { "v20.20.2": 1, "v25.9.0": 1, "v26.0.0": 0, "v27.1.0": 0, "": 1 };
   for (const [version, expected] of Object.entries(answers)) {
     writeFileSync(join(folder, "node"), `#!/bin/sh\necho ${version}\n`, { mode: 0o755 });
     const script = `. '${join(PACKAGE, "../../scripts/lib.sh")}'; require_node`;

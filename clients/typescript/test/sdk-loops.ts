@@ -42,7 +42,7 @@ export function requestOf(api: string, messages: object[] = [QUESTION]): Wire {
 
 /** Runs the loop, and returns the answer. `seen` gets all that the SDK returns. */
 export async function converse(client: Wire, api: string, way: string, pay: Pay, seen: unknown[] = []): Promise<string> {
-  for (const history: object[] = [QUESTION]; ; ) {
+  for (const history: object[] = [QUESTION]; ;) {
     const reply = await (way.endsWith("runner")
       ? runTools(client, api, way !== "runner", pay)
       : ask(client, api, way, history, seen));

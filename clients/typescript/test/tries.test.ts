@@ -114,7 +114,7 @@ for (const one of table.calls) {
     if (one.reached !== undefined) {
       nodes.onResponse(one.reached);
     }
-    for (let isLeft = one.is_budget_spent; isLeft; ) {
+    for (let isLeft = one.is_budget_spent; isLeft;) {
       isLeft = nodes.pace.takeRetry(100_000);
     }
     const call = { name: "Commit", timeoutMs: one.timeout * 1000, tryTimeoutMs: 2000, id: one.write ? "the-id" : "" };

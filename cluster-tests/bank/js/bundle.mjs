@@ -77,7 +77,7 @@ for (const [integration, packaging] of workers) {
     bundle: true,
     platform: "node",
     format: "esm",
-    target: "node20",
+    target: "node26",
     keepNames: true,
     banner: { js: 'import { createRequire as requireFor } from "node:module"; const require = requireFor(import.meta.url);' },
     plugins: [resolver(integration, packaging)],

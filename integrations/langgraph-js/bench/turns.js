@@ -86,7 +86,7 @@ const statehouse = new StatehouseSaver({ namespace: `turns-js-${Date.now()}`, ti
 const graphs = { statehouse: agent(statehouse), postgres: agent(postgres) };
 
 // Both savers are warmed, because Node compiles their code only after many calls.
-for (const end = performance.now() + 1000 * Number(PRIMING); performance.now() < end; ) {
+for (const end = performance.now() + 1000 * Number(PRIMING); performance.now() < end;) {
   await measure(graphs.statehouse, 10);
   await measure(graphs.postgres, 10);
 }

@@ -28,7 +28,7 @@ async function expire(opened: StatehouseOptions): Promise<void> {
   const [db, admin, namespace] = [new Statehouse(opened), new Admin(opened), String(opened.namespace)];
   await db.put(FINISHED, "note", "mine");
   await admin.setRetention(namespace, { idleMs: 1 });
-  for (const deadline = Date.now() + 30_000; (await keysOf(db, FINISHED)).length > 1 && Date.now() < deadline; ) {
+  for (const deadline = Date.now() + 30_000; (await keysOf(db, FINISHED)).length > 1 && Date.now() < deadline;) {
     await setTimeout(100);
   }
   await admin.setRetention(namespace);

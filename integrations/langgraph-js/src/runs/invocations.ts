@@ -289,7 +289,7 @@ export class Invocation {
   /** A graph keeps running if its stream is dropped, so its end must not depend on the consumer. */
   private async readAhead(): Promise<void> {
     this.hasRun = true;
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       // The run may begin inside `source.next()`, which must not be entered again.
       await undefined;
       const next = this.read();
@@ -404,7 +404,7 @@ export class Invocation {
     const { signal: _signal, callbacks: _callbacks, runId: _runId, ...config } = this.config;
     const { checkpoint_id: _checkpoint, ...values } = config.configurable ?? {};
     const chunks = this.next(input, { ...config, configurable: values }).chunks();
-    for (let next = await chunks.next(); !next.done; ) {
+    for (let next = await chunks.next(); !next.done;) {
       next = await chunks.next();
     }
   }

@@ -19,7 +19,7 @@ export async function deltaHistory(
 ): Promise<Record<string, DeltaChannelHistory>> {
   const histories = new Map(channels.map((channel): [string, DeltaChannelHistory] => [channel, { writes: [] }]));
   const open = new Map(histories);
-  for (let next = parent; next.id !== "" && open.size > 0; ) {
+  for (let next = parent; next.id !== "" && open.size > 0;) {
     const chain = await ancestors(reader, next);
     const [values, writes] = await Promise.all([seeds(reader, chain, [...open.keys()]), writesOf(reader, chain)]);
     for (const [index, [place]] of chain.entries()) {

@@ -34,7 +34,7 @@ export async function* followRun(
   o: FollowOptions,
 ): AsyncGenerator<RunUpdate, void, undefined> {
   const sessions = new Sessions(calls);
-  for (let last: RunProgress | undefined; !last?.done; ) {
+  for (let last: RunProgress | undefined; !last?.done;) {
     const params = { session_id: sessionId, id, after: last?.after ?? o.after, status: last?.run?.status };
     // The first request does not wait, so that a caller who has seen all events learns the status.
     const page: RunProgress = await (last ? longPoll(calls, "runs.follow", params, o) : calls.read("runs.follow", params, o));

@@ -120,7 +120,7 @@ class ServeLoop<P, R, C> {
   }
 
   private async dispatchAll(): Promise<void> {
-    for (let failures = 0; !(this.signal.aborted || this.isDone); ) {
+    for (let failures = 0; !(this.signal.aborted || this.isDone);) {
       if (this.refusal !== undefined) {
         throw this.refusal;
       }
