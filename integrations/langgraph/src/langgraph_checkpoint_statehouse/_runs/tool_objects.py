@@ -1,11 +1,11 @@
 """Guards a LangChain tool whose function the application has not written, such as one of an MCP adapter or a toolkit."""
 
 from collections.abc import Callable
-from inspect import signature
 from typing import Any
 
 from langchain_core.tools import BaseTool, StructuredTool, Tool
 
+from statehouse.runs._common.signatures import signature
 from statehouse.runs._house.bindings import Decorate, named
 
 _HANDLES = ("callbacks", "run_manager", "runtime")

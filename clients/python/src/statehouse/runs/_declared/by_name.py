@@ -5,13 +5,14 @@ from datetime import date
 from decimal import Decimal
 from enum import Enum
 from functools import partial
-from inspect import Parameter, iscoroutinefunction, signature
+from inspect import Parameter, iscoroutinefunction
 from pathlib import PurePath
 from typing import Any, cast
 from uuid import UUID
 
 from .._common.info import RunInfo
 from .._common.messages import Json
+from .._common.signatures import signature
 from .._guards.arguments import is_secret, real_form
 from .._guards.guard import GuardError
 from .snapshot import Values

@@ -4,11 +4,12 @@ import re
 from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress
 from functools import cached_property
-from inspect import BoundArguments, Parameter, ismethod, signature, unwrap
+from inspect import BoundArguments, Parameter, ismethod, unwrap
 from types import SimpleNamespace
 from typing import Any, get_type_hints
 
 from .._common.messages import Json
+from .._common.signatures import signature
 from .._core.declaration import is_json
 from .._core.served import ServedRun
 from .forms import mark_unset, rebuilt, stored_form, unset_fields

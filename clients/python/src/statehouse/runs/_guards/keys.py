@@ -2,12 +2,12 @@
 
 from collections.abc import Callable
 from hashlib import sha256
-from inspect import signature
 from typing import Any
 
 from .._common.digest import digest
 from .._common.info import RunInfo
 from .._common.messages import Json
+from .._common.signatures import signature
 from .guard import GuardError
 
 

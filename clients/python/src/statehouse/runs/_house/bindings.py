@@ -4,11 +4,12 @@ from collections.abc import Callable, Collection
 from functools import wraps
 from importlib import import_module
 from importlib.util import find_spec
-from inspect import Signature, iscoroutinefunction, isroutine, signature
+from inspect import Signature, iscoroutinefunction, isroutine
 from types import ModuleType
 from typing import Any, Protocol, cast
 
 from .._base import BaseRecorder
+from .._common.signatures import signature
 
 _LANGGRAPH = ("langgraph_checkpoint_statehouse", "langgraph-checkpoint-statehouse[runs]")
 _BINDINGS = {

@@ -1,0 +1,15 @@
+"""Reads the signature of an application's function."""
+
+import inspect
+import sys
+from collections.abc import Callable
+from typing import Any
+
+
+def signature(function: Callable[..., Any]) -> inspect.Signature:
+    """Like `inspect.signature`, but an annotation may name a type that is undefined, as under `TYPE_CHECKING`."""
+    if sys.version_info >= (3, 14):
+        from annotationlib import Format
+
+        return inspect.signature(function, annotation_format=Format.FORWARDREF)
+    return inspect.signature(function)
