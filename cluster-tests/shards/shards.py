@@ -11,7 +11,7 @@ import sys
 import time
 from collections.abc import Iterable
 from dataclasses import asdict
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 
 from shard_cli import INTERRUPTED, Parser, duration
@@ -127,7 +127,7 @@ class Runner:
         began = time.monotonic()
         planned = sources.steps(shard, maven_arguments)
         counts, durations = self._test(shard, planned) if is_built else (Counts(failed=1), {})
-        finished = datetime.now(timezone.utc).strftime("%Y-%m-%d %H:%MZ")
+        finished = datetime.now(UTC).strftime("%Y-%m-%d %H:%MZ")
         result = Result(counts, round(time.monotonic() - began), finished, commit, durations)
         after = Sources(self._root, self._shards).inputs(shard)
         if maven_arguments:

@@ -10,7 +10,7 @@ import time
 import urllib.request
 from collections.abc import Callable
 from contextlib import AbstractContextManager, suppress
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from os import environ
 from pathlib import Path
 from unittest.mock import patch
@@ -68,7 +68,7 @@ class Clock:
     def advance_log(self, db: Client, by: timedelta) -> None:
         """Moves the clock forward, and writes until log time has followed it."""
         self.advance(by)
-        target = datetime.now(timezone.utc) + self.offset - timedelta(hours=1)
+        target = datetime.now(UTC) + self.offset - timedelta(hours=1)
 
         def has_arrived() -> bool:
             time.sleep(0.5)

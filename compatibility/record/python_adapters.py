@@ -14,13 +14,11 @@ from langgraph.types import interrupt
 from langgraph_checkpoint_statehouse import StatehouseSaver, StatehouseStore
 from pydantic_ai import Agent, Conversation
 from pydantic_ai.models.test import TestModel
-from rustic_ai.core.state.models import StateOwner, StateUpdateRequest
 from statehouse import Client
 from statehouse_claude_agent import StatehouseSessionStore
 from statehouse_google_adk import StatehouseSessionService
 from statehouse_openai_agents import StatehouseSession
 from statehouse_pydantic_ai import StatehouseConversationStore
-from statehouse_rustic_ai import StatehouseStateManager
 
 LARGE = "0123456789" * 110_000
 """Larger than one value, so it is stored in parts."""
@@ -45,13 +43,6 @@ def langgraph(address: str) -> None:
     with StatehouseStore(address, namespace="langgraph") as store:
         store.put(("users", "zoë"), "taste", {"food": "soup", "stars": 5})
         store.put(("users", "bob"), "a/b", {"food": "tea", "stars": 2})
-
-
-def rustic_ai(address: str) -> None:
-    manager = StatehouseStateManager(addresses=address, namespace="rustic-ai")
-    for update in ({"seat": {"row": 12}}, {"meal": "soup"}):
-        manager.update_state(StateUpdateRequest(state_owner=StateOwner.GUILD, guild_id="travel", state_update=update))
-    manager.close()
 
 
 async def claude_agent(address: str) -> None:
@@ -85,7 +76,7 @@ async def pydantic_ai(address: str) -> None:
 
 
 if __name__ == "__main__":
-    for write in (client, langgraph, rustic_ai):
+    for write in (client, langgraph):
         write(sys.argv[1])
     for write_async in (claude_agent, google_adk, openai_agents, pydantic_ai):
         asyncio.run(write_async(sys.argv[1]))

@@ -1,6 +1,6 @@
 """Records what a release promises: its public API, its stored data and its responses.
 
-Needs Python 3.12 (the only version that all adapters support), Node, a JDK, libfaketime, and compiled
+Needs python3.15 and, for Rustic AI, python3.13 on the PATH; also Node, a JDK, libfaketime, and compiled
 tests (./scripts/dev).
 """
 
@@ -32,6 +32,7 @@ from transcript import Transcript
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 JAVA_ADAPTERS = ("integrations/langchain4j", "integrations/langgraph4j", "integrations/spring-ai")
+PYTHON, RUSTIC_PYTHON = "3.15", "3.13"
 NPM_PACKAGES = (
     "clients/typescript",
     "integrations/ai-sdk",
@@ -71,8 +72,6 @@ def main() -> None:
     output = (ROOT / "target" if arguments.only else HERE.parent) / f"format-{arguments.format}"
     if output.exists() and not arguments.only:
         sys.exit(f"{output} exists; the fixtures of a release are never rewritten")
-    if sys.version_info[:2] != (3, 12):
-        sys.exit("run this with Python 3.12")
     release = Path(run(ROOT / "scripts/build-release", arguments.commit))
     if not arguments.no_build:
         build_adapters(release)
@@ -100,13 +99,14 @@ def build_adapters(release: Path) -> None:
     for package in NPM_PACKAGES:
         run("node", release / "clients/typescript/tools/install.js", release / package)
         run("npm", "--prefix", release / package, "run", "prepack")
-    # Running an empty program installs the release's Python environment.
-    run("env", f"PYTHON={sys.executable}", release / "scripts/check-python", "--run", "--", "-c", "")
+    # Running an empty program installs the release's Python environments.
+    for version in (PYTHON, RUSTIC_PYTHON):
+        run("env", f"PYTHON=python{version}", release / "scripts/check-python", "--run", "--", "-c", "")
 
 
 def build_reducer(release: Path, classes: Path, output: Path) -> None:
     node = library(release, "class_path", "statehoused")
-    run(java().with_name("javac"), "--release", "21", "-cp", node, "-d", classes, HERE / "CountingReducer.java")
+    run(java().with_name("javac"), "--release", "25", "-cp", node, "-d", classes, HERE / "CountingReducer.java")
     output.mkdir()
     with zipfile.ZipFile(output / "count.jar", "w") as jar:
         jar.write(classes / "CountingReducer.class", "CountingReducer.class")
@@ -179,6 +179,7 @@ def erase(release: Path, node: Node, agent: str) -> None:
 
 def write_through_adapters(release: Path, node: Node) -> None:
     run(python_of(release), "-B", HERE / "python_adapters.py", node.api)
+    run(python_of(release, RUSTIC_PYTHON), "-B", HERE / "rustic_adapter.py", node.api)
     run("node", HERE / "typescript-adapters.mjs", release, node.http)
     run(java(), "-cp", adapters_class_path(release), HERE / "JavaAdapters.java", node.api)
 
@@ -297,8 +298,8 @@ def pack(directory: Path, archive: Path) -> None:
         tar.add(directory, ".", filter=anonymized)
 
 
-def python_of(release: Path) -> Path:
-    return release / "target/python3.12/bin/python"
+def python_of(release: Path, version: str = PYTHON) -> Path:
+    return release / f"target/python{version}/bin/python"
 
 
 def java() -> Path:

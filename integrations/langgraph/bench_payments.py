@@ -39,7 +39,7 @@ class Model(BaseChatModel):
     def _llm_type(self) -> str:
         return "scripted"
 
-    def bind_tools(self, tools: Any, **options: Any) -> "Model":
+    def bind_tools(self, tools: Any, **options: Any) -> Model:
         return self
 
     def _generate(self, messages: list[BaseMessage], stop: Any = None, **options: Any) -> ChatResult:

@@ -75,21 +75,6 @@ STEPS = 10
 """How many steps workers take after the leader has died."""
 
 
-class Rendezvous:
-    """A barrier for a fixed number of tasks. Python 3.10 has no `asyncio.Barrier`."""
-
-    def __init__(self, size: int) -> None:
-        self._missing = size
-        self._is_complete = asyncio.Event()
-
-    async def wait(self) -> None:
-        """Waits for the others."""
-        self._missing -= 1
-        if self._missing == 0:
-            self._is_complete.set()
-        await self._is_complete.wait()
-
-
 class WorkerCases(ABC):
     """Two workers continue one conversation while the leader dies. Exactly one run must be stored, in full."""
 

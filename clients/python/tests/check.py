@@ -143,9 +143,9 @@ class Checks:
         programs = (*SCRIPTS, str(BANK), BROWSER_SCRIPTS, MCP_PAYMENTS, "cluster-tests/real-model")
         self.run("format of the scripts", "ruff", "format", "--check", *config, *programs)
         self.run("lint of the scripts", "ruff", "check", *config, *programs)
-        # python_adapters.py imports every framework, and only Python 3.12 has them all. hatchling is not installed.
+        # The scripts that record adapters import frameworks that need different Pythons. hatchling is not installed.
         mypy = (*FRAMEWORK_MYPY, "--scripts-are-modules")
-        self.run("types of the scripts", *mypy, "--exclude=python_adapters|hatch_build", *SCRIPTS)
+        self.run("types of the scripts", *mypy, "--exclude=python_adapters|rustic_adapter|hatch_build", *SCRIPTS)
         if fits(Path("integrations/langgraph")):
             self.run("types of the support desk", *FRAMEWORK_MYPY, "desk", "tests/check_prompt.py", folder=DESK)
             self.run("types of the bank test", *FRAMEWORK_MYPY, str(BANK))
@@ -213,15 +213,15 @@ def main() -> None:
 
     home = ROOT / "target" / "python{}.{}".format(*sys.version_info)
     checks = Checks()
-    if chosen.oldest and sys.version_info >= (3, 13):
-        sys.exit("the oldest grpcio has no wheel for this Python; name one up to 3.12 in PYTHON")
+    if chosen.oldest and sys.version_info >= (3, 14):
+        sys.exit("the oldest grpcio has no wheel for this Python; name Python 3.13 in PYTHON")
     if chosen.pin:
         enter(home.with_name(f"{home.name}-pin"))
         pins.update(ROOT, {python: [one for one in PACKAGES if fits(one, python)] for python in pins.PYTHONS})
     elif chosen.oldest or chosen.newest:
         end, resolution = ("oldest", "lowest-direct") if chosen.oldest else ("newest", "highest")
         # Not the dev group, because grpcio-tools would choose the versions. A skipped test fails ./scripts/test --all.
-        tools = ["pytest", "django", "duckdb", "opentelemetry-api", "genai-prices; python_version >= '3.11'"]
+        tools = ["pytest", "django", "duckdb", "opentelemetry-api", "genai-prices"]
         enter(home.with_name(f"{home.name}-{end}"), tools, [f"--resolution={resolution}", f"--editable={CLIENT}"])
         ignored = [f"--ignore=tests/test_{name}.py" for name in ("made", "layout", "wrap")]
         checks.tests([CLIENT], [*ignored, *for_pytest])

@@ -1,7 +1,7 @@
 """Draws an annotation and a value of it, and changes values in place."""
 
 from dataclasses import dataclass, field, fields, is_dataclass
-from datetime import date, datetime, timedelta, timezone
+from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
 from enum import Enum, IntEnum
 from pathlib import PurePosixPath
@@ -96,7 +96,7 @@ EXACT = [
     (Level, lambda random: random.choice([*Level])),
     (UUID, lambda random: UUID(int=random.getrandbits(128))),
     (date, lambda random: date(2027, 1, random.randint(1, 28))),
-    (datetime, lambda random: datetime(2027, 1, 1, random.randint(0, 23), tzinfo=random.choice([None, timezone.utc]))),
+    (datetime, lambda random: datetime(2027, 1, 1, random.randint(0, 23), tzinfo=random.choice([None, UTC]))),
     (timedelta, lambda random: timedelta(seconds=random.uniform(-2e5, 2e5))),
     (bytes, lambda random: random.randbytes(3)),
     (PurePosixPath, lambda random: PurePosixPath("/tmp", _text(random))),

@@ -2,7 +2,6 @@
 
 import asyncio
 import socket
-import sys
 from typing import Any
 
 import pytest
@@ -168,7 +167,6 @@ def test_a_call_that_is_cancelled_while_it_is_settled_tells_its_own_id(monkeypat
     asyncio.run(main())
 
 
-@pytest.mark.skipif(sys.version_info < (3, 11), reason="a task does not know whether it was cancelled")
 def test_what_a_closed_client_breaks_off_is_no_cancellation() -> None:
     """Which would end the task without a word."""
 

@@ -3,7 +3,7 @@
 import math
 import time
 from collections.abc import Callable
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 
 import pytest
 
@@ -45,7 +45,7 @@ def test_a_value_is_read_now_and_then(db: Client) -> None:
     assert db.get("ada", "plan", at=first.time - timedelta(days=1)).version == 0
     assert db.get("ada", "plan", fresh=second.commit_ts).version == 2
     assert db.get("ada", "plan", fresh="local").version in (0, 1, 2)
-    assert abs(first.time - datetime.now(timezone.utc)) < timedelta(minutes=5)
+    assert abs(first.time - datetime.now(UTC)) < timedelta(minutes=5)
 
 
 def test_a_null_is_a_value(db: Client) -> None:

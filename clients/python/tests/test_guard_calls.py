@@ -3,7 +3,7 @@
 import json
 import sys
 from dataclasses import dataclass
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from decimal import Decimal
 from types import SimpleNamespace
 
@@ -121,7 +121,7 @@ def test_a_key_can_be_scoped_by_the_run(db):
 def test_an_approval_lasts_a_week_by_default(db):
     tool(recorder(db, guards={"refund": Guard(approval=True)}), pytest.fail)
     expires = datetime.fromisoformat(approvals(db)[0]["expires_at"].replace("Z", "+00:00"))
-    assert (expires - datetime.now(timezone.utc)).days in (6, 7)
+    assert (expires - datetime.now(UTC)).days in (6, 7)
 
 
 def test_a_late_finding_does_not_settle_a_later_claim_with_the_same_attempt_number(db):

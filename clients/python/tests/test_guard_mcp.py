@@ -1,7 +1,6 @@
 """`mcp_guard` in a server of this process, and pending results. The frameworks are slow to import, so each test does that."""
 
 import asyncio
-import sys
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from typing import Annotated
@@ -17,8 +16,6 @@ import statehouse
 from statehouse.runs import ErrorResult, Guard, GuardError, Recorder, Recording, RunPaused, current_run, once_per_run
 
 pytestmark = pytest.mark.long
-
-FASTMCP = ["fastmcp"] if sys.version_info >= (3, 11) else []
 
 
 def key(arguments):
@@ -71,7 +68,7 @@ class Office:
         return asyncio.run(call())
 
 
-@pytest.fixture(params=["official", *FASTMCP])
+@pytest.fixture(params=["official", "fastmcp"])
 def office(request, db):
     return Office(db, request.param)
 
@@ -139,22 +136,20 @@ def test_a_parameter_can_have_an_alias(office):
     assert office.pay(**{"from": "savings"}).structured_content == {"result": "savings"}
 
 
-if FASTMCP:
+def test_fastmcp_dependencies_do_not_identify_a_call_and_its_results_are_restored(db):
+    from fastmcp.dependencies import CurrentAccessToken
+    from fastmcp.tools import ToolResult
 
-    def test_fastmcp_dependencies_do_not_identify_a_call_and_its_results_are_restored(db):
-        from fastmcp.dependencies import CurrentAccessToken
-        from fastmcp.tools import ToolResult
+    office, injected = Office(db, "fastmcp"), CurrentAccessToken()
 
-        office, injected = Office(db, "fastmcp"), CurrentAccessToken()
+    @office.tool()
+    def pay(invoice: str, token=injected) -> ToolResult:
+        return ToolResult("paid", {"jti": token.claims["jti"]})
 
-        @office.tool()
-        def pay(invoice: str, token=injected) -> ToolResult:
-            return ToolResult("paid", {"jti": token.claims["jti"]})
-
-        for jti in (1, 2):
-            with signed_in(sub="ada", jti=jti):
-                result = office.pay()
-            assert (result.content[0].text, result.structured_content) == ("paid", {"jti": 1})
+    for jti in (1, 2):
+        with signed_in(sub="ada", jti=jti):
+            result = office.pay()
+        assert (result.content[0].text, result.structured_content) == ("paid", {"jti": 1})
 
 
 def test_a_call_from_a_run_of_this_process_belongs_to_the_mcp_caller(db, office):

@@ -23,7 +23,7 @@ from statehouse.runs import Recorder
 
 pytestmark = pytest.mark.long
 
-FRAMEWORKS = ["official", "typescript", *(["fastmcp"] if sys.version_info >= (3, 11) else [])]
+FRAMEWORKS = ["official", "typescript", "fastmcp"]
 CLIENTS = ["python", "typescript"]
 ADA, BOB = "https://id.example#ada", "https://id.example#bob"
 

@@ -12,7 +12,7 @@ from typing import Annotated, Any
 import pytest
 from pydantic import BaseModel, Field, field_validator
 from run_conversations import eventually
-from test_guard_mcp import FASTMCP, Office, approve, facts
+from test_guard_mcp import Office, approve, facts
 from typing_extensions import TypedDict
 
 from statehouse import GuardError, House
@@ -49,7 +49,7 @@ def key_for(kind):
 
 
 @pytest.mark.parametrize("kind", [House, Recorder])
-@pytest.mark.parametrize("framework", ["official", *FASTMCP])
+@pytest.mark.parametrize("framework", ["official", "fastmcp"])
 def test_a_repeat_gets_the_first_wire_form(db, kind, framework):
     from mcp.types import TextContent
 

@@ -4,7 +4,7 @@ import argparse
 import math
 import time
 from collections.abc import Callable
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
@@ -153,7 +153,7 @@ def test_a_moment_without_a_zone_is_utc_as_what_is_printed(monkeypatch: pytest.M
     time.tzset()
     try:
         for text in ("2026-12-01T00:00", "2026-12-01", "2026-12-01T00:00:00Z", "2026-12-01T01:00+01:00"):
-            assert cli._moment(text) == datetime(2026, 12, 1, tzinfo=timezone.utc)
+            assert cli._moment(text) == datetime(2026, 12, 1, tzinfo=UTC)
         assert cli._moment("1041") == 1041
         with pytest.raises(argparse.ArgumentTypeError, match="'yesterday' is neither a commit_ts"):
             cli._moment("yesterday")

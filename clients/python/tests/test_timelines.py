@@ -2,7 +2,7 @@
 
 import asyncio
 import time
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import Any
 
 import pytest
@@ -75,7 +75,7 @@ def test_a_timeline_is_made_of_the_past_and_of_another(db: Client, there: Client
     made = db.timelines.create("yesterday", at=first, ttl=3600, effects=False)
     assert (made.parent, made.fork_ts, made.effects) == ("main", first, False)
     assert made.ends is not None
-    assert made.ends > datetime.now(timezone.utc)
+    assert made.ends > datetime.now(UTC)
     assert db.with_options(timeline="yesterday").get("ada", "goal").value == "ship"
     there.put("ada", "goal", "rest")
     assert there.timelines.create("again").parent == "try"

@@ -1,12 +1,12 @@
 """Durations, times and counts have the grammar of the Java client."""
 
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 
 import pytest
 
 from statehouse import _times, cli, options
 
-NOW = datetime(2026, 12, 26, 12, tzinfo=timezone.utc)
+NOW = datetime(2026, 12, 26, 12, tzinfo=UTC)
 
 
 @pytest.mark.parametrize(

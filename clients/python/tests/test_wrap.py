@@ -521,7 +521,6 @@ def test_loop_of_twenty_lines_needs_at_most_six_changes():
 
 
 @pytest.mark.long
-@pytest.mark.skipif(sys.version_info < (3, 11), reason="the example needs Python 3.11")
 def test_example_runs_with_one_command(address):
     environment = os.environ | {"STATEHOUSE_ADDRESS": address, "PYTHON": sys.executable}
     output = subprocess.check_output([EXAMPLE / "run"], env=environment, text=True, timeout=300)

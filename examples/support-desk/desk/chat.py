@@ -39,7 +39,7 @@ async def send(customer: str, thread: str, message_id: str, text: str) -> AsyncI
         try:
             async for token in _tokens(customer, thread, message_id, text):
                 events.put_nowait({"token": token})
-        except (RunCancelled, RunHandedBack, RunPaused):
+        except RunCancelled, RunHandedBack, RunPaused:
             pass  # the page shows the run's status
         except Exception as error:
             notice = next((NOTICES[kind] for kind in NOTICES if isinstance(error, kind)), None)

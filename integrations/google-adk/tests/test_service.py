@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 import released
-from adapters import ConstructorCases, ErrorCases, ExpiryCases, Rendezvous, WorkerCases
+from adapters import ConstructorCases, ErrorCases, ExpiryCases, WorkerCases
 from google.adk.errors._stale_session_error import StaleSessionError
 from google.adk.errors.already_exists_error import AlreadyExistsError
 from google.adk.errors.session_not_found_error import SessionNotFoundError
@@ -196,7 +196,7 @@ async def test_of_two_workers_one_goes_on(address: str, namespace: str) -> None:
                 return False
             return True
 
-        both_have_read = Rendezvous(2)
+        both_have_read = asyncio.Barrier(2)
         done = dict(zip("ab", await asyncio.gather(work(one, "a"), work(other, "b")), strict=True))
         [winner] = [worker for worker, is_done in done.items() if is_done]
         left = await one.get_session(**S)

@@ -17,7 +17,7 @@ def test_the_kit(address: str, namespace: str) -> None:
     numbers = itertools.count()
 
     @checkpointer_test(name="StatehouseSaver")
-    async def saver() -> AsyncGenerator[BaseCheckpointSaver[int], None]:
+    async def saver() -> AsyncGenerator[BaseCheckpointSaver[int]]:
         async with StatehouseSaver(address, namespace=f"{namespace}-{next(numbers)}") as one:
             yield one
 

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 import released
-from adapters import PATIENCE, STEPS, ConstructorCases, ErrorCases, ExpiryCases, Rendezvous, leader_killed
+from adapters import PATIENCE, STEPS, ConstructorCases, ErrorCases, ExpiryCases, leader_killed
 from agents import Agent, Runner, RunState, SessionSettings, SQLiteSession, function_tool
 from agents.memory import SessionABC
 from nodes import Cluster
@@ -86,7 +86,7 @@ async def test_sessions_are_apart(address: str, namespace: str) -> None:
 @pytest.mark.parametrize("shares_session", [True, False])
 async def test_of_two_runs_at_once_one_is_kept(address: str, namespace: str, shares_session: bool) -> None:
     """The other is refused, whether it is another process or another task."""
-    both_have_read = Rendezvous(2)
+    both_have_read = asyncio.Barrier(2)
 
     class Meeting(StatehouseSession):
         async def get_items(self, limit: int | None = None, *, wrapper: Any = None) -> list[Any]:

@@ -7,12 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from decimal import Decimal
-from typing import TYPE_CHECKING, Any, Final, Literal, TypedDict
+from typing import Any, Final, Literal, NotRequired, TypedDict
 
 from ._methods import Method
-
-if TYPE_CHECKING:
-    from typing_extensions import NotRequired
 
 APPROVALS: Final = "@approvals"
 BUDGETS: Final = "@budgets"

@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import fields
-from datetime import date, datetime, timezone
+from datetime import UTC, date, datetime
 from decimal import Decimal
 from typing import Any, TypeVar
 
@@ -15,7 +15,7 @@ Sums = TypeVar("Sums", bound=CallSums)
 def day(given: Day | None) -> str | None:
     """Formats a day. A time without a zone counts as UTC."""
     if isinstance(given, datetime):
-        given = (given.astimezone(timezone.utc) if given.tzinfo else given).date()
+        given = (given.astimezone(UTC) if given.tzinfo else given).date()
     return given.isoformat() if isinstance(given, date) else given
 
 

@@ -2,7 +2,7 @@
 
 import math
 import re
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 
 _PART = re.compile(r"(\d[\d_]*(?:[.,]\d+)?|\.\d+)\s*([a-zA-Z]+)\s*")
 _HOUR = 3_600.0
@@ -64,4 +64,4 @@ def instant(typed: str, now: datetime) -> datetime:
         return time.replace(microsecond=int((found["fraction"] or "").ljust(6, "0")[:6]))
     # Other forms of ISO 8601, such as 20261201T0800.
     time = datetime.fromisoformat(text.replace("Z", "+00:00"))
-    return time if time.tzinfo else time.replace(tzinfo=timezone.utc)
+    return time if time.tzinfo else time.replace(tzinfo=UTC)

@@ -1,7 +1,7 @@
 """Text formatting of events and values. The line format is stable, so programs can parse it."""
 
 import json
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import Any
 
 _KINDS = {"write": "WRITE", "delete": "DEL"}
@@ -14,7 +14,7 @@ _PREVIEWS = 2
 
 def format_ts(ts: int) -> str:
     """Formats a Unix timestamp in seconds as a UTC time of day, such as 12:31:04Z."""
-    return f"{datetime.fromtimestamp(ts, timezone.utc):%H:%M:%S}Z"
+    return f"{datetime.fromtimestamp(ts, UTC):%H:%M:%S}Z"
 
 
 def format_key(key: str, max_len: int = 48) -> str:

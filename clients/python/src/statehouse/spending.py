@@ -87,7 +87,7 @@ def approval(told: Mapping[str, Any]) -> Approval:
         told["action"],
         told["arguments"],
         told["digest"],
-        _time(told["expires_at"]),
+        datetime.fromisoformat(told["expires_at"]),
         decided and _decision(decided),
         told.get("timeline") or "",
         told.get("session") or "",
@@ -101,7 +101,7 @@ def approval(told: Mapping[str, Any]) -> Approval:
 
 
 def _decision(told: Mapping[str, Any]) -> Decision:
-    return Decision(told["by"], told["token"] or "", told["reason"] or "", _time(told["at"]))
+    return Decision(told["by"], told["token"] or "", told["reason"] or "", datetime.fromisoformat(told["at"]))
 
 
 def amounts(told: Mapping[str, Any] | None) -> Amounts:
@@ -111,9 +111,4 @@ def amounts(told: Mapping[str, Any] | None) -> Amounts:
 
 def reservation(told: Mapping[str, Any]) -> Reservation:
     """Parses a reservation from a response."""
-    return Reservation(told["id"], amounts(told["reserved"]), _time(told["expires_at"]))
-
-
-def _time(text: str) -> datetime:
-    # Python 3.10 cannot parse the Z suffix.
-    return datetime.fromisoformat(text.replace("Z", "+00:00"))
+    return Reservation(told["id"], amounts(told["reserved"]), datetime.fromisoformat(told["expires_at"]))

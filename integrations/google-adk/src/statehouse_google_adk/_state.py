@@ -19,7 +19,7 @@ class Delta:
     session: dict[str, Any] = field(default_factory=dict)
 
     @classmethod
-    def of(cls, changes: Iterable[dict[str, Any]]) -> "Delta":
+    def of(cls, changes: Iterable[dict[str, Any]]) -> Delta:
         """Merges changes in order. Values are coerced to JSON as in ADK's own services, and `temp:` keys are dropped."""
         delta = cls()
         for change in changes:

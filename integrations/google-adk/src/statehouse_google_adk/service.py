@@ -302,7 +302,7 @@ class StatehouseSessionService(AsyncAdapter, BaseSessionService):
         try:
             await self._commit(*patches, *writes, require=[VersionIs(app, key, version)])
             return
-        except (LimitExceeded, NotApplicable):
+        except LimitExceeded, NotApplicable:
             # The server patches values of up to 1 MiB. Larger state is rewritten whole.
             pass
 

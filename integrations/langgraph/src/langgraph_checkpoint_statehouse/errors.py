@@ -37,7 +37,7 @@ class ValueTooLarge(LimitExceeded):
     """A value exceeds the cluster's size limit. It was not stored."""
 
     @staticmethod
-    def of(what: str, refusal: Refused) -> "ValueTooLarge":
+    def of(what: str, refusal: Refused) -> ValueTooLarge:
         """Wraps the server's error in one that names the value."""
         size, most = (int(refusal.details[name]) for name in ("actual", "max"))
         return ValueTooLarge(

@@ -58,7 +58,7 @@ def parse_arguments(text: str) -> Any:
     """Returns the arguments of a call, or their text if the model did not write JSON."""
     try:
         return json.loads(text or "{}")
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return text
 
 

@@ -12,7 +12,7 @@ from typing import Any, cast
 from agents import Session
 from statehouse.runs.binding import RunScope, offload
 
-WRITE_FENCE: ContextVar["Fence | None"] = ContextVar("statehouse_write_fence", default=None)
+WRITE_FENCE: ContextVar[Fence | None] = ContextVar("statehouse_write_fence", default=None)
 """The fence of the session write in progress."""
 
 _WRITES = ("add_items", "pop_item", "clear_session", "run_compaction")

@@ -16,7 +16,7 @@ from ._active import Stopped
 
 Verdicts = list["asyncio.Future[BaseException | None]"]
 
-VERDICTS: ContextVar[Sequence["asyncio.Future[BaseException | None]"]] = ContextVar("statehouse_verdicts", default=())
+VERDICTS: ContextVar[Sequence[asyncio.Future[BaseException | None]]] = ContextVar("statehouse_verdicts", default=())
 """For each input guardrail of the calling code's run, resolves to None if the input has passed."""
 
 

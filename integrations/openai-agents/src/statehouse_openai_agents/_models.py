@@ -79,9 +79,7 @@ class RecordedModel(Model):
                     _note_output(given["tools"], event.response.output)
                 yield event
 
-    async def _events(
-        self, call: ModelCall, args: tuple[Any, ...], kwargs: dict[str, Any]
-    ) -> AsyncGenerator[Any, None]:
+    async def _events(self, call: ModelCall, args: tuple[Any, ...], kwargs: dict[str, Any]) -> AsyncGenerator[Any]:
         if (native := _take_answer() or await call.abegin()) is not None:
             yield completed_event(self.inner, native)
             return

@@ -32,7 +32,7 @@ from ._models import RecordedModel, arguments_of, completed_event, model_name, r
 
 _LAST_EVENTS = ("response.completed", "response.incomplete", "response.failed")
 
-_current: ContextVar["_Observer | None"] = ContextVar("statehouse_provider_call", default=None)
+_current: ContextVar[_Observer | None] = ContextVar("statehouse_provider_call", default=None)
 
 
 def intercept_models() -> None:

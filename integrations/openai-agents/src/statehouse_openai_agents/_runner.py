@@ -116,7 +116,7 @@ class BaseRunner(BaseRecorder):
             raise TypeError("labels apply only to a client; pass an agent's labels with its run")
         return cast(_Wrapped, self._copies().wrap(agent))
 
-    def _invocation(self) -> "type[Invocation]":
+    def _invocation(self) -> type[Invocation]:
         return Invocation
 
     def _copies(self) -> Copies:

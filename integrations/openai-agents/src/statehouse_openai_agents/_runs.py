@@ -47,14 +47,14 @@ class Runs:
     """The runs of this process on one session. All session objects for that session share an instance."""
 
     _mutex = threading.RLock()
-    _by_session: ClassVar["WeakValueDictionary[Hashable, Runs]"] = WeakValueDictionary()
+    _by_session: ClassVar[WeakValueDictionary[Hashable, Runs]] = WeakValueDictionary()
 
     def __init__(self) -> None:
         self._runs: WeakKeyDictionary[RunContextWrapper[Any], Run] = WeakKeyDictionary()
         self._reads: set[_Read] = set()
 
     @classmethod
-    def of(cls, session: Hashable) -> "Runs":
+    def of(cls, session: Hashable) -> Runs:
         """Returns the instance for a session."""
         with cls._mutex:
             return cls._by_session.setdefault(session, cls())

@@ -12,7 +12,7 @@ from ._active import Stopped, unwrapping
 Follow = Callable[[RunResultStreaming], Coroutine[Any, Any, RunResultStreaming]]
 """Publishes the SDK's result to the caller, and returns it when its run has ended."""
 
-_running: set["asyncio.Task[Any]"] = set()
+_running: set[asyncio.Task[Any]] = set()
 """The event loop refers to tasks only weakly, and the run must end even if the caller drops its result."""
 
 

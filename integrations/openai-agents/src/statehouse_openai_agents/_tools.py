@@ -37,7 +37,7 @@ _FATAL = (Stopped, RunPaused, RunLost, GuardError, QuotaExceeded, Diverged, Call
 _SDK_LOOP_ITERATIONS = 50
 """More event loop iterations than the SDK takes between a call's approval check and its invocation."""
 
-SIBLINGS: ContextVar[set["asyncio.Future[None]"] | None] = ContextVar("statehouse_sibling_calls", default=None)
+SIBLINGS: ContextVar[set[asyncio.Future[None]] | None] = ContextVar("statehouse_sibling_calls", default=None)
 
 
 class _Interrupted(Exception):
@@ -48,7 +48,7 @@ class _Interrupted(Exception):
         self.output = output
 
 
-def recorded_tool(tool: FunctionTool, recorder: BaseRecorder, kind: "type[ToolInvocation]") -> FunctionTool:
+def recorded_tool(tool: FunctionTool, recorder: BaseRecorder, kind: type[ToolInvocation]) -> FunctionTool:
     """Returns a copy of a tool whose calls are recorded."""
     validate = validator_of(tool)
 
@@ -141,7 +141,7 @@ class ToolInvocation:
         return ToolResult(or_placeholder(content_of, self._tool, output), "error" if self._is_error else "ok")
 
 
-async def _drain(calls: set["asyncio.Future[None]"] | None) -> None:
+async def _drain(calls: set[asyncio.Future[None]] | None) -> None:
     """Waits for the calls, including those that the SDK invokes as soon as their approval check ends."""
     while True:
         for _ in range(_SDK_LOOP_ITERATIONS):
@@ -152,7 +152,7 @@ async def _drain(calls: set["asyncio.Future[None]"] | None) -> None:
 
 
 @contextmanager
-def counted(calls: set["asyncio.Future[None]"] | None) -> Iterator[None]:
+def counted(calls: set[asyncio.Future[None]] | None) -> Iterator[None]:
     """Keeps a future in `calls` while the block runs."""
     calls = set() if calls is None else calls
     ended: asyncio.Future[None] = asyncio.get_running_loop().create_future()

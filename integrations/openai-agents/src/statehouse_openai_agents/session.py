@@ -171,7 +171,7 @@ class StatehouseSession(AsyncAdapter, SessionABC):
                 progress=progress,
             )
 
-    def at(self, moment: int | datetime) -> "PastSession":
+    def at(self, moment: int | datetime) -> PastSession:
         """Returns a read-only view of the session at a time or a `commit_ts`."""
         return PastSession(self, moment)
 

@@ -215,8 +215,8 @@ class BaseCapability(BaseRecorder, AbstractCapability[Any]):
         raise error
 
     async def wrap_node_run(
-        self, ctx: RunContext[Any], *, node: "AgentNode[Any]", handler: "WrapNodeRunHandler[Any]"
-    ) -> "NodeResult[Any]":
+        self, ctx: RunContext[Any], *, node: AgentNode[Any], handler: WrapNodeRunHandler[Any]
+    ) -> NodeResult[Any]:
         """Acquires the run before it continues a paused conversation, and answers the calls of a run that it supersedes."""
         invocation = _invocation.get()
         if isinstance(node, UserPromptNode) and invocation and invocation.scope.is_outermost:

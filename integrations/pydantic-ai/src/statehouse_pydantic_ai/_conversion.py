@@ -91,7 +91,7 @@ def arguments_of(call: ai.ToolCallPart) -> Any:
     """Returns the arguments of a call, or their text if the model did not write a JSON object."""
     try:
         return call.args_as_dict()
-    except (ValueError, AssertionError):
+    except ValueError, AssertionError:
         return call.args
 
 

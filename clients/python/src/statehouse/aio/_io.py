@@ -191,11 +191,10 @@ async def _streamed(exchange: Exchange, timeout: float) -> Any | None:
 def _is_task_cancelled() -> bool:
     """Returns whether the current task is being canceled.
 
-    gRPC also raises `CancelledError` when a connection is closed. Python 3.10 cannot tell the two apart, so there the
-    result is always True.
+    gRPC also raises `CancelledError` when a connection is closed.
     """
-    cancelling = getattr(asyncio.current_task(), "cancelling", None)
-    return cancelling is None or bool(cancelling())
+    task = asyncio.current_task()
+    return task is None or task.cancelling() > 0
 
 
 def _cancelled_call() -> aio.AioRpcError:

@@ -3,7 +3,7 @@
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Sequence
 from dataclasses import asdict, replace
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from typing import Any, Literal
 
 from .. import _wire
@@ -205,4 +205,4 @@ def _erasure(receipt: Any) -> Erasure:
 
 
 def _time(millis: int) -> datetime:
-    return datetime.fromtimestamp(0, timezone.utc) + timedelta(milliseconds=millis)
+    return datetime.fromtimestamp(0, UTC) + timedelta(milliseconds=millis)

@@ -69,8 +69,7 @@ class AsyncLimits:
         params: _contract.GetLimitUsage = {"name": name, "group": [*group] or None}
         while True:
             page = await self._calls.read(_contract.LIMITS_USAGE(params))
-            # Python 3.10 cannot parse the Z suffix.
-            end = datetime.fromisoformat(page["ends_at"].replace("Z", "+00:00"))
+            end = datetime.fromisoformat(page["ends_at"])
             found += [LimitUsage(one["group"], Decimal(one["used"]), one["exceeded"], end) for one in page["sums"]]
             if page["next"] is None:
                 return found

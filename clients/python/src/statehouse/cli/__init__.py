@@ -10,7 +10,7 @@ import re
 import subprocess
 import sys
 from collections.abc import Sequence
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from decimal import Decimal
 from typing import Any, NoReturn
 
@@ -143,7 +143,7 @@ def _moment(text: str) -> int | datetime:
     if text.isdecimal():
         return int(text)
     try:
-        return _times.instant(text, datetime.now(timezone.utc))
+        return _times.instant(text, datetime.now(UTC))
     except _times.Ambiguous as error:
         raise argparse.ArgumentTypeError(str(error)) from None
     except (ValueError, OverflowError):

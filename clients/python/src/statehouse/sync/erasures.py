@@ -4,7 +4,7 @@
 import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import asdict, replace
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from typing import Any, Literal
 
 from .. import _wire
@@ -204,4 +204,4 @@ def _erasure(receipt: Any) -> Erasure:
 
 
 def _time(millis: int) -> datetime:
-    return datetime.fromtimestamp(0, timezone.utc) + timedelta(milliseconds=millis)
+    return datetime.fromtimestamp(0, UTC) + timedelta(milliseconds=millis)

@@ -3,14 +3,11 @@
 
 from collections.abc import Iterator
 from decimal import Decimal
-from typing import TYPE_CHECKING, Literal
+from typing import Literal, Unpack
 
 from .. import _contract, _review
 from ..review import CallPage, Day, FoundRun, RunFilter, RunTotals
 from ._calls import Calls
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 _PAGE_RUNS = 200
 

@@ -218,10 +218,8 @@ class Sessions:
 
 
 def _time(text: str) -> datetime:
-    # Parses a UTC timestamp. Python 3.10 accepts neither a Z nor fractions of other than three or six digits.
-    seconds, _, fraction = text.removesuffix("Z").partition(".")
     try:
-        return datetime.fromisoformat(f"{seconds}.{fraction[:6]:0<6}+00:00")
+        return datetime.fromisoformat(text)
     except ValueError:
         raise StatehouseError(f"the server sent '{text}', which is not a time") from None
 

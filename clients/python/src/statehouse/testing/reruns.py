@@ -4,16 +4,13 @@ import asyncio
 from collections.abc import Callable, Coroutine, Iterable
 from functools import wraps
 from inspect import iscoroutinefunction
-from typing import TYPE_CHECKING, Any
+from typing import Any, Unpack
 
 import pytest
 
 from ..runs.batch import Batch, BatchOptions
 from ..runs.recording import Recording
 from ..runs.report import RerunReport
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 Test = Callable[..., Any]
 

@@ -12,7 +12,7 @@ from .flows import Flow, blocking
 Thread = tuple[str, str]
 """The Statehouse namespace and the thread id."""
 
-_open: dict[Thread, Sequence["Deferral"]] = {}
+_open: dict[Thread, Sequence[Deferral]] = {}
 _lock = threading.RLock()
 
 

@@ -36,7 +36,7 @@ class Fence:
     """Set if the invocation's checkpoints go through the run's outbox."""
 
     @staticmethod
-    def doubtful(config: RunnableConfig) -> "Fence | None":
+    def doubtful(config: RunnableConfig) -> Fence | None:
         """Returns the fence if the read that has just ended was its first one, and came late."""
         fence = Fence.of(config)
         if fence is None:
@@ -45,7 +45,7 @@ class Fence:
         return fence if time.monotonic() > deadline else None
 
     @staticmethod
-    def of(config: RunnableConfig) -> "Fence | None":
+    def of(config: RunnableConfig) -> Fence | None:
         """Returns the fence that applies to a call of the saver. A tool may invoke a graph on another thread."""
         configurable = config.get("configurable", {})
         fence: Fence | None = configurable.get(FENCE)

@@ -57,7 +57,7 @@ def _holds(value: Any, name: str, operand: Any) -> bool:
 def _number(value: Any) -> float | None:
     try:
         return float(value)
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return None
 
 

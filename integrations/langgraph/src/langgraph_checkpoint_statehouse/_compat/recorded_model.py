@@ -26,7 +26,7 @@ class RecordedModel(RunnableLambda[LanguageModelInput, AIMessage]):
         bound: Runnable[LanguageModelInput, AIMessage],
         begin: Callable[[LanguageModelInput, set[str]], Prompt],
         mask: Mask,
-    ) -> "RecordedModel":
+    ) -> RecordedModel:
         def describe(chunks: list[Any]) -> ModelReply:
             return reply_of(messages_of(chunks), None, mask)
 
@@ -37,14 +37,14 @@ class RecordedModel(RunnableLambda[LanguageModelInput, AIMessage]):
         def stream(input: LanguageModelInput, config: RunnableConfig) -> Iterator[AIMessage]:
             prompt = begin(input, {"sync"})
             recorded = recording(prompt.call(node_branch()), "stream")
-            chunks = cast("Generator[Any, None, None]", bound.stream(prompt.completed or input, config))
+            chunks = cast("Generator[Any]", bound.stream(prompt.completed or input, config))
             with bubbling():
                 yield from recorded.run(chunks)
 
         async def astream(input: LanguageModelInput, config: RunnableConfig) -> AsyncIterator[AIMessage]:
             prompt = begin(input, {"sync", "async"})
             recorded = recording(await prompt.acall(node_branch()), "astream")
-            chunks = cast("AsyncGenerator[Any, None]", bound.astream(prompt.completed or input, config))
+            chunks = cast("AsyncGenerator[Any]", bound.astream(prompt.completed or input, config))
             with bubbling():
                 async with aclosing(recorded.arun(chunks)) as passed:
                     async for chunk in passed:

@@ -69,7 +69,7 @@ def messages_in(input: Any) -> list[Json]:
     try:
         given = input["messages"]
         return [neutral(one) for one in convert_to_messages(given if isinstance(given, list) else [given])]
-    except (KeyError, TypeError, ValueError, NotImplementedError):
+    except KeyError, TypeError, ValueError, NotImplementedError:
         return []
 
 

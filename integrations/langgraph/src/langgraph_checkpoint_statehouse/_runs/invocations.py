@@ -539,7 +539,7 @@ def _missing_input(thread_id: str) -> EmptyInputError:
     return EmptyInputError(f"thread {thread_id} lacks the input of its last run; send the message again")
 
 
-def _require_turn(weak: "ref[RunScope]") -> None:
+def _require_turn(weak: ref[RunScope]) -> None:
     """The reference is weak because a configuration may outlive an invocation that its consumer has dropped."""
     if scope := weak():
         scope.require_turn()

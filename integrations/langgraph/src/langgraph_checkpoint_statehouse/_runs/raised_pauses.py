@@ -101,7 +101,7 @@ def _repeating(config: RunnableConfig | None) -> Iterator[None]:
     raised.repeat(task)
     try:
         yield
-    except (GraphInterrupt, StatehouseError):
+    except GraphInterrupt, StatehouseError:
         raise
     except Exception:
         # An error that stands for the pause would reach the node's retry policy and its error handler.

@@ -34,7 +34,7 @@ from .stops import bubbling
 Handler = Callable[[ToolCallRequest], Any]
 AsyncHandler = Callable[[ToolCallRequest], Awaitable[Any]]
 
-_BACKSTOP: ContextVar["Backstop | None"] = ContextVar("statehouse_backstop", default=None)
+_BACKSTOP: ContextVar[Backstop | None] = ContextVar("statehouse_backstop", default=None)
 
 
 class NodeCall:

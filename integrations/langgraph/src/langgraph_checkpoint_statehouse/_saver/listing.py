@@ -223,7 +223,7 @@ def ensure_index(checkpoints: Checkpoints) -> Flow[bool]:
     if not (yield from index.is_ready()):
         try:
             yield from index.rebuild(checkpoints.codec)
-        except (PermissionDenied, QuotaExceeded, StorageFull):
+        except PermissionDenied, QuotaExceeded, StorageFull:
             return False
     return True
 

@@ -33,7 +33,7 @@ class Head:
     """The commit that wrote this version."""
 
     @staticmethod
-    def of(entry: Entry) -> "Head":
+    def of(entry: Entry) -> Head:
         """Parses a head key, which need not exist."""
         value = entry.value or {"id": "", "last": {}}
         return Head(entry.version, value["id"], value["last"], entry.read_ts, entry.commit_ts)

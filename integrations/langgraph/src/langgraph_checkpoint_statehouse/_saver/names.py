@@ -58,18 +58,18 @@ class Place:
     id: str = ""
 
     @staticmethod
-    def of(config: RunnableConfig) -> "Place":
+    def of(config: RunnableConfig) -> Place:
         """Returns the place that a config points to."""
         named = config["configurable"]
         return Place(str(named["thread_id"]), named.get("checkpoint_ns") or "", str(named.get("checkpoint_id") or ""))
 
     @staticmethod
-    def of_key(agent: str, key: str) -> "Place":
+    def of_key(agent: str, key: str) -> Place:
         """Returns the checkpoint that a head, record, ancestor or write key belongs to."""
         kind, namespace, rest = key.split("/", 2)
         return Place(thread(agent), unescape(namespace), rest.rsplit("/", 2)[0] if kind == "w" else rest)
 
-    def at(self, id: str) -> "Place":
+    def at(self, id: str) -> Place:
         """Returns another checkpoint of the same thread and namespace."""
         return Place(self.thread_id, self.namespace, id)
 

@@ -155,7 +155,7 @@ class Writer:
             head, parent = yield from self._refresh(origin, ticket, is_guarded, run, place.id)
 
     @property
-    def _direct(self) -> "Writer":
+    def _direct(self) -> Writer:
         return replace(self, posting=None)
 
     def _post(

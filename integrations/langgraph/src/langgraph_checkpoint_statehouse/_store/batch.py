@@ -154,7 +154,7 @@ def _refresh(entries: Mapping[str, Entry]) -> Flow[None]:
             return
         except Conflict as conflict:
             del left[conflict.details["key"]]
-        except (LimitExceeded, Unsupported):
+        except LimitExceeded, Unsupported:
             if len(left) == 1:
                 raise
             first = dict(islice(left.items(), len(left) // 2))

@@ -83,5 +83,5 @@ def score(query: Vector, stored: Sequence[str], name: str) -> float | None:
                 f"item {name!r} was embedded with {len(packed) // 4} dimensions, but the query has {len(query)}; "
                 "put the item again to embed it with the current model"
             )
-        scores.append(sum(map(mul, query, struct.unpack(f"<{len(query)}f", packed))))
+        scores.append(sum(map(mul, query, struct.unpack(f"<{len(query)}f", packed), strict=True)))
     return max(scores, default=None)

@@ -45,7 +45,7 @@ class StatehouseCapability(BaseCapability, Recorder):
         if tools is not None:
             self._check_guards(tools)
 
-    def for_agent(self, agent: AbstractAgent[Any, Any]) -> "StatehouseCapability":
+    def for_agent(self, agent: AbstractAgent[Any, Any]) -> StatehouseCapability:
         """Notes the agent's name, by which `serve` tells its runs from those of other agents with this capability."""
         note_name(agent)
         return self

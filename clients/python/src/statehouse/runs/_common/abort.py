@@ -1,7 +1,6 @@
 """Ends a run's model calls when the run is stopped."""
 
 import asyncio
-import sys
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass, field
@@ -56,9 +55,7 @@ class _Cancellation:
         assert task is not None
         self.is_requested = False
         self._signal, self._task, self._is_open = signal, task, True
-        self._earlier = 0
-        if sys.version_info >= (3, 11):
-            self._earlier = task.cancelling()
+        self._earlier = task.cancelling()
 
     def __enter__(self) -> "_Cancellation":
         self._signal.listeners.add(self._schedule)
@@ -69,9 +66,7 @@ class _Cancellation:
     def __exit__(self, kind: object, error: BaseException | None, trace: object) -> bool:
         self._is_open = False
         self._signal.listeners.discard(self._schedule)
-        is_own = self.is_requested
-        if sys.version_info >= (3, 11):
-            is_own = is_own and self._task.uncancel() <= self._earlier
+        is_own = self.is_requested and self._task.uncancel() <= self._earlier
         return is_own and isinstance(error, asyncio.CancelledError)
 
     def _schedule(self) -> None:

@@ -77,7 +77,7 @@ class Masker:
 
     def _in_base64(self, encoded: str) -> str:
         try:
-            text = base64.urlsafe_b64decode(encoded).decode()
+            text = base64.b64decode(encoded.replace("-", "+").replace("_", "/")).decode()
         except ValueError:
             return encoded
         masked = self(text)

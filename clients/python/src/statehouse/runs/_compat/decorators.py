@@ -2,7 +2,7 @@
 
 from collections.abc import Awaitable, Callable, Collection, Mapping
 from functools import partial
-from typing import TYPE_CHECKING, Any, Literal, ParamSpec, TypedDict, TypeVar, cast, overload
+from typing import Any, Literal, ParamSpec, TypedDict, TypeVar, Unpack, cast, overload
 
 from .._common.info import RunInfo
 from .._core.function_call import OwnedGuard
@@ -15,9 +15,6 @@ from .._guards.guard import Guard
 from .function import ReleasedFunction, ReleasedMcpFunction
 from .named_guards import guarding_recorders
 from .tool import combined
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 P = ParamSpec("P")
 R = TypeVar("R")

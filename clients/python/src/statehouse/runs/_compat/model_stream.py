@@ -30,7 +30,7 @@ class ModelStream(Generic[T]):
         self._seen: list[T] = []
         self._held: list[T] = []
 
-    def run(self, chunks: Generator[T, None, None]) -> Generator[T, None, None]:
+    def run(self, chunks: Generator[T]) -> Generator[T]:
         """Passes on a stream that has not started, or yields the chunks that `restore` makes of a recorded response."""
         if (native := self._call._begin()) is None:
             try:
@@ -48,7 +48,7 @@ class ModelStream(Generic[T]):
                 raise
         yield from self._rest(native)
 
-    async def arun(self, chunks: AsyncGenerator[T, None]) -> AsyncGenerator[T, None]:
+    async def arun(self, chunks: AsyncGenerator[T]) -> AsyncGenerator[T]:
         """Async version of `run`."""
         if (native := await self._call.abegin()) is None:
             try:

@@ -101,9 +101,7 @@ class ProviderCall:
         await self.aend(response)
         return response
 
-    def stream(
-        self, chunks: Generator[T, None, None], restore: Callable[[Any], Iterable[T]]
-    ) -> Generator[T, None, None]:
+    def stream(self, chunks: Generator[T], restore: Callable[[Any], Iterable[T]]) -> Generator[T]:
         """Passes on a stream that has not started, or yields the chunks that `restore` makes of a recorded response."""
         if (native := self._begin()) is not None:
             yield from restore(native)
@@ -127,7 +125,7 @@ class ProviderCall:
         chunks: AsyncIterator[T],
         restore: Callable[[Any], Iterable[T]],
         is_last: Callable[[T], bool] = lambda _: False,
-    ) -> AsyncGenerator[T, None]:
+    ) -> AsyncGenerator[T]:
         """Async version of `stream`. `is_last` recognizes a chunk after which the consumer may stop reading."""
         if (native := await self.abegin()) is not None:
             for chunk in restore(native):

@@ -23,13 +23,13 @@ class SharedCall:
     """The function's result, once it has one."""
     turn: threading.Lock = field(default_factory=threading.Lock)
 
-    def await_turn(self) -> Generator[float, Any, None]:
+    def await_turn(self) -> Generator[float, Any]:
         """Yields the seconds to sleep until the caller holds `turn`."""
         while not self.turn.acquire(blocking=False):
             yield _POLL_SECONDS
 
 
-def await_all(calls: Mapping[str, SharedCall]) -> Generator[float, Any, None]:
+def await_all(calls: Mapping[str, SharedCall]) -> Generator[float, Any]:
     """Yields the seconds to sleep until none of the calls is running."""
     while any(call.turn.locked() for call in list(calls.values())):
         yield _POLL_SECONDS

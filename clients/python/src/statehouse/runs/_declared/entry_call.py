@@ -84,7 +84,7 @@ class EntryCall:
         self._result.note_stream(result)
         return self._astream(result) if isasyncgen(result) else self._stream(result)
 
-    def _stream(self, source: Iterator[Any]) -> Generator[Any, None, None]:
+    def _stream(self, source: Iterator[Any]) -> Generator[Any]:
         while True:
             with self._part():
                 if (chunk := next(source, _END)) is _END:
@@ -104,7 +104,7 @@ class EntryCall:
                     raise
         self._scope.release()
 
-    async def _astream(self, source: AsyncGenerator[Any, Any]) -> AsyncGenerator[Any, None]:
+    async def _astream(self, source: AsyncGenerator[Any, Any]) -> AsyncGenerator[Any]:
         async with self._apart():
             await self._scope.aacquire()
         if stored := self._scope.stored_result:

@@ -4,7 +4,7 @@ import time
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import replace
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from functools import partial
 from inspect import BoundArguments, isasyncgenfunction, iscoroutine, isgeneratorfunction
 from typing import Any
@@ -190,7 +190,7 @@ class GuardedFunction:
         if not runs:
             return _FIRST_RUN
         last = runs[-1]
-        age = (datetime.now(timezone.utc) - (last.started_at or datetime.now(timezone.utc))).total_seconds()
+        age = (datetime.now(UTC) - (last.started_at or datetime.now(UTC))).total_seconds()
         is_over = last.status in ("completed", "cancelled") and age > min(self._guard.approval_ttl, self._guard.keep)
         return str(int(last.id) + 1) if is_over else last.id
 

@@ -2,8 +2,10 @@
 
 from collections.abc import Iterator
 from inspect import (
+    AGEN_CREATED,
     CORO_CREATED,
     GEN_CREATED,
+    getasyncgenstate,
     getcoroutinestate,
     getgeneratorstate,
     isasyncgen,
@@ -24,6 +26,4 @@ def is_unstarted(value: Any) -> bool:
         return getgeneratorstate(value) == GEN_CREATED
     if iscoroutine(value):
         return getcoroutinestate(value) == CORO_CREATED
-    # Before Python 3.12, only the position of its frame tells. It is at the `def` until the first step.
-    frame = value.ag_frame if isasyncgen(value) else None
-    return frame is not None and frame.f_lineno == frame.f_code.co_firstlineno
+    return isasyncgen(value) and getasyncgenstate(value) == AGEN_CREATED

@@ -3,7 +3,7 @@
 from collections.abc import Awaitable, Callable, Collection, Mapping
 from decimal import Decimal
 from functools import partial
-from typing import TYPE_CHECKING, Any, Literal, NoReturn, ParamSpec, TypedDict, TypeVar, cast, overload
+from typing import Any, Literal, NoReturn, ParamSpec, TypedDict, TypeVar, Unpack, cast, overload
 
 from ...aio.client import AsyncClient
 from ...options import File
@@ -20,9 +20,6 @@ from .._declared.pending import MCP_WAIT_SECONDS, WAIT_SECONDS
 from .._reruns.recording import Recording
 from . import bindings
 from .connection import Connection
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 P = ParamSpec("P")
 R = TypeVar("R")

@@ -8,7 +8,7 @@ from collections.abc import Awaitable, Callable, Iterable
 from dataclasses import replace
 from functools import partial
 from inspect import isawaitable, iscoroutinefunction
-from typing import TYPE_CHECKING, Any, Literal, TypedDict
+from typing import Any, Literal, TypedDict, Unpack
 
 from ..._ids import new_id
 from ...aio.client import AsyncClient
@@ -23,9 +23,6 @@ from .recording import Recording, RerunMode
 from .report import RerunReport, RerunResult
 from .reporting import Reporter
 from .rerun import Rerun
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 _log = logging.getLogger("statehouse.runs")
 

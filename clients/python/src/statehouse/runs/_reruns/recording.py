@@ -7,7 +7,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from decimal import Decimal
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal, Unpack
 
 from ...aio.client import AsyncClient
 from ...exceptions import NotFound
@@ -26,9 +26,6 @@ from .hooks import install_hooks
 from .ignore import Ignore, Ignored
 from .live import LiveRerun
 from .rerun import Rerun, RerunSetup
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 _FORMAT = "statehouse-recording"
 _FOUND_MAX = 10_000

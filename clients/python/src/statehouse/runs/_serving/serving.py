@@ -6,7 +6,7 @@ import signal
 import threading
 from collections.abc import AsyncIterator, Callable, Iterator, Sequence
 from contextlib import asynccontextmanager, contextmanager, suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any, Unpack
 
 from .._core.scope import Membership
 from .._core.served import EntryPoint
@@ -15,9 +15,6 @@ from .._events.journal import UNREACHABLE
 from .attempt import ServeOptions
 from .loop import ServeLoop
 from .registry import Registry
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 _log = logging.getLogger("statehouse.runs")
 

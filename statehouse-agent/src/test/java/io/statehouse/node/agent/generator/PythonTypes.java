@@ -20,12 +20,9 @@ public record PythonTypes(Contract contract) {
 
             from collections.abc import Mapping, Sequence
             from decimal import Decimal
-            from typing import TYPE_CHECKING, Any, Final, Literal, TypedDict
+            from typing import Any, Final, Literal, NotRequired, TypedDict
 
             from ._methods import Method
-
-            if TYPE_CHECKING:
-                from typing_extensions import NotRequired
 
             """.formatted(Contract.NOTICE);
 
