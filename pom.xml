@@ -41,38 +41,36 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <ratis.version>3.3.0</ratis.version>
     <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <grpc.version>1.85.1</grpc.version>
-    <!-- The newest code generator that is published for every platform; its output runs on the newer runtime. -->
-    <grpc-codegen.version>1.83.1</grpc-codegen.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <grpc.version>1.86.0</grpc.version>
     <netty.version>4.2.22.Final</netty.version>
     <jetty.version>12.1.16</jetty.version>
     <picocli.version>4.7.7</picocli.version>
-    <micrometer.version>1.17.2</micrometer.version>
-    <nimbus.version>10.5</nimbus.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <nimbus.version>10.11.2</nimbus.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
-    <awssdk.version>2.59.7</awssdk.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
+    <awssdk.version>2.61.10</awssdk.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.5</logback.version>
+    <logback.version>1.6.10</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
-    <byte-buddy.version>1.18.3</byte-buddy.version>
-    <errorprone.version>2.50.0</errorprone.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
+    <byte-buddy.version>1.18.18</byte-buddy.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
 
-    <!-- Avoids warnings on Java 17 to 25: RocksDB and Netty load native code, and Ratis's shaded protobuf uses Unsafe. -->
+    <!-- Avoids warnings: RocksDB and Netty load native code, and Ratis's shaded protobuf uses Unsafe. -->
     <jvm.flags>-XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
     <!-- An unusual locale and time zone expose code that depends on the defaults. They must be set when the JVM starts. -->
     <strange.place>-Duser.language=tr -Duser.country=TR -Duser.timezone=Asia/Kathmandu</strange.place>
@@ -385,12 +383,12 @@
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
-        <version>33.6.0-jre</version>
+        <version>33.8.0-jre</version>
       </dependency>
       <dependency>
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
-        <version>2.14.0</version>
+        <version>2.15.0</version>
       </dependency>
       <dependency>
         <groupId>com.google.errorprone</groupId>
@@ -456,7 +454,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -471,7 +469,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -516,7 +514,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <groups>${tests.layer}</groups>
@@ -533,12 +531,12 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <includes>
@@ -554,7 +552,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.7.0</version>
+          <version>3.8.0</version>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -570,7 +568,7 @@
               <goal>select-jdk-toolchain</goal>
             </goals>
             <configuration>
-              <version>[21,)</version>
+              <version>[25,)</version>
             </configuration>
           </execution>
         </executions>
@@ -587,7 +585,7 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8.6,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requirePluginVersions />
                 <dependencyConvergence />

@@ -13,7 +13,6 @@
   <description>The wire format, the disk format, the contract of the agent layer, and shared helpers.</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
     <!-- The tests take less time than starting more JVMs. -->
     <tests.forks>1</tests.forks>
   </properties>
@@ -58,15 +57,15 @@
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
           <!-- Generated code rejects an older runtime, and Spring Boot and Quarkus dictate an application's runtime version. -->
-          <protocVersion>4.32.1</protocVersion>
-          <binaryMavenPlugins>
-            <binaryMavenPlugin>
+          <protoc>4.32.1</protoc>
+          <plugins>
+            <plugin kind="binary-maven">
               <groupId>io.grpc</groupId>
               <artifactId>protoc-gen-grpc-java</artifactId>
-              <version>${grpc-codegen.version}</version>
+              <version>${grpc.version}</version>
               <options>@generated=omit</options>
-            </binaryMavenPlugin>
-          </binaryMavenPlugins>
+            </plugin>
+          </plugins>
         </configuration>
         <executions>
           <execution>

@@ -13,7 +13,6 @@
   <description>The Java client and the statehousectl command-line tool.</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
   </properties>
 
   <dependencies>
@@ -69,7 +68,7 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
-      <version>2.21</version>
+      <version>2.23</version>
       <scope>provided</scope>
     </dependency>
 

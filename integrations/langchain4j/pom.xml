@@ -14,8 +14,7 @@
   <description>A chat memory store for LangChain4j.</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
-    <langchain4j.version>1.24.0</langchain4j.version>
+    <langchain4j.version>1.26.0</langchain4j.version>
     <!-- Each further test JVM would spend more time starting its own node than it saves. -->
     <tests.forks>1</tests.forks>
   </properties>

@@ -14,7 +14,6 @@
   <description>A checkpoint saver for LangGraph4j.</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
     <langgraph4j.version>1.8.17</langgraph4j.version>
     <!-- Each further test JVM would spend more time starting its own node than it saves. -->
     <tests.forks>1</tests.forks>

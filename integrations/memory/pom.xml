@@ -14,7 +14,6 @@
   <description>Shared code of the adapters for Java agent frameworks.</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
     <!-- Each further test JVM would spend more time starting its own node than it saves. -->
     <tests.forks>1</tests.forks>
   </properties>

@@ -14,9 +14,8 @@
   <description>Chat memory for Spring AI, with Spring Boot auto-configuration.</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
     <spring-ai.version>2.1.1</spring-ai.version>
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <!-- Each further test JVM would spend more time starting its own node than it saves. -->
     <tests.forks>1</tests.forks>
   </properties>

@@ -14,11 +14,10 @@
   <description>Runs the methods of Spring beans once per key, with approvals and crash recovery.</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <!-- Only the tests of tools use these two. -->
-    <spring-ai-mcp.version>2.0.2</spring-ai-mcp.version>
-    <langchain4j.version>1.24.0</langchain4j.version>
+    <spring-ai-mcp.version>2.0.3</spring-ai-mcp.version>
+    <langchain4j.version>1.26.0</langchain4j.version>
     <!-- Each further test JVM would spend more time starting its own node than it saves. -->
     <tests.forks>1</tests.forks>
   </properties>
@@ -43,7 +42,7 @@
       <dependency>
         <groupId>org.ow2.asm</groupId>
         <artifactId>asm</artifactId>
-        <version>9.9</version>
+        <version>9.11.1</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -73,13 +72,13 @@
     <dependency>
       <groupId>org.ow2.asm</groupId>
       <artifactId>asm-analysis</artifactId>
-      <version>9.9</version>
+      <version>9.11.1</version>
     </dependency>
     <!-- The starter uses each of these only if the application has it. -->
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <version>3.1.8</version>
+      <version>3.3.1</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -120,7 +119,7 @@
     <dependency>
       <groupId>io.modelcontextprotocol.sdk</groupId>
       <artifactId>mcp-core</artifactId>
-      <version>2.0.1</version>
+      <version>2.2.1</version>
       <scope>provided</scope>
     </dependency>
 

@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 
 /**
  * Builds the patched Ratis that statehouse-raft contains. Maven runs it as a source file, so the build needs only a JDK.
- * It must compile on Java 17, the oldest that runs the build.
  *
  * <p>Usage: {@code java PatchRatis.java STEP PATCHES JARS OUTPUT}. The step {@code sources} applies each unified diff in PATCHES
  * to the sources jars in JARS and writes the patched files. The step {@code classes} unpacks all other classes from the binary jars.

@@ -47,7 +47,7 @@ class InProcessTest {
         Set<String> threads = ConcurrentHashMap.newKeySet();
         try (EmbeddedStatehouse node = EmbeddedStatehouse.inMemory();
                 StatehouseClient client = StatehouseClient.connect(inProcess(node.address()))) {
-            Json unused = client.agentLayer().execute("events.create_session", Map.of("id", "s"));
+            Json _ = client.agentLayer().execute("events.create_session", Map.of("id", "s"));
             CompletableFuture.allOf(IntStream.range(0, MANY)
                             .mapToObj(i -> client.agentLayer()
                                     .executeAsync("id-" + i, "events.append", Map.of("session_id", "s", "type", "t"))

@@ -111,7 +111,7 @@ class ReadmeTest {
             String name = String.valueOf(source.getFileName()).replace(".java", "");
             var main = loader.loadClass(name).getMethod("main", String[].class);
             for (int run = 0; run < 2; run++) {
-                var unused = main.invoke(null, (Object) new String[0]);
+                var _ = main.invoke(null, (Object) new String[0]);
             }
         } finally {
             System.setOut(out);

@@ -28,11 +28,11 @@ class SessionStateTest {
     }
 
     private static void begin(StatehouseClient client, String id) {
-        Json unused = client.agentLayer().execute("events.create_session", Map.of("id", id));
+        Json _ = client.agentLayer().execute("events.create_session", Map.of("id", id));
     }
 
     private static void append(StatehouseClient client, String id, Object payload) {
-        Json unused = client.agentLayer()
+        Json _ = client.agentLayer()
                 .execute("events.append", Map.of("session_id", id, "type", "custom", "payload", payload));
     }
 
@@ -61,7 +61,7 @@ class SessionStateTest {
             client.put("@events:s", "latest/custom", Json.of("third"));
             assertThat(state(client, "s").get("data")).isEqualTo(Map.of("custom", "third"));
 
-            Json unused = client.agentLayer().execute("events.delete_session", Map.of("id", "s"));
+            Json _ = client.agentLayer().execute("events.delete_session", Map.of("id", "s"));
             assertThatExceptionOfType(StatehouseException.Refused.class).isThrownBy(() -> state(client, "s"));
         }
     }

@@ -32,7 +32,7 @@ final class ExampleEnvironment {
         String given = System.getenv(PAUSE);
         long millis = given == null ? PAUSE_DEFAULT_MILLIS : Long.parseLong(given);
         try {
-            boolean unused = new CountDownLatch(1).await(millis, TimeUnit.MILLISECONDS);
+            boolean _ = new CountDownLatch(1).await(millis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -92,7 +92,7 @@ public final class TwoWriters {
 
     private boolean isRefused(long written, long turn, List<?> staleFence) {
         try {
-            boolean unused = log.append(
+            boolean _ = log.append(
                     written, "custom", Map.of("writer", writer(turn), "turn", turn), Map.of("fences", staleFence));
             return false;
         } catch (Refused e) {

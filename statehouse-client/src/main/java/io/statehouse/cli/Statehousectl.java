@@ -86,8 +86,8 @@ public final class Statehousectl {
             }
             return new CommandLine.RunLast().execute(parsed);
         });
-        line.setParameterExceptionHandler((e, unused) -> explain(session, e));
-        line.setExecutionExceptionHandler((e, failed, unused) -> {
+        line.setParameterExceptionHandler((e, _) -> explain(session, e));
+        line.setExecutionExceptionHandler((e, failed, _) -> {
             if (e instanceof UnwrittenException) {
                 return environment.out().isReaderGone() ? CommandExit.OK.number() : CommandExit.ERROR.number();
             }

@@ -46,7 +46,7 @@ final class BackupCall {
 
     /** Checks that the node is alive by requesting its status; throws if it does not respond. */
     private void requireResponse() {
-        var unused = caller.await(caller.call(
+        var _ = caller.await(caller.call(
                 ClusterServiceGrpc.getGetClusterStatusMethod(),
                 GetClusterStatusRequest.getDefaultInstance(),
                 endpoint));

@@ -149,7 +149,7 @@ record CallSender(Failover failover, ClientOptions options, int timeline, boolea
     /** Maps a response like {@link #map}, with a conversion that makes further calls. */
     static <A, B> CompletableFuture<B> compose(CompletableFuture<A> response, Function<A, CompletableFuture<B>> next) {
         var composed = new Mapped<B>(response);
-        var unused = response.thenCompose(next).whenComplete((value, failure) -> {
+        var _ = response.thenCompose(next).whenComplete((value, failure) -> {
             if (failure == null) {
                 composed.complete(value);
             } else {

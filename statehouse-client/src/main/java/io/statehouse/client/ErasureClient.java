@@ -226,7 +226,7 @@ public final class ErasureClient {
         return eraseLabel("user=" + Objects.requireNonNull(user, "user"), reason, shared, new LabelErasure.Listener() {
             @Override
             public void beforeSession(String sessionId) {
-                var unused = erase(reason, List.of(conversation.apply(sessionId)), true);
+                var _ = erase(reason, List.of(conversation.apply(sessionId)), true);
             }
         });
     }
@@ -295,7 +295,7 @@ public final class ErasureClient {
         var request = CleanDisksRequest.newBuilder().setNamespace(namespace).build();
         Erasure erasure = get(number);
         while (!erasure.clean() && Duration.ofNanos(System.nanoTime() - start).compareTo(timeout) < 0) {
-            var unused = caller.await(caller.call(ErasureServiceGrpc.getCleanDisksMethod(), request, null));
+            var _ = caller.await(caller.call(ErasureServiceGrpc.getCleanDisksMethod(), request, null));
             pause();
             erasure = get(number);
         }
@@ -369,6 +369,6 @@ public final class ErasureClient {
     private void pause() {
         Executor delayed =
                 CompletableFuture.delayedExecutor(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
-        var unused = caller.await(CompletableFuture.supplyAsync(() -> true, delayed));
+        var _ = caller.await(CompletableFuture.supplyAsync(() -> true, delayed));
     }
 }

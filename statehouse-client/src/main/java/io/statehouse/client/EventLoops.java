@@ -37,10 +37,10 @@ final class EventLoops {
 
     /** Starts stopping the threads. Close their connections first. */
     void shutdown() {
-        var unused = group.shutdownGracefully(0, 0, TimeUnit.NANOSECONDS);
+        var _ = group.shutdownGracefully(0, 0, TimeUnit.NANOSECONDS);
     }
 
     void awaitTermination(long nanosMax) throws InterruptedException {
-        boolean unused = group.awaitTermination(nanosMax, TimeUnit.NANOSECONDS);
+        boolean _ = group.awaitTermination(nanosMax, TimeUnit.NANOSECONDS);
     }
 }

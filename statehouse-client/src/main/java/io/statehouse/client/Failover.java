@@ -158,7 +158,7 @@ final class Failover implements AutoCloseable {
         var once = new Waiting(next);
         waiting.add(once);
         try {
-            var unused = timer.schedule(() -> reportingFailures(() -> end(once)), wait.toNanos(), TimeUnit.NANOSECONDS);
+            var _ = timer.schedule(() -> reportingFailures(() -> end(once)), wait.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             end(once);
         }

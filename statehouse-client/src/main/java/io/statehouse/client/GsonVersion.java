@@ -19,7 +19,7 @@ final class GsonVersion {
     private static boolean isSupported() {
         try {
             // A newer Gson further down the class path would supply the new classes, but not this method.
-            var unused = JsonReader.class.getMethod("getStrictness");
+            var _ = JsonReader.class.getMethod("getStrictness");
             return true;
         } catch (NoSuchMethodException older) {
             return false;

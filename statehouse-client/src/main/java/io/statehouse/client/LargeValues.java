@@ -190,7 +190,7 @@ final class LargeValues {
         CompletableFuture<?>[] lanes = new CompletableFuture<?>[IN_FLIGHT_MAX];
         Arrays.setAll(lanes, lane -> resume(next, count, action));
         var all = CompletableFuture.allOf(lanes);
-        var unused = all.whenComplete((done, failure) -> next.addAndGet(count));
+        var _ = all.whenComplete((done, failure) -> next.addAndGet(count));
         return all;
     }
 

@@ -40,7 +40,7 @@ final class LocalCalls {
         timer.setRemoveOnCancelPolicy(true);
         // A call that starts while the client closes is canceled anyway, so it needs no deadline.
         timer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
-        var unused = timer.scheduleWithFixedDelay(() -> {}, 0, DUE_EVERY_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleWithFixedDelay(() -> {}, 0, DUE_EVERY_MILLIS, TimeUnit.MILLISECONDS);
         return timer;
     }
 

@@ -81,7 +81,7 @@ public final class McpBridge implements AutoCloseable {
             }
         });
         inFlight.put(transactionId, reported);
-        var unused = reported.whenComplete((response, failure) -> inFlight.remove(transactionId));
+        var _ = reported.whenComplete((response, failure) -> inFlight.remove(transactionId));
     }
 
     /** Parses a message. Returns an empty map if it is invalid, and leaves reporting the error to the node. */
@@ -184,7 +184,7 @@ public final class McpBridge implements AutoCloseable {
     @Override
     public void close() {
         for (CompletableFuture<?> reported : inFlight.values()) {
-            var unused = reported.handle((response, failure) -> true).join();
+            var _ = reported.handle((response, failure) -> true).join();
         }
         subscribed.clear();
     }

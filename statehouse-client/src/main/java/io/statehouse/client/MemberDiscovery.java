@@ -107,7 +107,7 @@ final class MemberDiscovery {
         try {
             NodeAddress endpoint = NodeAddress.parse(member.getApiAddress());
             // gRPC would log a name that does not resolve.
-            var unused = InetAddress.getByName(endpoint.host());
+            var _ = InetAddress.getByName(endpoint.host());
             return endpoint;
         } catch (IllegalArgumentException | UnknownHostException e) {
             return null;

@@ -44,7 +44,7 @@ final class Pace {
     /** Counts a call that a node has shed, until it ends. */
     void noteShed(CompletableFuture<?> result) {
         shedCalls.incrementAndGet();
-        var unused = result.whenComplete((response, failure) -> shedCalls.decrementAndGet());
+        var _ = result.whenComplete((response, failure) -> shedCalls.decrementAndGet());
     }
 
     int shedCalls() {

@@ -70,7 +70,7 @@ final class RunningCall<Q, R> {
         if (shortcut != null) {
             shortcut.began();
         }
-        var unused = result.whenComplete((response, failure) -> {
+        var _ = result.whenComplete((response, failure) -> {
             if (shortcut != null) {
                 shortcut.ended();
             }
@@ -272,7 +272,7 @@ final class RunningCall<Q, R> {
         CompletableFuture<?> uploaded = uploadMissingParts(verdict);
         if (uploaded != null) {
             upload = uploaded;
-            var unused = uploaded.whenComplete((done, failure) -> {
+            var _ = uploaded.whenComplete((done, failure) -> {
                 if (failure == null) {
                     retryAfterUpload();
                 } else if (!result.isDone()) {

@@ -11,6 +11,7 @@ import io.statehouse.proto.v1.PutPartRequest;
 import io.statehouse.proto.v1.ValueParts;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -100,7 +101,7 @@ final class SessionPayloads {
                 events.add(event.getAsJsonObject());
             }
         }
-        return events;
+        return Collections.unmodifiableList(events);
     }
 
     private static CompletableFuture<Void> fetch(

@@ -181,7 +181,7 @@ public final class SignInClient {
      */
     public void revoke(String refreshToken) {
         var request = EndSignInRequest.newBuilder().setRefresh(wire(refreshToken));
-        var unused = relay(SignInServiceGrpc.getEndSignInMethod(), request.build());
+        var _ = relay(SignInServiceGrpc.getEndSignInMethod(), request.build());
     }
 
     /** Codes and refresh tokens may work only once, so a slow attempt gets the whole call timeout. */

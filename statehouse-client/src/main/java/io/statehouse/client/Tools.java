@@ -319,7 +319,7 @@ public final class Tools {
      * @param output the result that later calls return
      */
     public void reconcile(String key, Json output) {
-        var unused = reconcile("", key, output);
+        var _ = reconcile("", key, output);
     }
 
     /**

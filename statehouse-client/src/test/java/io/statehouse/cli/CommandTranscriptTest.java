@@ -141,7 +141,7 @@ class CommandTranscriptTest {
     }
 
     private static void makeSessions(CommandShell shell, SteppedClockNode node) {
-        String unused = node.makeSession();
+        String _ = node.makeSession();
         assertThat(shell.run("session", "import", "src/test/resources/session").code())
                 .isEqualTo(CommandExit.OK);
     }

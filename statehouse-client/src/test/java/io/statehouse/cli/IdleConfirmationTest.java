@@ -20,7 +20,7 @@ class IdleConfirmationTest {
                 var client = StatehouseClient.connect(node.address())) {
             CommandShell shell = CommandShell.on(node.address());
             for (String id : List.of("a", "b")) {
-                Json unused = client.agentLayer().execute("events.create_session", Map.of("id", id));
+                Json _ = client.agentLayer().execute("events.create_session", Map.of("id", id));
             }
             node.jumpTo(Instant.parse("2026-11-22T10:15:00Z"));
             client.put("ada", "clock", Json.of(1));

@@ -101,7 +101,7 @@ class OverviewCommandsTest {
         Path token = Files.writeString(folder.resolve("token"), "sh1.ada.secret");
         try (var server = new ScriptedServer()
                 .answer(StatehouseServiceGrpc.getListKeysMethod(), request -> {
-                    boolean unused = token.toFile().delete();
+                    boolean _ = token.toFile().delete();
                     return ListKeysResponse.newBuilder().addKeys("plan").build();
                 })
                 .start()) {

@@ -63,7 +63,7 @@ class ClientBackupTest {
                 .addService(new AdminServiceGrpc.AdminServiceImplBase() {
                     @Override
                     public void backup(BackupRequest request, StreamObserver<BackupChunk> caller) {
-                        var unused = hasRead.thenRun(() -> send(caller));
+                        var _ = hasRead.thenRun(() -> send(caller));
                     }
                 })
                 .addService(new ClusterServiceGrpc.ClusterServiceImplBase() {

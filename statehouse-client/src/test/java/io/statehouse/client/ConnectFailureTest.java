@@ -81,7 +81,7 @@ class ConnectFailureTest {
         while (!server.isClosed()) {
             try (Socket connection = server.accept()) {
                 connection.setSoLinger(true, 0);
-                int unused = connection.getInputStream().read();
+                int _ = connection.getInputStream().read();
             } catch (IOException e) {
                 // The test closed the server, or the client disconnected.
             }

@@ -55,7 +55,7 @@ final class FakeCluster implements AutoCloseable {
     StatehouseClient connectAndWait(UnaryOperator<ClientOptions> changed) {
         StatehouseClient client = connect(options -> changed.apply(options).connectTimeout(CONNECT_MAX));
         for (FakeNode node : nodes) {
-            var unused = client.withTimeout(CONNECT_MAX).admin().clusterStatusOf(node.address());
+            var _ = client.withTimeout(CONNECT_MAX).admin().clusterStatusOf(node.address());
         }
         return client;
     }

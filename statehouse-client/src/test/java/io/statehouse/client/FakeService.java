@@ -190,11 +190,11 @@ final class FakeService extends StatehouseServiceGrpc.StatehouseServiceImplBase 
         switch (how) {
             case ANSWER -> answer(caller, deed);
             case DO_AND_DIE -> {
-                R unused = deed.get();
+                R _ = deed.get();
                 node.die();
             }
             case DO_AND_BE_SILENT -> {
-                R unused = deed.get();
+                R _ = deed.get();
             }
             case BE_SILENT -> {}
             case NAME_LEADER -> {

@@ -17,7 +17,7 @@ class SendTrackerTest {
 
     @Test
     void aCallThatWaitsForAConnectionWasNotSent() {
-        ClientStreamTracer unused = tracer();
+        ClientStreamTracer _ = tracer();
 
         assertThat(sending.isSent()).isFalse();
     }

@@ -327,7 +327,7 @@ public final class StatehouseNode implements AutoCloseable {
         grpc.start();
         disk.start(trend);
         expiry.start();
-        var unused = timer.scheduleWithFixedDelay(this::tick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleWithFixedDelay(this::tick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
         LOG.info(
                 "node serves node={} api={} raft={} http={} data={}",
                 config.self().id(),

@@ -203,7 +203,7 @@ class ActivityTest extends NativeSession {
             commits.add(commit(put("k", Integer.toString(i))).getCommitTs());
             CLOCK.pass(Duration.ofMinutes(1));
         }
-        var unused = client.past()
+        var _ = client.past()
                 .setRetention(SetRetentionRequest.newBuilder()
                         .setNamespace(namespace)
                         .setPolicy(RetentionPolicy.newBuilder().setMaxCommits(2))

@@ -102,7 +102,7 @@ class ArchiveAtStopTest {
                     .setAgentId("job")
                     .setKey("run")
                     .setJson(ByteString.copyFromUtf8("1"));
-            var unused = StatehouseServiceGrpc.newBlockingStub(channel)
+            var _ = StatehouseServiceGrpc.newBlockingStub(channel)
                     .commit(CommitRequest.newBuilder()
                             .setTxnId(UUID.randomUUID().toString())
                             .setTransaction(Transaction.newBuilder().addOperations(put))
@@ -118,7 +118,7 @@ class ArchiveAtStopTest {
         words.addAll(List.of(flags));
         var output = new ByteArrayOutputStream();
         var stream = new PrintStream(output, true, UTF_8);
-        var unused = new NodeMain(stream, stream).run(words.toArray(String[]::new), Map.of());
+        var _ = new NodeMain(stream, stream).run(words.toArray(String[]::new), Map.of());
         return output.toString(UTF_8);
     }
 }

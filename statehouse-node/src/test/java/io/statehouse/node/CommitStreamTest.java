@@ -149,7 +149,7 @@ class CommitStreamTest extends NativeSession {
         AgentRequest set = call("budget.set", "{'budget':'agent:a','period':'day','calls':1}");
         AgentRequest reserve = call("budget.reserve", "{'agent':'a'}");
         var unary = AgentServiceGrpc.newBlockingStub(client.stub().getChannel());
-        var unused = unary.execute(set);
+        var _ = unary.execute(set);
         StreamObserver<StreamedCommit> stream = open();
         stream.onNext(batch(List.of(
                 execute(1, reserve),

@@ -70,7 +70,7 @@ class CrowdedOpenNodeTest {
                 .isPositive();
         assertThat(HttpProbe.send(node.httpPort(), "GET", "/readyz").statusCode())
                 .isEqualTo(200);
-        var unused = QuotaServiceGrpc.newBlockingStub(others.channel())
+        var _ = QuotaServiceGrpc.newBlockingStub(others.channel())
                 .setQuota(SetQuotaRequest.newBuilder()
                         .setNamespace("elsewhere")
                         .setQuota(NamespaceQuota.newBuilder().setAgentsMax(1))

@@ -96,7 +96,7 @@ class ForwardedAuthorityTest {
         String secret = UUID.randomUUID().toString();
         byte[] hash = MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8));
         // Through the follower: the bootstrap secret goes along too.
-        var unused = AccessServiceGrpc.newBlockingStub(as(follower, BOOTSTRAP))
+        var _ = AccessServiceGrpc.newBlockingStub(as(follower, BOOTSTRAP))
                 .createToken(CreateTokenRequest.newBuilder()
                         .setName(name)
                         .setSecretSha256(HexFormat.of().formatHex(hash))
@@ -112,7 +112,7 @@ class ForwardedAuthorityTest {
 
     private static Status.Code commit(Channel channel, String agent) {
         try {
-            var unused = StatehouseServiceGrpc.newBlockingStub(channel)
+            var _ = StatehouseServiceGrpc.newBlockingStub(channel)
                     .commit(CommitRequest.newBuilder()
                             .setTxnId(UUID.randomUUID().toString())
                             .setTransaction(Transaction.newBuilder()
@@ -193,7 +193,7 @@ class ForwardedAuthorityTest {
     @Test
     void followerAndLeaderServeEveryStreamedMethod() throws Exception {
         String writer = token("streams", AccessRole.ACCESS_ROLE_WRITER);
-        var unused = AgentServiceGrpc.newBlockingStub(as(leader, token("owner", AccessRole.ACCESS_ROLE_OPERATOR)))
+        var _ = AgentServiceGrpc.newBlockingStub(as(leader, token("owner", AccessRole.ACCESS_ROLE_OPERATOR)))
                 .execute(request("budget.set", "{'budget':'agent:a','period':'day'}"));
         await().atMost(SOON).until(() -> commit(as(follower, writer)) == Status.Code.OK);
         for (Channel node : List.of(follower, leader)) {
@@ -251,7 +251,7 @@ class ForwardedAuthorityTest {
             assertThat(atLeader.outcome(compound("own", "ada"))).isEqualTo("OK");
             assertThat(atFollower.outcome(compound("own", "ada"))).isEqualTo("OK");
 
-            var unused = AccessServiceGrpc.newBlockingStub(as(leader, BOOTSTRAP))
+            var _ = AccessServiceGrpc.newBlockingStub(as(leader, BOOTSTRAP))
                     .revokeToken(RevokeTokenRequest.newBuilder()
                             .setName("revoked")
                             .setTxnId(UUID.randomUUID().toString())
@@ -328,7 +328,7 @@ class ForwardedAuthorityTest {
         }
 
         StreamedAnswer send(StreamedCommit message) throws InterruptedException, StatusException {
-            boolean unused = call.write(message);
+            boolean _ = call.write(message);
             return call.read();
         }
 

@@ -95,7 +95,7 @@ class LeaderLossTest {
                         public void commit(CommitRequest request, StreamObserver<CommitResponse> observer) {
                             ids.add(request.getTxnId());
                             var call = (ServerCallStreamObserver<CommitResponse>) observer;
-                            var unused = answers.thenRun(() -> {
+                            var _ = answers.thenRun(() -> {
                                 if (call.isCancelled()) {
                                     takenBack.add(request.getTxnId());
                                     return;

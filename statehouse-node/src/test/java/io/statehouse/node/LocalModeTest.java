@@ -50,7 +50,7 @@ class LocalModeTest {
                     AppliedCodec.key(),
                     AppliedCodec.encode(applied.withFeatureLevel(FeatureLevel.LATEST + 1)));
             store.write(unit);
-            boolean unused = store.flush();
+            boolean _ = store.flush();
         }
 
         Process node = new ProcessBuilder(

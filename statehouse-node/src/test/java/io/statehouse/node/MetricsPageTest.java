@@ -45,7 +45,7 @@ class MetricsPageTest {
     }
 
     private static boolean bound(V1Client client) {
-        var unused = QuotaServiceGrpc.newBlockingStub(client.stub().getChannel())
+        var _ = QuotaServiceGrpc.newBlockingStub(client.stub().getChannel())
                 .setQuota(SetQuotaRequest.newBuilder()
                         .setNamespace("bounded")
                         .setQuota(NamespaceQuota.newBuilder()

@@ -27,7 +27,7 @@ class NamespaceQuotaTest extends NativeSession {
     }
 
     private void bound(NamespaceQuota.Builder quota) {
-        var unused = quotas().setQuota(SetQuotaRequest.newBuilder()
+        var _ = quotas().setQuota(SetQuotaRequest.newBuilder()
                 .setNamespace(namespace)
                 .setQuota(quota)
                 .setTxnId(UUID.randomUUID().toString())

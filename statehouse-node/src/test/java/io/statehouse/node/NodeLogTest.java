@@ -36,7 +36,7 @@ class NodeLogTest {
             assertThat(Files.readString(log).lines().findFirst().orElseThrow())
                     .matches("[-0-9]+T[:.0-9]+Z INFO  NodeMain statehoused starting version=.*");
         } finally {
-            int unused = node.destroyForcibly().waitFor();
+            int _ = node.destroyForcibly().waitFor();
         }
     }
 }

@@ -87,7 +87,7 @@ public final class TestCluster implements AutoCloseable {
                 .toArray(CompletableFuture<?>[]::new);
         var refused = new CompletableFuture<Void>();
         for (CompletableFuture<?> start : starting) {
-            var unused = start.exceptionally(failure -> {
+            var _ = start.exceptionally(failure -> {
                 refused.completeExceptionally(failure);
                 return null;
             });

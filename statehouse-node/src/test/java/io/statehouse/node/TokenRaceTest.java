@@ -91,7 +91,7 @@ class TokenRaceTest {
         log.propose(create("victim", SECRET, Role.READER, OWN)).join();
         log.commitBeforeTheNext(revoke("victim"), create("victim", "another", Role.READER, "foreign"));
 
-        var unused = as("admin", AccessServiceGrpc.newBlockingStub(channel))
+        var _ = as("admin", AccessServiceGrpc.newBlockingStub(channel))
                 .revokeToken(RevokeTokenRequest.newBuilder()
                         .setName("victim")
                         .setTxnId(UUID.randomUUID().toString())

@@ -296,7 +296,7 @@ class ValuePartsTest extends NativeSession {
                 .isEqualTo("[{\"op\":\"replace\",\"path\":\"\",\"value\":null}]");
 
         var history = HistoryServiceGrpc.newBlockingStub(client.stub().getChannel());
-        var unused = history.revert(RevertRequest.newBuilder()
+        var _ = history.revert(RevertRequest.newBuilder()
                 .setNamespace(namespace)
                 .setAgentId(ADA)
                 .setKey("k")
@@ -310,7 +310,7 @@ class ValuePartsTest extends NativeSession {
     void oneCallerLeavesRoomForThePartsOfOthersWhicheverNamespacesItWritesTo() {
         String value = "\"" + "x".repeat(PART_BYTES) + "\"";
         for (ByteString part : cut(value)) {
-            var unused = parts().putPart(PutPartRequest.newBuilder()
+            var _ = parts().putPart(PutPartRequest.newBuilder()
                     .setNamespace(namespace)
                     .setContent(part)
                     .setUpload("first")

@@ -24,8 +24,7 @@ public abstract class PeriodicTask implements AutoCloseable {
     protected abstract void poll();
 
     public final void start() {
-        var unused =
-                thread.scheduleWithFixedDelay(this::poll, first.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = thread.scheduleWithFixedDelay(this::poll, first.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Runs the task once more, as soon as its thread is free. Does nothing after {@link #close}. */

@@ -74,17 +74,17 @@ final class ProcessHalt implements Halt {
     /** Starts the shell with a timeout, because starting it can itself hang on a hung disk. */
     private static void startGuard() throws InterruptedException {
         Thread guard = Thread.ofPlatform().daemon().name("halt-guard").start(ProcessHalt::killIfStillThere);
-        boolean unused = guard.join(GUARD_START_MAX);
+        boolean _ = guard.join(GUARD_START_MAX);
     }
 
     /**
-     * Starts a shell that kills this process if it is still alive after a few seconds. Before Java 22 the only way out
+     * Starts a shell that kills this process if it is still alive after a few seconds. Without a native linker the only way out
      * is to halt, which runs native exit handlers. RocksDB's handler joins its threads, and a thread that is about to
      * enter the JVM at that point blocks forever.
      */
     private static void killIfStillThere() {
         try {
-            Process unused = new ProcessBuilder("sh", "-c", KILL_PARENT)
+            Process _ = new ProcessBuilder("sh", "-c", KILL_PARENT)
                     .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .redirectError(ProcessBuilder.Redirect.DISCARD)

@@ -76,7 +76,7 @@ class ProcessHaltTest {
         private HangingProcess() {}
 
         public static void main(String[] args) throws Exception {
-            Process unused = new ProcessBuilder("sh", "-c", ProcessHalt.KILL_PARENT).start();
+            Process _ = new ProcessBuilder("sh", "-c", ProcessHalt.KILL_PARENT).start();
             HaltingProcess.waitForEver();
         }
     }

@@ -29,8 +29,8 @@ public final class BenchMain {
         var line = new CommandLine(new BenchMain());
         line.setOut(new PrintWriter(out, true, StandardCharsets.UTF_8));
         line.setErr(new PrintWriter(err, true, StandardCharsets.UTF_8));
-        line.setParameterExceptionHandler((e, unused) -> complain(e.getCommandLine(), e));
-        line.setExecutionExceptionHandler((e, command, unused) -> {
+        line.setParameterExceptionHandler((e, _) -> complain(e.getCommandLine(), e));
+        line.setExecutionExceptionHandler((e, command, _) -> {
             if (e instanceof IllegalArgumentException) {
                 return complain(command, e);
             }

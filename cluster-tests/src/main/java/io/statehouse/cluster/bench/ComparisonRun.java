@@ -65,8 +65,7 @@ final class ComparisonRun {
         for (int callers : steps.reversed()) {
             if (!all.isZero()) {
                 progress.accept(workload.word() + ", " + callers + " callers, warming up " + kind.word() + " ...");
-                var unused =
-                        peer(kind).measure(workload, new Schedule(callers, Duration.ZERO, all.dividedBy(steps.size())));
+                var _ = peer(kind).measure(workload, new Schedule(callers, Duration.ZERO, all.dividedBy(steps.size())));
             }
         }
     }
@@ -78,7 +77,7 @@ final class ComparisonRun {
         for (int round = 1; round <= plan.rounds(); round++) {
             for (PeerKind kind : turns) {
                 Sample sample = peer(kind).measure(workload, new Schedule(callers, plan.warmup(), plan.measured()));
-                samples.computeIfAbsent(kind, unused -> new ArrayList<>()).add(sample);
+                samples.computeIfAbsent(kind, _ -> new ArrayList<>()).add(sample);
                 progress.accept(String.format(
                         Locale.ROOT,
                         "%s, %d callers, round %d of %d, %s: %,.0f %s",

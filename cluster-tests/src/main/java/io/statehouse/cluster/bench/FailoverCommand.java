@@ -77,7 +77,7 @@ final class FailoverCommand extends PeerBenchmark {
                 for (var system : started.entrySet()) {
                     String name = system.getKey().word();
                     long millis = gapOf(system.getValue());
-                    gaps.computeIfAbsent(name, unused -> new ArrayList<>()).add(millis);
+                    gaps.computeIfAbsent(name, _ -> new ArrayList<>()).add(millis);
                     progress(name + ", kill " + kill + " of " + kills + ": " + millis + " ms");
                 }
             }

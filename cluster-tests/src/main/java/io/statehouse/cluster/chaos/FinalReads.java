@@ -58,7 +58,7 @@ final class FinalReads {
             doubts.forEach(id -> resolve(client, id));
             for (Workload workload : traffic.workloads()) {
                 for (Request.Question question : workload.lastQuestions()) {
-                    var unused = client.ask(question);
+                    var _ = client.ask(question);
                 }
             }
         }

@@ -163,7 +163,7 @@ public final class NetworkLab implements AutoCloseable {
     public void divert(int host, InetSocketAddress from, InetSocketAddress to) {
         String rule = "-t nat -A OUTPUT -p tcp -d %s --dport %s -j DNAT --to-destination %s:%s"
                 .formatted(from.getHostString(), from.getPort(), to.getAddress().getHostAddress(), to.getPort());
-        String unused = filter(host, rule);
+        String _ = filter(host, rule);
     }
 
     private String filter(int host, String rule) {

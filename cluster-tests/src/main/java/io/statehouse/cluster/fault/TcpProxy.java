@@ -145,7 +145,7 @@ public final class TcpProxy implements AutoCloseable {
     public void close() {
         close(listener);
         setWeather(Weather.FAIR);
-        var unused = resetConnections();
+        var _ = resetConnections();
         threads.shutdownNow();
     }
 

@@ -36,7 +36,7 @@ final class EdgeMutations {
             throws Throwable {
         var observer = (ServerCallStreamObserver<?>) requireNonNull(Private.get(requireNonNull(self), "observer"));
         if (observer.isReady()) {
-            Object unused = original.call(arguments);
+            Object _ = original.call(arguments);
         }
         return true;
     }

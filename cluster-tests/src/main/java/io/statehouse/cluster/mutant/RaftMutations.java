@@ -133,13 +133,13 @@ final class RaftMutations {
 
     private static @Nullable Object flushAsync(@Nullable Object self, @Nullable Object[] arguments, Original original)
             throws Throwable {
-        Object unused = original.call(arguments);
+        Object _ = original.call(arguments);
         return set(requireNonNull(arguments[0]), "raft.server.log.async-flush.enabled", "true");
     }
 
     private static @Nullable Object warnAndReturn(
             @Nullable Object self, @Nullable Object[] arguments, Original original) throws Throwable {
-        Object unused = original.call(arguments);
+        Object _ = original.call(arguments);
         return set(requireNonNull(arguments[0]), "raft.server.log.corruption.policy", "WARN_AND_RETURN");
     }
 

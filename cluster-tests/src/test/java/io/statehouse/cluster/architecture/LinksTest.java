@@ -136,7 +136,7 @@ class LinksTest {
 
     private static List<Path> files(Path folder) throws IOException {
         List<Path> files = new ArrayList<>();
-        var unused = Files.walkFileTree(folder, new SimpleFileVisitor<>() {
+        var _ = Files.walkFileTree(folder, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
                 return FOREIGN.contains(String.valueOf(directory.getFileName()))

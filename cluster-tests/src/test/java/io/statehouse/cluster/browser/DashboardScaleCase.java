@@ -172,7 +172,7 @@ class DashboardScaleCase {
         for (int i = 0; i < COMMITS; i++) {
             room.acquire();
             time.pass(WEEK.dividedBy(COMMITS));
-            var unused = log.propose(put(i)).whenComplete((done, problem) -> {
+            var _ = log.propose(put(i)).whenComplete((done, problem) -> {
                 failed.addAndGet(problem == null ? 0 : 1);
                 room.release();
             });

@@ -114,7 +114,7 @@ class CommandsCase {
         if (node.isAlive()) {
             node.kill();
         }
-        var unused = node.awaitExit(END_MAX);
+        var _ = node.awaitExit(END_MAX);
         node.wipe();
         node.startJoining();
         node.awaitListening();

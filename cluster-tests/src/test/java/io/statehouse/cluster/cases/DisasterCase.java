@@ -143,7 +143,7 @@ class DisasterCase {
             var commit = Commit.builder()
                     .put("agent-" + i % 10, "key-" + i % 100, Json.of(began + i))
                     .build();
-            var unused = client.commitAsync(commit)
+            var _ = client.commitAsync(commit)
                     .thenAccept(result -> acknowledgedNanos.put(result.commitTs(), System.nanoTime()));
             Await.pause(BETWEEN_COMMITS);
         }

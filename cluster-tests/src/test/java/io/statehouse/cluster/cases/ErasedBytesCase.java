@@ -94,7 +94,7 @@ class ErasedBytesCase {
 
         String id = where.isEmpty() ? "main" : "branch";
         var unusedSession = client.agentLayer().execute("events.create_session", Map.of("id", id));
-        var unused = client.agentLayer()
+        var _ = client.agentLayer()
                 .execute(
                         "events.append",
                         Map.of(
@@ -204,7 +204,7 @@ class ErasedBytesCase {
         cluster.awaitCaughtUp();
         for (NodeProcess node : cluster.nodes()) {
             // Flushes the tables. The log is too short to be purged.
-            var unused = client.admin().takeSnapshot(node.directApi());
+            var _ = client.admin().takeSnapshot(node.directApi());
             for (String part : List.of("state", "raft")) {
                 assertThat(found(node.dataDirectory().resolve(part)).keySet())
                         .as("%s of %s", part, node)
@@ -244,6 +244,6 @@ class ErasedBytesCase {
     }
 
     private String marker(String kind) {
-        return markers.computeIfAbsent(kind, unused -> MarkerSearch.newMarker());
+        return markers.computeIfAbsent(kind, _ -> MarkerSearch.newMarker());
     }
 }

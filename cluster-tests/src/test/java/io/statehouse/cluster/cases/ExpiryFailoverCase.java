@@ -36,7 +36,7 @@ class ExpiryFailoverCase {
                     .until(() -> client.admin().clusterStatus().featureLevel() >= FeatureLevel.IDLE_EXPIRY);
             IDLE.forEach(id -> converse(client, id));
             converse(client, "busy");
-            Json unused = client.agentLayer()
+            Json _ = client.agentLayer()
                     .execute(
                             "runs.acquire",
                             Map.of(
@@ -90,7 +90,7 @@ class ExpiryFailoverCase {
     /** Records one event, and stores one message as the OpenAI Agents adapter for JavaScript does. */
     private static void converse(StatehouseClient client, String id) {
         var events = List.of(Map.of("key", "hello", "type", "user_message"));
-        Json unused = client.agentLayer()
+        Json _ = client.agentLayer()
                 .execute("events.record", Map.of("session_id", id, "create", Map.of(), "events", events));
         client.commit(Commit.builder()
                 .put(id, "span", Json.parse("{\"first\":1,\"next\":2}"))

@@ -70,7 +70,7 @@ final class FoldedPast {
         for (Operation operation : event.getOperationsList()) {
             var key = new StateKey(RandomPast.NAMESPACE, operation.getAgentId(), operation.getKey());
             String json = operation.hasJson() ? operation.getJson().toStringUtf8() : null;
-            versions.computeIfAbsent(key, unused -> new TreeMap<>())
+            versions.computeIfAbsent(key, _ -> new TreeMap<>())
                     .put(
                             event.getCommitTs(),
                             new Version(operation.getVersion(), event.getCommitTs(), json, operation.getExpiresMs()));

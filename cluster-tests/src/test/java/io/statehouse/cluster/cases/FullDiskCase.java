@@ -39,7 +39,7 @@ class FullDiskCase {
             disk.fillUpTo(RaftOptions.FREE_BYTES_MIN / 2);
             assertThat(node.restart().node().awaitExit(EXIT_MAX)).isEqualTo(STORAGE_FAILED);
 
-            var unused = Runbook.in(directory)
+            var _ = Runbook.in(directory)
                     .with("DATA", node.node().dataDirectory())
                     .shows("remove-ballast");
             // It takes no puts yet, so it is not ready; deletes make the room.

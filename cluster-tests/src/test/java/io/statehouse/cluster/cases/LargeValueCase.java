@@ -119,7 +119,7 @@ class LargeValueCase {
                         assertThat(refused).hasMessageContaining("feature level 8");
                     });
             Files.writeString(settings, "");
-            int unused = node.node().terminate();
+            int _ = node.node().terminate();
             node.restart().awaitReady();
             awaitLevel(client);
 

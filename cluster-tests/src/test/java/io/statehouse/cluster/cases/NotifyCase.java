@@ -141,7 +141,7 @@ class NotifyCase {
             Map<String, ?> event = Json.parse(body).toMap();
             Map<?, ?> data = (Map<?, ?>) Objects.requireNonNull(event.get("data"));
             String subject = event.get("type") + " " + data.values().iterator().next();
-            attempts.computeIfAbsent(subject, unused -> new CopyOnWriteArrayList<>())
+            attempts.computeIfAbsent(subject, _ -> new CopyOnWriteArrayList<>())
                     .add(exchange.getRequestHeaders().getFirst("webhook-id"));
             new Webhook(SECRET).verify(body, exchange.getRequestHeaders());
             Process victim = doomed.getAndSet(null);

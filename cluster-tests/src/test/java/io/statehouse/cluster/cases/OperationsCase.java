@@ -41,7 +41,7 @@ class OperationsCase {
     }
 
     private void shows(String id) throws Exception {
-        var unused = runbook.shows(id);
+        var _ = runbook.shows(id);
     }
 
     private static void succeeds(Runbook.Ran ran, String output) {

@@ -86,7 +86,7 @@ class PipelinedFailoverCase {
         for (int i = 0; !isOver.get(); i++) {
             String key = "key-" + i;
             free.acquireUninterruptibly();
-            var unused = client.putAsync(AGENT, key, Json.parse("" + i)).whenComplete((result, failure) -> {
+            var _ = client.putAsync(AGENT, key, Json.parse("" + i)).whenComplete((result, failure) -> {
                 if (result != null) {
                     acknowledged.put(key, result);
                 } else if (failure instanceof StatehouseException.OutcomeUnknown) {

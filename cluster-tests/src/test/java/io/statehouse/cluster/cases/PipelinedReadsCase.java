@@ -90,7 +90,7 @@ class PipelinedReadsCase {
         while (!isOver.get()) {
             free.acquireUninterruptibly();
             long floor = acknowledged.get();
-            var unused = client.getAsync(AGENT, KEY).whenComplete((entry, failure) -> {
+            var _ = client.getAsync(AGENT, KEY).whenComplete((entry, failure) -> {
                 if (entry != null) {
                     Json value = entry.value();
                     long seen = value == null ? 0 : Long.parseLong(value.toString());

@@ -67,7 +67,7 @@ class PractiseCase {
                     blocks.get(3),
                     "./scripts/statehousectl get bob plan\n");
         } finally {
-            var unused = paste("./scripts/cluster wipe\n");
+            var _ = paste("./scripts/cluster wipe\n");
         }
 
         assertThat(printed)

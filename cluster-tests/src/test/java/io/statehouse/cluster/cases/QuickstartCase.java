@@ -149,7 +149,7 @@ class QuickstartCase {
         var prefix = Files.createDirectory(directory.resolve("prefix"));
         assertThat(run("package", "--programs", downloads.toString()).status()).isZero();
 
-        var unused = Runbook.in(directory)
+        var _ = Runbook.in(directory)
                 .with("DOWNLOADS", downloads)
                 .with("PREFIX", prefix)
                 .shows("install-archive");

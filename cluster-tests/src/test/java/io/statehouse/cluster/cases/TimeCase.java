@@ -111,7 +111,7 @@ class TimeCase {
             for (Point point : points) {
                 underWay.acquire();
                 var how = Read.atLeast(last).asOf(point.commitTs());
-                var unused = client.getAsync(point.key(), how).whenComplete((entry, failure) -> {
+                var _ = client.getAsync(point.key(), how).whenComplete((entry, failure) -> {
                     String expected = past.at(point.key(), point.commitTs());
                     String found = failure == null ? text(entry) : failure.toString();
                     if (!found.equals(expected)) {

@@ -81,7 +81,7 @@ final class Typed {
 
     /** Waits for the end of the last one, and returns what each printed, and its exit status unless that is 0. */
     List<List<String>> outputs() throws IOException, InterruptedException {
-        int unused = process.waitFor();
+        int _ = process.waitFor();
         String[] parts = Files.readString(out).split(END, -1);
         Files.delete(out);
         List<List<String>> outputs = new ArrayList<>();

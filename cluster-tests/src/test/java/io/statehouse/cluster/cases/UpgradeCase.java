@@ -42,7 +42,7 @@ class UpgradeCase {
 
             for (NodeProcess node : cluster.nodes()) {
                 assertThat(runbook.run("feature-level").output()).contains("Feature level: 1 ");
-                int unused = node.terminate();
+                int _ = node.terminate();
                 node.start(false);
                 Await.until(node.id() + " is ready", SOON, node::isReady);
                 long before = puts.get();
@@ -53,7 +53,7 @@ class UpgradeCase {
             isOver.set(true);
             writer.join();
             assertThat(runbook.shows("feature-level").output()).contains("Feature level: " + FeatureLevel.LATEST + " ");
-            var unused = runbook.shows("set-quota");
+            var _ = runbook.shows("set-quota");
         }
     }
 

@@ -42,7 +42,7 @@ final class ConformanceService {
     /** What came with a request, and whether its caller has gone. */
     private record Told(ConformancePayload.RequestInfo info, CountDownLatch gone) {
         void delay(int millis) throws InterruptedException {
-            var unused = gone.await(millis, TimeUnit.MILLISECONDS);
+            var _ = gone.await(millis, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -19,9 +19,6 @@ class McpConformanceCase {
     /** The first releases that know the revision of 2026-07-28. */
     private static final String SUITE = "@modelcontextprotocol/conformance@0.2.0-alpha.12";
 
-    /** The suite needs one as new as this. */
-    private static final String NODE = "node@22";
-
     /** The suite has no setting for its request timeouts, and a busy machine misses some, such as 800 ms. */
     private static final String LONGER_TIMEOUTS = """
             const original = globalThis.setTimeout;
@@ -43,8 +40,6 @@ class McpConformanceCase {
             assertThat(run(
                             "npx",
                             "--yes",
-                            "--package",
-                            NODE,
                             "--package",
                             SUITE,
                             "conformance",

@@ -150,7 +150,7 @@ class ReleaseUpgradeCase {
         if (cluster.numberOf(node) == 1) {
             node.kill();
         } else {
-            int unused = node.terminate();
+            int _ = node.terminate();
         }
         node.restartWith(current);
         node.awaitReady();

@@ -89,7 +89,7 @@ class ReleasedFixturesTest {
     @Tag("cluster")
     void backupRestoresAllData() throws Exception {
         Path data = directory.resolve("data");
-        var unused = Restore.run(release.unpack("backup", directory.resolve("backup")), data, "n1");
+        var _ = Restore.run(release.unpack("backup", directory.resolve("backup")), data, "n1");
 
         assertOpensWithAllData(release, data);
     }
@@ -98,7 +98,7 @@ class ReleasedFixturesTest {
     @Tag("cluster")
     void erasureAppliesToTheReleasesDataAndToItsBackup() throws Exception {
         Path backup = release.unpack("backup", directory.resolve("backup"));
-        var unused = Restore.run(backup, directory.resolve("first"), "n1");
+        var _ = Restore.run(backup, directory.resolve("first"), "n1");
         List<String> exported = new ArrayList<>();
         try (var node = EmbeddedStatehouse.at(directory.resolve("first"));
                 var client = StatehouseClient.connect(largeValues(node.address()))) {

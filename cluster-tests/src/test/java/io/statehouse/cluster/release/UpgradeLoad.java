@@ -43,7 +43,7 @@ final class UpgradeLoad {
                 .put(writer, "last", Json.of(round))
                 .build());
         client.agentLayer().execute("events.append", Map.of("session_id", writer, "type", "custom", "payload", round));
-        var unused = client.agentLayer().tools(writer).once(writer, Json.of(round), () -> Json.of("done"));
+        var _ = client.agentLayer().tools(writer).once(writer, Json.of(round), () -> Json.of("done"));
         long version = client.get(writer, "last").version();
         if (version != round) {
             throw new AssertionError("read version " + version + " after round " + round);

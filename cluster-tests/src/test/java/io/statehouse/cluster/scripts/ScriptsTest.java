@@ -306,7 +306,7 @@ class ScriptsTest {
         Path java = nothingBuilt.resolve("runtime/bin/java");
         Files.createDirectories(nothingBuilt.resolve("runtime/bin"));
         Files.createDirectories(nothingBuilt.resolve("lib"));
-        Files.writeString(nothingBuilt.resolve("runtime/release"), "JAVA_VERSION=\"21\"\n");
+        Files.writeString(nothingBuilt.resolve("runtime/release"), "JAVA_VERSION=\"25\"\n");
         for (String program : List.of("statehoused", "statehousectl")) {
             Files.writeString(nothingBuilt.resolve("lib/" + program + ".classpath"), "");
         }

@@ -24,6 +24,7 @@ import io.statehouse.statemachine.command.Stamp;
 import io.statehouse.statemachine.state.Applied;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -138,7 +139,7 @@ final class ConversationWorkload implements Workload {
         for (int left = random.nextInt(MESSAGES_MAX); left >= 0; left--) {
             commits.add(commit(conversation.say(now)));
         }
-        return commits;
+        return Collections.unmodifiableList(commits);
     }
 
     private List<Command> drain(StateMachine leader) {

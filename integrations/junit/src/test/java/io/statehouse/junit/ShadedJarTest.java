@@ -82,7 +82,7 @@ class ShadedJarTest {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 String name = root.relativize(file).toString();
                 if (name.startsWith(SERVICES)) {
-                    var merged = services.computeIfAbsent(name, unused -> new ByteArrayOutputStream());
+                    var merged = services.computeIfAbsent(name, _ -> new ByteArrayOutputStream());
                     Files.copy(file, merged);
                     merged.write('\n');
                 } else if (!name.equals("META-INF/MANIFEST.MF") && names.add(name)) {

@@ -66,7 +66,7 @@ public final class Runs<T> {
 
         /** {@return whether this run began on the calling thread} */
         public boolean isOnThisThread() {
-            return thread == Thread.currentThread().getId();
+            return thread == Thread.currentThread().threadId();
         }
     }
 
@@ -110,7 +110,7 @@ public final class Runs<T> {
                 .filter(known::equals)
                 .findFirst()
                 .orElse(known);
-        add(id, new Run<>(++last, name, Thread.currentThread().getId(), clock.getAsLong(), shared, false));
+        add(id, new Run<>(++last, name, Thread.currentThread().threadId(), clock.getAsLong(), shared, false));
     }
 
     private void add(String id, Run<T> run) {

@@ -55,7 +55,7 @@ final class Accessors {
         }
         try {
             Method accessor = owner.getClass().getMethod(name);
-            var unused = accessor.trySetAccessible();
+            var _ = accessor.trySetAccessible();
             return accessor.invoke(owner);
         } catch (ReflectiveOperationException | LinkageError absent) {
             return null;

@@ -65,7 +65,7 @@ final class CurrentRequest {
     }
 
     private void enter(Runnable task) {
-        var unused = call(() -> {
+        var _ = call(() -> {
             task.run();
             return task;
         });

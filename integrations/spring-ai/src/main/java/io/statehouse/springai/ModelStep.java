@@ -59,7 +59,7 @@ final class ModelStep {
             return Mono.fromFuture(begun, true)
                     .flatMapMany(step -> step.sendStreamed(model))
                     .doOnCancel(() -> {
-                        var unused = begun.thenAcceptAsync(ModelStep::cancel, executor);
+                        var _ = begun.thenAcceptAsync(ModelStep::cancel, executor);
                     });
         });
     }
@@ -68,7 +68,7 @@ final class ModelStep {
     static void onStop(Runnable action) {
         ModelCall call = BLOCKING.get();
         if (call != null) {
-            var unused = call.stopped().thenRun(action);
+            var _ = call.stopped().thenRun(action);
         }
     }
 

@@ -140,7 +140,7 @@ final class RunMessages {
             return Json.EMPTY_OBJECT;
         }
         try {
-            var unused = Json.parse("[".repeat(ENCLOSING_LEVELS) + text + "]".repeat(ENCLOSING_LEVELS));
+            var _ = Json.parse("[".repeat(ENCLOSING_LEVELS) + text + "]".repeat(ENCLOSING_LEVELS));
             return Json.parse(text);
         } catch (IllegalArgumentException invalid) {
             return Json.of(text);

@@ -69,7 +69,7 @@ class ChatTurnsTest {
     void queuedMessageIsServedAfterItsSubscriberHasLeft(StatehouseClient client) {
         Recorder recorder = recorder(client, OnMessage.QUEUE);
         ChatClient chat = chat(recorder);
-        var unused = send(chat, "pay A 5", false);
+        var _ = send(chat, "pay A 5", false);
         var subscription = chat.prompt("thanks").system("Be kind.").advisors(StatehouseRuns.session("s")).stream()
                 .content()
                 .subscribe();

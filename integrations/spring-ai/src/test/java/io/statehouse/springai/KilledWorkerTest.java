@@ -119,7 +119,7 @@ class KilledWorkerTest {
 
     private static boolean canRead(StatehouseClient client) {
         try {
-            var unused = client.get("nobody", "nothing");
+            var _ = client.get("nobody", "nothing");
             return true;
         } catch (StatehouseException notYet) {
             return false;

@@ -67,7 +67,7 @@ final class ReleasedAgent implements AutoCloseable {
         try (var agent = new ReleasedAgent(arguments[0])) {
             agent.timesOut = true;
             for (String tool : List.of("refund", "credit")) {
-                String unused = agent.say(tool + "-finished", tool + "-finished");
+                String _ = agent.say(tool + "-finished", tool + "-finished");
                 for (String state : List.of("pending", "approved", "paid", "unpaid")) {
                     agent.pause(tool + "-" + state);
                 }

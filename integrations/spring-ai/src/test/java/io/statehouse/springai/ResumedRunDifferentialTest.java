@@ -258,7 +258,7 @@ class ResumedRunDifferentialTest {
                 dying.close();
                 throw new IllegalStateException("crashed");
             };
-            var unused = catchThrowable(first::send);
+            var _ = catchThrowable(first::send);
         }
         RunInfo run = serve(client, program, world, Map.of());
         if (run.status() == Status.FAILED) {

@@ -104,7 +104,7 @@ class ServedRunsTest {
             context.refresh();
             var pause = catchThrowableOfType(RunPausedException.class, () -> answer(request, isStreamed));
             var approvals = client.agentLayer().approvals("ada");
-            var unused = approvals.approve(approvals.get(pause.id()), "ada", "checked");
+            var _ = approvals.approve(approvals.get(pause.id()), "ada", "checked");
             awaitStatus(recorder, "s", Status.COMPLETED);
         }
 

@@ -121,7 +121,7 @@ class StatehouseRunsTest {
         assertThat(recorder.ready()).isEmpty();
         assertThat(shop.payments).isEmpty();
         var approvals = client.agentLayer().approvals("ada");
-        var unused = approvals.approve(approvals.get(pause.id()), "ada", "checked");
+        var _ = approvals.approve(approvals.get(pause.id()), "ada", "checked");
         assertThat(recorder.ready()).containsExactly("s");
 
         assertThat(say(chat, recorder.lastInput("s"), StatehouseRuns.resume("s"), isStreamed))

@@ -96,7 +96,7 @@ final class GuardedMethod {
                 isSingleton || receiver != null,
                 "its bean is not a singleton, so its objects would share their results and approvals; set receiver");
         requireKnownNames();
-        var unused = limited(Guard.perCall());
+        var _ = limited(Guard.perCall());
     }
 
     static boolean isInterceptable(Method method) {
@@ -133,7 +133,7 @@ final class GuardedMethod {
         GuardExpression condition = approval;
         if (condition != null) {
             // A failure here leaves no run behind.
-            var unused = condition.test(target, signature.rebuild(snapshot, given));
+            var _ = condition.test(target, signature.rebuild(snapshot, given));
             guard = guard.approval(arguments -> condition.test(target, copy.apply(arguments)));
         }
         Lookup finder = lookup;

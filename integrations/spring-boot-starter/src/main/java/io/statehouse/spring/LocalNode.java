@@ -15,7 +15,7 @@ import org.springframework.util.ReflectionUtils;
 
 /** The node that runs inside the application for {@code statehouse.local} and for tests. It starts at its first use. */
 final class LocalNode implements AutoCloseable {
-    /** Called by reflection, because the node needs Java 21 and does not belong in a deployed application. */
+    /** Called by reflection, because the node does not belong in a deployed application. */
     private static final String NODE = "io.statehouse.node.EmbeddedStatehouse";
 
     /** The namespace of this application context under {@link AutoConfigureStatehouse}. */
@@ -64,7 +64,7 @@ final class LocalNode implements AutoCloseable {
             type = Class.forName(NODE);
         } catch (ClassNotFoundException | UnsupportedClassVersionError absent) {
             throw new IllegalStateException(
-                    "A node inside the application needs Java 21 and the dependency io.statehouse:statehouse-node; add it, or set statehouse.addresses",
+                    "A node inside the application needs the dependency io.statehouse:statehouse-node; add it, or set statehouse.addresses",
                     absent);
         }
         Assert.state(

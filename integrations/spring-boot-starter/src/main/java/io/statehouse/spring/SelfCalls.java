@@ -113,7 +113,7 @@ final class SelfCalls {
         for (MethodNode method : type.methods) {
             if ((method.access & Opcodes.ACC_BRIDGE) == 0 || !isGuarded(method.name, method.desc)) {
                 try {
-                    var unused = new Analyzer<>(new Tracer(type.name, method)).analyze(type.name, method);
+                    var _ = new Analyzer<>(new Tracer(type.name, method)).analyze(type.name, method);
                 } catch (AnalyzerException failure) {
                     throw failure.getCause() instanceof IllegalArgumentException refusal
                             ? refusal

@@ -264,7 +264,7 @@ class GuardedCallsTest {
             Payments payments = context.getBean(Payments.class);
             var pause = catchThrowableOfType(RunPausedException.class, () -> payments.pay("A", LARGE, ""));
             Approvals approvals = Applications.approvals(context);
-            var unused = approvals.refuse(approvals.get(pause.id()), "ada", "no");
+            var _ = approvals.refuse(approvals.get(pause.id()), "ada", "no");
 
             assertThatThrownBy(() -> payments.pay("A", LARGE, "")).isInstanceOf(CallRefusedException.class);
             assertThatThrownBy(() -> payments.pay("A", BigDecimal.ONE, "")).isInstanceOf(RunPausedException.class);

@@ -204,7 +204,7 @@ class GuardedMcpToolTest {
     private CallToolResult call(String user, String tool, Map<String, Object> arguments) {
         var transport = HttpClientStreamableHttpTransport.builder(
                         "http://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port"))
-                .httpRequestCustomizer((request, method, uri, body, any) -> request.header("User", user))
+                .addHttpRequestCustomizer((request, method, uri, body, any) -> request.header("User", user))
                 .build();
         try (var client =
                 McpClient.sync(transport).requestTimeout(Applications.DEADLINE).build()) {

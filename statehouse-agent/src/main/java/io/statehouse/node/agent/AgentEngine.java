@@ -163,7 +163,7 @@ public final class AgentEngine {
 
     /** Throws if the namespace does not have the timeline, which must not be main. Blocks. */
     public void requireTimeline(CallContext caller, String namespace, TimelineId timeline) {
-        var unused = decisions.await(caller, decisions.timeline(caller, namespace, timeline), false);
+        var _ = decisions.await(caller, decisions.timeline(caller, namespace, timeline), false);
     }
 
     /** Returns the error message for an unknown method name. */

@@ -27,6 +27,7 @@ import io.statehouse.proto.agent.BudgetContract.SettledReservation;
 import io.statehouse.proto.agent.RawJson;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -195,7 +196,7 @@ public final class BudgetCommand {
             for (ReservationInfo held : detail.heldBy()) {
                 lines.add("  " + held.id() + "  " + amounts(held.reserved()) + "  until " + held.expiresAt());
             }
-            return lines;
+            return Collections.unmodifiableList(lines);
         }
     }
 

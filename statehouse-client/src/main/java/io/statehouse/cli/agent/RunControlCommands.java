@@ -98,7 +98,7 @@ final class RunControlCommands {
         public void run() {
             AgentCalls calls = AgentCalls.of(session);
             if (!isAwaited) {
-                var unused = calls.read(RunLifecycleContract.GET, new GetRun(sessionId, id));
+                var _ = calls.read(RunLifecycleContract.GET, new GetRun(sessionId, id));
             }
             EventTimeline timeline =
                     session.isJson() ? null : new EventTimeline(session.output(), sessionId, "run " + id);

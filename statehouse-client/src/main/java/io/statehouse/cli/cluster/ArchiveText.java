@@ -6,6 +6,7 @@ import io.statehouse.client.ArchiveStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -39,7 +40,7 @@ public final class ArchiveText {
         if (status.versioned()) {
             lines.add("Versioned bucket: deleted data remains until a lifecycle rule removes noncurrent versions");
         }
-        return lines;
+        return Collections.unmodifiableList(lines);
     }
 
     static String uploadedBase(ArchiveStatus status) {

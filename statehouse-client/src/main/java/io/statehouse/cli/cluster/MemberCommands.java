@@ -87,7 +87,7 @@ final class MemberCommands {
                 return false;
             }
             try {
-                var unused = session.client().version();
+                var _ = session.client().version();
                 return false;
             } catch (StatehouseException e) {
                 return e instanceof StatehouseException.Unavailable;

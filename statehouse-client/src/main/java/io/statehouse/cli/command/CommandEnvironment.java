@@ -34,17 +34,10 @@ public record CommandEnvironment(
                 CommandEnvironment::hasTerminal);
     }
 
-    /** Java 22 to 24 return a console even without a terminal, and have a method to tell, which Java 21 lacks. */
-    // Other versions return null without a terminal.
-    @SuppressWarnings("SystemConsoleNull")
+    @SuppressWarnings("SystemConsoleNull") // Java 25 returns null without a terminal.
     private static boolean hasTerminal() {
         Console console = System.console();
-        try {
-            return console != null
-                    && (Boolean) Console.class.getMethod("isTerminal").invoke(console);
-        } catch (ReflectiveOperationException e) {
-            return true;
-        }
+        return console != null && console.isTerminal();
     }
 
     /**

@@ -77,16 +77,16 @@ final class OperationText {
     }
 
     private static void put(Commit.Builder transaction, StateKey key, Json value, @Nullable Duration life) {
-        var unused = life == null ? transaction.put(key, value) : transaction.put(key, value, life);
+        var _ = life == null ? transaction.put(key, value) : transaction.put(key, value, life);
     }
 
     private static void putIfAbsent(Commit.Builder transaction, StateKey key, String json, @Nullable Duration life) {
         Json value = Json.parse(json);
-        var unused = life == null ? transaction.putIfAbsent(key, value) : transaction.putIfAbsent(key, value, life);
+        var _ = life == null ? transaction.putIfAbsent(key, value) : transaction.putIfAbsent(key, value, life);
     }
 
     private static void append(Commit.Builder transaction, StateKey key, String json, @Nullable Duration life) {
         Json item = Json.parse(json);
-        var unused = life == null ? transaction.append(key, item) : transaction.append(key, item, life);
+        var _ = life == null ? transaction.append(key, item) : transaction.append(key, item, life);
     }
 }

@@ -20,6 +20,7 @@ import io.statehouse.proto.agent.ToolContract.ToolFilter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -134,7 +135,7 @@ public final class DoctorCommand extends CliCommand {
             // One of these endpoints may belong to a member that is unreachable at its advertised address.
             endpoints.silent().forEach(each -> reports.add(silent(each, each)));
         }
-        return reports;
+        return Collections.unmodifiableList(reports);
     }
 
     /**

@@ -4,6 +4,7 @@ import io.statehouse.cli.output.JsonLine;
 import io.statehouse.cli.output.Plural;
 import io.statehouse.client.Erasure;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -71,7 +72,7 @@ final class ReceiptText {
             lines.add(
                     "Kept " + Plural.of(erasure.sharedParts(), "part") + " of large values that other keys also hold.");
         }
-        return lines;
+        return Collections.unmodifiableList(lines);
     }
 
     static String legacy(long commits) {

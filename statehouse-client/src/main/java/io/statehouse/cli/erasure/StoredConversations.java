@@ -42,8 +42,8 @@ final class StoredConversations {
             var stored = new StoredConversations(client.inNamespace(namespace));
             sessionIds.stream()
                     .filter(stored::has)
-                    .forEach(id -> found.computeIfAbsent(id, unused -> new ArrayList<>())
-                            .add(namespace));
+                    .forEach(id ->
+                            found.computeIfAbsent(id, _ -> new ArrayList<>()).add(namespace));
         }
         return found;
     }

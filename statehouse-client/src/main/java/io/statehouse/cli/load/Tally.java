@@ -64,7 +64,7 @@ public final class Tally {
     public void failed(long began, Throwable failure) {
         firstFailure.compareAndSet(null, failure);
         if (window.contains(began)) {
-            errors.computeIfAbsent(nameOf(failure), unused -> new LongAdder()).increment();
+            errors.computeIfAbsent(nameOf(failure), _ -> new LongAdder()).increment();
         }
     }
 

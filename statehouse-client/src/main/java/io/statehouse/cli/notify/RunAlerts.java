@@ -13,6 +13,7 @@ import io.statehouse.proto.agent.RunControlContract.UnusedApproval;
 import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +55,7 @@ record RunAlerts(StatehouseClient client) {
             }
         }
         summary.approvals().forEach(approval -> alerts.add(alert(approval)));
-        return alerts;
+        return Collections.unmodifiableList(alerts);
     }
 
     private Notification alert(String type, StalledRun run, String predicate) {

@@ -221,7 +221,7 @@ final class ActiveRerun implements RunHooks.Scope {
     /** Fails the rerun if a live tool may have made a guarded call on another thread, whatever it does with the refusal. */
     synchronized void noteStray(String function) {
         if (!executing.isEmpty()) {
-            var unused = diverge(0, "a guarded call is made on another thread", JsonNull.INSTANCE, Trees.of(function));
+            var _ = diverge(0, "a guarded call is made on another thread", JsonNull.INSTANCE, Trees.of(function));
         }
     }
 

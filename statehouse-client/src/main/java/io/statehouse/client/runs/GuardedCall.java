@@ -98,7 +98,7 @@ final class GuardedCall {
         request.addProperty("check_only", true);
         JsonObject verdict = begin();
         if (Trees.text(verdict, "verdict").equals("pause")) {
-            var unused = call.pause(Trees.text(verdict, "kind"), Trees.text(verdict, "id"));
+            var _ = call.pause(Trees.text(verdict, "kind"), Trees.text(verdict, "id"));
         }
     }
 

@@ -194,7 +194,7 @@ public final class RunServer implements AutoCloseable {
 
     private void backOff() {
         try {
-            var unused = closing.await(BACKOFF_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = closing.await(BACKOFF_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         }

@@ -54,7 +54,7 @@ final class StopSignal {
             synchronized (this) {
                 blocked.remove(Thread.currentThread());
                 if (isSet()) {
-                    var unused = Thread.interrupted();
+                    var _ = Thread.interrupted();
                 }
             }
         }

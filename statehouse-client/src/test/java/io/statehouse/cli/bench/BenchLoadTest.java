@@ -61,7 +61,7 @@ class BenchLoadTest {
             return CommitResponse.newBuilder().setCommitTs(1).addVersions(1).build();
         });
         try (var started = healthy(server).start()) {
-            Figures unused = bench(started, "--value-size", "1000");
+            Figures _ = bench(started, "--value-size", "1000");
 
             assertThat(sizes).containsExactly(1_000);
         }
@@ -126,7 +126,7 @@ class BenchLoadTest {
 
     private void await() {
         try {
-            boolean unused = never.await(STALL_MILLIS, TimeUnit.MILLISECONDS);
+            boolean _ = never.await(STALL_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -112,7 +112,7 @@ class ImportTest {
     }
 
     private static void hold(StatehouseClient main, String holder) {
-        var unused = main.agentLayer()
+        var _ = main.agentLayer()
                 .execute(
                         "lease.acquire",
                         Map.of(

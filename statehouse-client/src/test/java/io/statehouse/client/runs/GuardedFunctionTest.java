@@ -232,7 +232,7 @@ class GuardedFunctionTest {
         Recorder named = guarding(KEYED.safeError(IllegalStateException.class));
         var turn = onThread(() -> catchThrowable(() -> turn(named, "s", "pay", () -> {
             var bound = slow.inCurrentRun();
-            var unused = onThread(() -> bound.apply(A));
+            var _ = onThread(() -> bound.apply(A));
             await().until(finish::hasQueuedThreads);
             hasGivenUp.set(true);
             throw new IllegalStateException("timeout");
@@ -581,7 +581,7 @@ class GuardedFunctionTest {
         var approvals = client.agentLayer().approvals("ada");
         assertThat(approvals.pending()).hasSize(1);
         var pending = approvals.pending().get(0);
-        var unused = isApproved ? approvals.approve(pending, "ada", "") : approvals.refuse(pending, "ada", "");
+        var _ = isApproved ? approvals.approve(pending, "ada", "") : approvals.refuse(pending, "ada", "");
     }
 
     private static void assertPaused(RunPausedException.Kind kind, Callable<?> call) {

@@ -86,7 +86,7 @@ class OverloadTest {
                 var slow = connect(relay, Duration.ofSeconds(3));
                 var worker = Recorder.builder(slow, "payables").build()) {
             // The connection must exist before the responses are lost.
-            var unused = slow.get("any", "key");
+            var _ = slow.get("any", "key");
             Guard losingResponses = KEYED.approval(args -> {
                 relay.holdResponses();
                 return false;

@@ -180,11 +180,11 @@ final class Scenario implements AutoCloseable {
         } else if (step.has("tool")) {
             tool(run(step, recorder), step);
         } else if (step.has("cancel")) {
-            var unused = recorder.cancel(session, recorder.runs(session).get(0).id(), "test");
+            var _ = recorder.cancel(session, recorder.runs(session).get(0).id(), "test");
         } else if (step.has("decide")) {
             var approvals = db.agentLayer().approvals("ada");
             Approval shown = approvals.get(pauseId);
-            var unused = Trees.text(step, "decide").equals("approved")
+            var _ = Trees.text(step, "decide").equals("approved")
                     ? approvals.approve(shown, "ada", "checked")
                     : approvals.refuse(shown, "ada", "checked");
         } else if (step.has("reconcile")) {
@@ -195,7 +195,7 @@ final class Scenario implements AutoCloseable {
                     JsonParser.parseString(call.text()).getAsJsonObject().getAsJsonObject("lookup");
             assertThat(lookup.get("error")).isEqualTo(step.get("lookup_error"));
         } else if (step.has("erase")) {
-            var unused = db.erasures().erase("test", ErasureTarget.toolCall(Trees.text(step, "erase")));
+            var _ = db.erasures().erase("test", ErasureTarget.toolCall(Trees.text(step, "erase")));
         }
     }
 

@@ -39,7 +39,7 @@ final class Workers implements AutoCloseable {
     /** Lets a worker's lease expire while it runs, as after a freeze. */
     void expireLease(String name) {
         String worker = Worker.of(client(name), LEASE).id;
-        var unused = db.agentLayer().execute("runs.heartbeat", Map.of("worker", worker, "lease_ms", 1));
+        var _ = db.agentLayer().execute("runs.heartbeat", Map.of("worker", worker, "lease_ms", 1));
     }
 
     /** Ends a worker without releasing its runs. The next one with its name is another worker. */

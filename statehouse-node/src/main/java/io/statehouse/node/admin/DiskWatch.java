@@ -66,7 +66,7 @@ public final class DiskWatch implements AutoCloseable {
 
     /** Starts the checks, and samples the trend on the same thread. */
     public void start(DiskTrend trend) {
-        var unused = thread.scheduleWithFixedDelay(
+        var _ = thread.scheduleWithFixedDelay(
                 () -> checkOnce(trend), 0, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -81,7 +81,7 @@ public final class DiskWatch implements AutoCloseable {
     }
 
     void check() {
-        boolean unused = gauge.measure();
+        boolean _ = gauge.measure();
         DiskGauge.Space space = gauge.space();
         if (space.totalBytes() > 0 && space.freeBytes() < RaftOptions.FREE_BYTES_MIN) {
             halt.now(
@@ -106,7 +106,7 @@ public final class DiskWatch implements AutoCloseable {
         }
         nextHandOverNanos = nanoTime.getAsLong() + pause.toNanos();
         pause = pause.compareTo(HAND_OVER_PAUSE_MAX) < 0 ? pause.multipliedBy(2) : HAND_OVER_PAUSE_MAX;
-        var unused = log.transferLeadership(null).whenComplete((leader, failure) -> {
+        var _ = log.transferLeadership(null).whenComplete((leader, failure) -> {
             if (failure == null) {
                 LOG.warn("leadership handed over because the disk is nearly full leader={}", leader);
             } else {

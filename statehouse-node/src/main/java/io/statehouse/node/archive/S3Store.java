@@ -87,7 +87,7 @@ public final class S3Store implements ObjectStore {
 
     @Override
     public void put(String name, byte[] contents) throws IOException {
-        var unused = upload(name, contents, null);
+        var _ = upload(name, contents, null);
     }
 
     @Override
@@ -97,7 +97,7 @@ public final class S3Store implements ObjectStore {
             return;
         }
         try {
-            var unused = upload(name, contents, "*");
+            var _ = upload(name, contents, "*");
         } catch (IOException e) {
             if (UNSUPPORTED.contains(statusOf(e))) {
                 ObjectStore.super.create(name, contents);
@@ -165,7 +165,7 @@ public final class S3Store implements ObjectStore {
 
     @Override
     public void delete(String name) throws IOException {
-        boolean unused = deleteOrHide(name);
+        boolean _ = deleteOrHide(name);
     }
 
     /** Returns whether the server only added a delete marker. */

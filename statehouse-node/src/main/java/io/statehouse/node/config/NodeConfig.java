@@ -10,6 +10,7 @@ import io.statehouse.statemachine.FeatureLevel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -181,7 +182,7 @@ public record NodeConfig(
             members.add(member);
         }
         members.sort(Comparator.comparing(Member::id));
-        return members;
+        return Collections.unmodifiableList(members);
     }
 
     private static Member member(String source, String text) {

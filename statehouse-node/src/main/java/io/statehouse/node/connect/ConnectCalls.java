@@ -236,7 +236,7 @@ public final class ConnectCalls implements AutoCloseable {
 
     private void endLate(Context ended, HttpCall<?, ?> call) {
         if (ended.cancellationCause() instanceof TimeoutException) {
-            var unused = deadlines.schedule(call::endLate, GRACE_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = deadlines.schedule(call::endLate, GRACE_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

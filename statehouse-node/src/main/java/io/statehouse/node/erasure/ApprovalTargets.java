@@ -116,8 +116,7 @@ final class ApprovalTargets {
                 commit.events().forEach(event -> {
                     String id = event.key().agent().equals(decisions) ? StoredApproval.idOfGrant(event.key()) : null;
                     if (id != null) {
-                        found.computeIfAbsent(id, unused -> new LinkedHashSet<>())
-                                .add(event.key());
+                        found.computeIfAbsent(id, _ -> new LinkedHashSet<>()).add(event.key());
                     }
                 });
                 return true;

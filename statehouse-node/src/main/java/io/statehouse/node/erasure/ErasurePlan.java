@@ -300,7 +300,7 @@ final class ErasurePlan {
             String approval = approvals.idOf(event.key());
             if (agent.id().equals(SharedAgents.TOOLS)) {
                 List<ErasureTarget> commitments =
-                        calls.computeIfAbsent(new SessionCall(id, event.key()), unused -> new ArrayList<>());
+                        calls.computeIfAbsent(new SessionCall(id, event.key()), _ -> new ArrayList<>());
                 if (AgentCommits.hasOnlyCommitment(machine, commit, event)) {
                     commitments.add(ErasureTarget.version(event.key(), event.version(), commit.commitTs()));
                 }

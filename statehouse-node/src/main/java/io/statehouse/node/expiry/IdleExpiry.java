@@ -119,6 +119,6 @@ public final class IdleExpiry implements AutoCloseable {
             }
         }
         // Callers get at least half of the time.
-        boolean unused = closed.await(System.nanoTime() - began, TimeUnit.NANOSECONDS);
+        boolean _ = closed.await(System.nanoTime() - began, TimeUnit.NANOSECONDS);
     }
 }

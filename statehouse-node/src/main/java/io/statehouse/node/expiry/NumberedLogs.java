@@ -124,7 +124,7 @@ final class NumberedLogs {
             String[] name = key.name().split("/", 3);
             long number = Long.parseLong(name[0]);
             Key list = agent.key(number + (name[1].equals("events") ? ADK_LIST : CLAUDE_LIST));
-            return isLog.computeIfAbsent(list, unused -> isLog(state, list, number))
+            return isLog.computeIfAbsent(list, _ -> isLog(state, list, number))
                     && (!name[1].equals("ids") || Shapes.isTrue(state, key));
         };
     }

@@ -80,9 +80,7 @@ final class UnsettledCalls {
                 ToolRecord record = named.entry().expiresMillis() == 0 ? ToolRecord.of(named.entry()) : null;
                 String session = record == null ? null : record.session();
                 if (session != null) {
-                    bySession
-                            .computeIfAbsent(session, unused -> new ArrayList<>())
-                            .add(named.name());
+                    bySession.computeIfAbsent(session, _ -> new ArrayList<>()).add(named.name());
                 }
             }
             after = page.next();

@@ -94,11 +94,11 @@ final class ApiConnections implements AutoCloseable {
                     : address;
             ChannelPromise tried = context.newPromise();
             tried.addListener(done -> report(bound, done.cause()));
-            var unused = context.bind(resolved, tried);
+            var _ = context.bind(resolved, tried);
         }
 
         private static void report(ChannelPromise bound, @Nullable Throwable failure) {
-            boolean unused = failure == null
+            boolean _ = failure == null
                     ? bound.trySuccess()
                     : bound.tryFailure(
                             failure instanceof IOException ? new BindException(failure.getMessage()) : failure);

@@ -53,7 +53,7 @@ record InProcessServer(Server server, LocalServices local, ScheduledExecutorServ
         var timer = new ScheduledThreadPoolExecutor(
                 1, Thread.ofPlatform().name("statehouse-in-process").daemon().factory());
         timer.setRemoveOnCancelPolicy(true);
-        var unused = timer.scheduleWithFixedDelay(() -> {}, 0, DUE_EVERY_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleWithFixedDelay(() -> {}, 0, DUE_EVERY_MILLIS, TimeUnit.MILLISECONDS);
         return timer;
     }
 

@@ -168,7 +168,7 @@ public final class KeyRemovals {
         }
 
         private void pollAfter(CommitTs seen, long earliestNanos) {
-            var unused = log.awaitApplied(seen.next()).whenComplete((applied, failure) -> {
+            var _ = log.awaitApplied(seen.next()).whenComplete((applied, failure) -> {
                 if (failure == null) {
                     long leftNanos = Math.max(0, earliestNanos - System.nanoTime());
                     CompletableFuture.delayedExecutor(leftNanos, TimeUnit.NANOSECONDS, threads.apply(caller))

@@ -98,7 +98,7 @@ public final class WaitDeadlines implements AutoCloseable {
         try {
             var end = wheel.newTimeout(
                     due -> bounded.completeExceptionally(late.get()), timeout.toNanos(), TimeUnit.NANOSECONDS);
-            var unused = bounded.whenComplete((done, failure) -> end.cancel());
+            var _ = bounded.whenComplete((done, failure) -> end.cancel());
             return bounded;
         } catch (IllegalStateException e) {
             return CompletableFuture.failedFuture(stopped.get());

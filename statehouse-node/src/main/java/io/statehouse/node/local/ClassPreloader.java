@@ -37,7 +37,7 @@ public final class ClassPreloader {
     private static void load(String name) {
         try {
             // Without initialization, so that no code of the class runs and no initializers can deadlock.
-            Class<?> unused = Class.forName(name, false, ClassLoader.getSystemClassLoader());
+            Class<?> _ = Class.forName(name, false, ClassLoader.getSystemClassLoader());
         } catch (ClassNotFoundException | LinkageError e) {
             // The list also has classes that are generated at run time.
         }

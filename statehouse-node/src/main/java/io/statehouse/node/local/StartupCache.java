@@ -41,7 +41,7 @@ public final class StartupCache {
         }
         try {
             if (claim(Path.of(file), now)) {
-                Process unused = new ProcessBuilder(builder, "--local", file)
+                Process _ = new ProcessBuilder(builder, "--local", file)
                         .redirectInput(new File("/dev/null"))
                         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                         .redirectError(ProcessBuilder.Redirect.DISCARD)

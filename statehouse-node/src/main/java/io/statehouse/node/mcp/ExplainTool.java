@@ -20,6 +20,7 @@ import io.statehouse.statemachine.json.JsonWriter;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.StateView;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -164,6 +165,6 @@ record ExplainTool(ProvenanceService provenance) {
                     .with("at", DocumentBuilder.time(commit.wallMillis()))
                     .toNode());
         }
-        return keys;
+        return Collections.unmodifiableList(keys);
     }
 }

@@ -59,7 +59,7 @@ final class ProviderClient implements AutoCloseable {
 
     /** Throws unless the provider serves its discovery document now. */
     void probe() throws IOException {
-        var unused = get(URI.create(issuer + NodeOidc.DISCOVERY), JSON);
+        var _ = get(URI.create(issuer + NodeOidc.DISCOVERY), JSON);
     }
 
     /** Blocks for at most twice {@link #TIMEOUT}. */

@@ -141,7 +141,7 @@ final class AuditLog {
 
     /** Drops the entry if its write fails, so that the next read retries; the disk may have recovered. */
     private void forgetUnwritten(String what, Repeated known) {
-        var unused = known.written.exceptionally(failure -> {
+        var _ = known.written.exceptionally(failure -> {
             synchronized (this) {
                 read.remove(what, known);
             }
@@ -236,7 +236,7 @@ final class AuditLog {
     private synchronized void flush(Duration window) {
         flush(denied, window, what -> refuse("denied again " + what));
         flush(read, window, what -> {
-            var unused = admit("admitted again " + what);
+            var _ = admit("admitted again " + what);
         });
     }
 

@@ -61,7 +61,7 @@ final class UnknownTokens {
         if (!error.isDone() && !Thread.currentThread().isVirtual()) {
             return new PendingRefusal(error);
         }
-        try (var unused = WaiterThreads.idle()) {
+        try (var _ = WaiterThreads.idle()) {
             return error.join();
         }
     }

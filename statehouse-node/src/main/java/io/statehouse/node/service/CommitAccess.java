@@ -152,7 +152,7 @@ public final class CommitAccess {
     /** Throws PERMISSION_DENIED unless the caller may add the operation to a staged transaction. */
     public void requireStaged(CallContext caller, TxnId id, KeyOperation operation) {
         new KeyGrants(policy, caller, Role.WRITER, id).require(operation.key());
-        boolean unused = requireIfProtected(caller, id, operation, List.of(), CommitSource.CLIENT);
+        boolean _ = requireIfProtected(caller, id, operation, List.of(), CommitSource.CLIENT);
     }
 
     /** Requires the operator role if the operation needs it, and returns whether it does. */

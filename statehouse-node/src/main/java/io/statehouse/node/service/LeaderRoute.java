@@ -144,7 +144,7 @@ final class LeaderRoute {
         }
 
         private void retryLater(Throwable failure) {
-            var unused = pause(caller, rounds++, failure)
+            var _ = pause(caller, rounds++, failure)
                     .whenCompleteAsync(
                             (paused, over) -> {
                                 if (over == null) {
@@ -176,7 +176,7 @@ final class LeaderRoute {
                 failed(e);
                 return;
             }
-            var unused = attempt.whenComplete(this::onAttemptEnded);
+            var _ = attempt.whenComplete(this::onAttemptEnded);
         }
 
         private void send(Member leader) {
@@ -188,7 +188,7 @@ final class LeaderRoute {
          * for longer than an election takes.
          */
         private void await(Member leader, CompletableFuture<T> reply) {
-            var unused = deadlines
+            var _ = deadlines
                     .within(
                             REPLACED_CHECK,
                             reply,

@@ -14,6 +14,7 @@ import io.statehouse.statemachine.view.ListPage;
 import io.statehouse.statemachine.view.PageRequest;
 import io.statehouse.statemachine.view.StateView;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -131,7 +132,7 @@ final class TimelineComparison {
                 lists.add(key);
             }
         }
-        return lists;
+        return Collections.unmodifiableSet(lists);
     }
 
     /** Returns the number of value bytes read. */

@@ -85,7 +85,7 @@ class VerifyServiceTest {
             try (var proof = service(log).begin(OPERATOR, CommitTs.ZERO)) {
                 var closing = CompletableFuture.runAsync(log::close);
                 while (!closing.isDone()) {
-                    var unused = catchThrowable(proof::step);
+                    var _ = catchThrowable(proof::step);
                 }
                 closing.join();
 

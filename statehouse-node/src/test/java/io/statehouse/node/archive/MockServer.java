@@ -85,7 +85,7 @@ final class MockServer implements AutoCloseable {
             String[] header = line.split(": ?", 2);
             headers.put(header[0], header[1]);
         }
-        long unused = in.skip(Long.parseLong(headers.getOrDefault("Content-Length", "0")));
+        long _ = in.skip(Long.parseLong(headers.getOrDefault("Content-Length", "0")));
         String[] words = first.split(" ", -1);
         return new Request(words[0], words[1], headers);
     }

@@ -51,7 +51,7 @@ class CertificateEndsTest {
                     .generateKeyPair()
                     .getPrivate()
                     .getEncoded();
-            Path unused = write("n1-key.pem", "PRIVATE KEY", other);
+            Path _ = write("n1-key.pem", "PRIVATE KEY", other);
 
             assertThat(security.certificateEnds()).containsEntry("tls.cert", null);
             assertThat(metrics.scrape()).contains(ended());

@@ -146,7 +146,7 @@ class ConnectTest {
 
     @Test
     void binaryMessagesAreTakenAndAnswered() throws InvalidProtocolBufferException {
-        var unused = client.json(COMMIT, put("ada", "binary", "\"json\":{\"a\":1}"));
+        var _ = client.json(COMMIT, put("ada", "binary", "\"json\":{\"a\":1}"));
         var request = GetStateRequest.newBuilder().setAgentId("ada").setKey("binary");
 
         var answer = client.binary(GET, request.build().toByteArray());
@@ -175,7 +175,7 @@ class ConnectTest {
 
     @Test
     void aCallWithoutSideEffectsIsAnsweredToGetToo() {
-        var unused = client.json(COMMIT, put("got", "k", "\"json\":1"));
+        var _ = client.json(COMMIT, put("got", "k", "\"json\":1"));
         String json = "{\"agentId\":\"got\"}";
         String base64 = Base64.getUrlEncoder().withoutPadding().encodeToString(json.getBytes(StandardCharsets.UTF_8));
 

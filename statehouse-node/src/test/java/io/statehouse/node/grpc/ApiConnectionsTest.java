@@ -103,7 +103,7 @@ class ApiConnectionsTest {
                     .usePlaintext()
                     .build();
             try {
-                var unused = client.getState(true);
+                var _ = client.getState(true);
                 await().until(() -> shares.taken() == 1);
 
                 await().until(() -> shares.taken() == 0);

@@ -86,7 +86,7 @@ class HistoryCursorTest {
             KeyOperation put = new KeyOperation.Put(
                     ADA.key(event % 100 == 0 ? "rare" : "often"),
                     JsonBytes.ofTrusted("1".getBytes(StandardCharsets.UTF_8)));
-            var unused = log.propose(new CommitTransaction(
+            var _ = log.propose(new CommitTransaction(
                             new TxnId("id-" + event), List.of(put), List.of(), List.of(), CommitOrigin.NONE))
                     .join();
         }

@@ -124,7 +124,7 @@ class LocalDirectoryTest {
     private void copy(FileCopy method) throws IOException {
         Files.createDirectories(copy.resolve("local"));
         for (String name : List.of("lock", "home", "token", "ports", "node", "env")) {
-            var unused = method.make(data.resolve("local/" + name), copy.resolve("local/" + name));
+            var _ = method.make(data.resolve("local/" + name), copy.resolve("local/" + name));
         }
     }
 }

@@ -30,7 +30,7 @@ class McpTimelineTest {
         branch = new McpClient(node.httpPort(), HEADER, "try");
         remember(main, "ada", "plan", "before");
         try (var client = new V1Client(node.address(), "default")) {
-            var unused = client.timelines()
+            var _ = client.timelines()
                     .createTimeline(CreateTimelineRequest.newBuilder()
                             .setNamespace("default")
                             .setName("try")

@@ -159,7 +159,7 @@ class McpToolsTest {
         read.forEach(key -> transaction.addReadSet(
                 ReadRecord.newBuilder().setAgentId("many").setKey(key).setVersion(1)));
         try (var caller = new V1Client(node.address(), "default")) {
-            var unused = caller.stub()
+            var _ = caller.stub()
                     .commit(CommitRequest.newBuilder()
                             .setTxnId(UUID.randomUUID().toString())
                             .setTransaction(transaction)

@@ -57,7 +57,7 @@ public final class MockSignIn {
         issuer.handle("/authorize", this::authorize);
         issuer.handle("/token", this::token);
         issuer.handle("/device", exchange -> {
-            var unused = parameters(exchange);
+            var _ = parameters(exchange);
             respond(
                     exchange,
                     200,

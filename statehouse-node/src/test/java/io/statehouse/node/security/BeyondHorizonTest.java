@@ -48,7 +48,7 @@ class BeyondHorizonTest {
         log.propose(new SetRetention(new TxnId("policy"), "shop", new RetentionLimits(1, 0, 0)))
                 .join();
         var cluster = ClusterServiceGrpc.newBlockingStub(root);
-        var unused = cluster.setHorizon(SetHorizonRequest.newBuilder()
+        var _ = cluster.setHorizon(SetHorizonRequest.newBuilder()
                 .setTxnId("horizon")
                 .setAgeMs(Duration.ofDays(2).toMillis())
                 .build());

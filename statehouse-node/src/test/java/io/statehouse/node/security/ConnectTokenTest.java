@@ -58,7 +58,7 @@ class ConnectTokenTest {
                 var events = client.stream("WatchService/Watch", "json", request, "Authorization", "Bearer " + token)) {
             assertThat(events.next().text()).contains("progressTs");
 
-            var unused = AccessServiceGrpc.newBlockingStub(node.as(root))
+            var _ = AccessServiceGrpc.newBlockingStub(node.as(root))
                     .revokeToken(RevokeTokenRequest.newBuilder()
                             .setName("watcher")
                             .setTxnId(UUID.randomUUID().toString())

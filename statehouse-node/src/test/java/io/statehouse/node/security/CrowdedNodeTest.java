@@ -101,7 +101,7 @@ class CrowdedNodeTest {
                         .getStatus())
                 .isEqualTo(HealthCheckResponse.ServingStatus.SERVING);
         assertThat(http("GET", "/readyz", "", "").statusCode()).isEqualTo(200);
-        var unused = AccessServiceGrpc.newBlockingStub(node.as(root))
+        var _ = AccessServiceGrpc.newBlockingStub(node.as(root))
                 .revokeToken(RevokeTokenRequest.newBuilder()
                         .setName("greedy")
                         .setTxnId(UUID.randomUUID().toString())
@@ -285,7 +285,7 @@ class CrowdedNodeTest {
     void readsThatKeepThreadsBusyAreWaitedForByTheirCallerAlone() throws Exception {
         String numbers = "{\"numbers\":[" + "1,".repeat(LARGE / 4) + "1]}";
         for (int i = 0; i < 8; i++) {
-            var unused = StatehouseServiceGrpc.newBlockingStub(others.channel())
+            var _ = StatehouseServiceGrpc.newBlockingStub(others.channel())
                     .commit(Crowd.commit("numbers-" + i, numbers));
         }
         try (Crowd crowd = crowd(greedy)) {
@@ -339,7 +339,7 @@ class CrowdedNodeTest {
                             .listMembers(ListMembersRequest.getDefaultInstance())
                             .getMembersList())
                     .hasSize(1);
-            var unused = AccessServiceGrpc.newBlockingStub(node.as(root))
+            var _ = AccessServiceGrpc.newBlockingStub(node.as(root))
                     .revokeToken(RevokeTokenRequest.newBuilder()
                             .setName("greedy")
                             .setTxnId(UUID.randomUUID().toString())

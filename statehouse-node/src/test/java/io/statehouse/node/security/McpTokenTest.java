@@ -41,7 +41,7 @@ class McpTokenTest {
             String save = "{\"key\":\"plan\",\"value\":1}";
             for (String namespace : List.of("own", "other")) {
                 assertThat(ask(node, root, namespace, "remember", save)).contains("\"version\":1");
-                var unused = TimelineServiceGrpc.newBlockingStub(node.as(root))
+                var _ = TimelineServiceGrpc.newBlockingStub(node.as(root))
                         .createTimeline(CreateTimelineRequest.newBuilder()
                                 .setNamespace(namespace)
                                 .setName("try")

@@ -52,7 +52,7 @@ class MetricsAccessTest {
             String root = secured.token(SecuredNode.BOOTSTRAP, "root", AccessRole.ACCESS_ROLE_ADMIN, "*");
             String all = secured.token(root, "all", AccessRole.ACCESS_ROLE_READER, "*");
             String one = secured.token(root, "one", AccessRole.ACCESS_ROLE_READER, "monitoring");
-            var unused = QuotaServiceGrpc.newBlockingStub(secured.as(root))
+            var _ = QuotaServiceGrpc.newBlockingStub(secured.as(root))
                     .setQuota(SetQuotaRequest.newBuilder()
                             .setNamespace("tenant-a")
                             .setQuota(NamespaceQuota.newBuilder().setBytesMax(1_000))

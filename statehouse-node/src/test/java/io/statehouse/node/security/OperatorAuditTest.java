@@ -211,7 +211,7 @@ class OperatorAuditTest {
     }
 
     private static void execute(String method, String params) {
-        var unused = AgentServiceGrpc.newBlockingStub(node.as(boss)).execute(request(method, params));
+        var _ = AgentServiceGrpc.newBlockingStub(node.as(boss)).execute(request(method, params));
     }
 
     private static String jsonRpc(String method, String params) throws Exception {

@@ -67,7 +67,7 @@ class OperatorKeysTest {
         for (Condition condition : conditions) {
             transaction.addConditions(condition);
         }
-        var unused = StatehouseServiceGrpc.newBlockingStub(node.as(token))
+        var _ = StatehouseServiceGrpc.newBlockingStub(node.as(token))
                 .withDeadlineAfter(SECONDS_MAX, TimeUnit.SECONDS)
                 .commit(CommitRequest.newBuilder()
                         .setTxnId(UUID.randomUUID().toString())
@@ -202,7 +202,7 @@ class OperatorKeysTest {
                         .setTxnId(id)
                         .build())
                 .getNumber();
-        var unused = AgentServiceGrpc.newBlockingStub(node.as(agent))
+        var _ = AgentServiceGrpc.newBlockingStub(node.as(agent))
                 .execute(AgentRequest.newBuilder()
                         .setNamespace("shop")
                         .setTimeline(timeline)

@@ -65,7 +65,7 @@ class PassedQuotaTest {
 
     private static void bound(SecuredNode node, String root) {
         var quotas = QuotaServiceGrpc.newBlockingStub(node.as(root));
-        var unused = quotas.setQuota(SetQuotaRequest.newBuilder()
+        var _ = quotas.setQuota(SetQuotaRequest.newBuilder()
                 .setNamespace("ours")
                 .setQuota(NamespaceQuota.newBuilder().setBytesMax(9))
                 .setTxnId(UUID.randomUUID().toString())
@@ -83,7 +83,7 @@ class PassedQuotaTest {
                         .setJson(ByteString.copyFromUtf8("\"more than nine bytes\""))
                         .build())
                 .toList();
-        var unused = StatehouseServiceGrpc.newBlockingStub(node.as(token))
+        var _ = StatehouseServiceGrpc.newBlockingStub(node.as(token))
                 .commit(CommitRequest.newBuilder()
                         .setTxnId(id)
                         .setTransaction(Transaction.newBuilder().addAllOperations(puts))

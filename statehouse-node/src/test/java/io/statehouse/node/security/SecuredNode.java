@@ -97,7 +97,7 @@ public final class SecuredNode implements AutoCloseable {
     /** The same with several grants. */
     String token(String by, String name, List<AccessGrant> grants) {
         String secret = UUID.randomUUID().toString();
-        var unused = AccessServiceGrpc.newBlockingStub(as(by))
+        var _ = AccessServiceGrpc.newBlockingStub(as(by))
                 .createToken(CreateTokenRequest.newBuilder()
                         .setName(name)
                         .setSecretSha256(TokenText.sha256(secret))

@@ -86,7 +86,7 @@ record ShopCaller(Channel channel) {
     }
 
     void commit(Transaction.Builder transaction) {
-        var unused = StatehouseServiceGrpc.newBlockingStub(channel)
+        var _ = StatehouseServiceGrpc.newBlockingStub(channel)
                 .commit(CommitRequest.newBuilder()
                         .setTxnId(UUID.randomUUID().toString())
                         .setTransaction(transaction)

@@ -124,8 +124,7 @@ class TeamsTest {
         ends(
                 Status.Code.NOT_FOUND,
                 () -> calls(theirs).write(write.setNamespace("theirs").build()));
-        var unused =
-                calls(theirs).abort(AbortRequest.newBuilder().setTxnId(staged).build());
+        var _ = calls(theirs).abort(AbortRequest.newBuilder().setTxnId(staged).build());
         assertThat(fate(theirs, staged).getStatus()).isEqualTo(TransactionStatus.TRANSACTION_STATUS_UNKNOWN);
         ends(
                 Status.Code.NOT_FOUND,
@@ -149,7 +148,7 @@ class TeamsTest {
 
     @Test
     void whatWasAdministeredIsSaidToBeDone() {
-        var unused = HistoryServiceGrpc.newBlockingStub(node.as(ours))
+        var _ = HistoryServiceGrpc.newBlockingStub(node.as(ours))
                 .setRetention(SetRetentionRequest.newBuilder()
                         .setNamespace("ours")
                         .setPolicy(RetentionPolicy.newBuilder().setMaxCommits(1_000_000))

@@ -187,7 +187,7 @@ class TimelineRoutesTest {
 
     private void stage(V1Client client, int timeline, String text) {
         String txnId = client.begin();
-        var unused = client.stub()
+        var _ = client.stub()
                 .write(WriteRequest.newBuilder()
                         .setTxnId(txnId)
                         .setTimeline(timeline)
@@ -200,7 +200,7 @@ class TimelineRoutesTest {
     }
 
     private void put(V1Client client, int timeline, String text) {
-        var unused = client.stub()
+        var _ = client.stub()
                 .commit(CommitRequest.newBuilder()
                         .setTxnId(UUID.randomUUID().toString())
                         .setTransaction(Transaction.newBuilder()

@@ -47,7 +47,7 @@ class TokenExpiryTest {
 
     /** How a read ends that shows a token with this end. */
     private static Status.Code read(SecuredNode node, String name, long expiresMillis) {
-        var unused = AccessServiceGrpc.newBlockingStub(node.as(SecuredNode.BOOTSTRAP))
+        var _ = AccessServiceGrpc.newBlockingStub(node.as(SecuredNode.BOOTSTRAP))
                 .createToken(CreateTokenRequest.newBuilder()
                         .setName(name)
                         .setSecretSha256(TokenText.sha256("secret"))

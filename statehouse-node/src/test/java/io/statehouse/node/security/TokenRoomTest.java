@@ -109,7 +109,7 @@ class TokenRoomTest {
                         var revoked = log.propose(late.remove());
                         // They are applied in their order.
                         if (late.isEmpty()) {
-                            var unused = revoked.join();
+                            var _ = revoked.join();
                         }
                     }
                     try {
@@ -127,7 +127,7 @@ class TokenRoomTest {
     }
 
     private static void create(SecuredNode node, String by, String name) {
-        var unused = AccessServiceGrpc.newBlockingStub(node.as(by))
+        var _ = AccessServiceGrpc.newBlockingStub(node.as(by))
                 .createToken(CreateTokenRequest.newBuilder()
                         .setName(name)
                         .setSecretSha256(TokenText.sha256(name))

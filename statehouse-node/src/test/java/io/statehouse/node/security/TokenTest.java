@@ -70,7 +70,7 @@ class TokenTest {
                     .setKey("k")
                     .setExists(true));
         }
-        var unused = StatehouseServiceGrpc.newBlockingStub(node.as(token))
+        var _ = StatehouseServiceGrpc.newBlockingStub(node.as(token))
                 .commit(CommitRequest.newBuilder()
                         .setTxnId(UUID.randomUUID().toString())
                         .setTransaction(transaction)
@@ -78,7 +78,7 @@ class TokenTest {
     }
 
     private static void revoke(String by, String name) {
-        var unused = AccessServiceGrpc.newBlockingStub(node.as(by))
+        var _ = AccessServiceGrpc.newBlockingStub(node.as(by))
                 .revokeToken(RevokeTokenRequest.newBuilder()
                         .setName(name)
                         .setTxnId(UUID.randomUUID().toString())
@@ -92,7 +92,7 @@ class TokenTest {
     }
 
     private static void read(String token, String namespace) {
-        var unused = StatehouseServiceGrpc.newBlockingStub(node.as(token))
+        var _ = StatehouseServiceGrpc.newBlockingStub(node.as(token))
                 .getState(GetStateRequest.newBuilder()
                         .setNamespace(namespace)
                         .setAgentId("ada")
@@ -131,7 +131,7 @@ class TokenTest {
     void aTokenThatHasExpiredIsWorthNothing() {
         for (long expires : new long[] {System.currentTimeMillis() + 3_600_000, System.currentTimeMillis() - 1}) {
             String name = "until-" + expires;
-            var unused = AccessServiceGrpc.newBlockingStub(node.as(root))
+            var _ = AccessServiceGrpc.newBlockingStub(node.as(root))
                     .createToken(CreateTokenRequest.newBuilder()
                             .setName(name)
                             .setSecretSha256(TokenText.sha256("secret"))
@@ -172,7 +172,7 @@ class TokenTest {
 
     @Test
     void aNameIsGivenOnce() {
-        var unused = token("once", AccessRole.ACCESS_ROLE_READER, "own");
+        var _ = token("once", AccessRole.ACCESS_ROLE_READER, "own");
 
         ends(Status.Code.INVALID_ARGUMENT, () -> token("once", AccessRole.ACCESS_ROLE_ADMIN, "own"));
     }
@@ -186,7 +186,7 @@ class TokenTest {
     @Test
     void anAdminOfOneNamespaceNeitherSeesNorTakesWhatIsGrantedElsewhere() {
         String admin = token("own-admin", AccessRole.ACCESS_ROLE_ADMIN, "own");
-        var unused = token("elsewhere", AccessRole.ACCESS_ROLE_READER, "foreign");
+        var _ = token("elsewhere", AccessRole.ACCESS_ROLE_READER, "foreign");
 
         List<String> seen = AccessServiceGrpc.newBlockingStub(node.as(admin))
                 .listTokens(ListTokensRequest.getDefaultInstance())
@@ -204,7 +204,7 @@ class TokenTest {
     @Test
     void anAdminOfOneNamespaceWhoseRevocationWasDoneHearsSoAgain() {
         String admin = token("retrying-admin", AccessRole.ACCESS_ROLE_ADMIN, "own");
-        var unused = token("taken", AccessRole.ACCESS_ROLE_READER, "own");
+        var _ = token("taken", AccessRole.ACCESS_ROLE_READER, "own");
         var request = RevokeTokenRequest.newBuilder()
                 .setName("taken")
                 .setTxnId(UUID.randomUUID().toString())
@@ -222,7 +222,7 @@ class TokenTest {
     void aRevocationUnderTheIdOfAnotherRequestIsRefusedAndTakesNothing() {
         String id = UUID.randomUUID().toString();
         var access = AccessServiceGrpc.newBlockingStub(node.as(root));
-        var unused = access.createToken(CreateTokenRequest.newBuilder()
+        var _ = access.createToken(CreateTokenRequest.newBuilder()
                 .setName("made-under-it")
                 .setSecretSha256(TokenText.sha256("secret"))
                 .addGrants(AccessGrant.newBuilder()
@@ -312,7 +312,7 @@ class TokenTest {
                     .setKey("k")
                     .setVersion(1));
         }
-        var unused = StatehouseServiceGrpc.newBlockingStub(node.as(root))
+        var _ = StatehouseServiceGrpc.newBlockingStub(node.as(root))
                 .commit(CommitRequest.newBuilder()
                         .setTxnId(UUID.randomUUID().toString())
                         .setTransaction(transaction)

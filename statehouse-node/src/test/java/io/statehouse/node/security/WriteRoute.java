@@ -130,7 +130,7 @@ enum WriteRoute {
     }
 
     private static String commit(Target at, TransactionOperation.Builder operation) {
-        var unused = StatehouseServiceGrpc.newBlockingStub(at.channel()).commit(request(operation));
+        var _ = StatehouseServiceGrpc.newBlockingStub(at.channel()).commit(request(operation));
         return OK;
     }
 
@@ -139,7 +139,7 @@ enum WriteRoute {
         String id = stub.beginTransaction(BeginTransactionRequest.getDefaultInstance())
                 .getTxnId();
         try {
-            var unused = this == STAGED_WRITE
+            var _ = this == STAGED_WRITE
                     ? stub.write(WriteRequest.newBuilder()
                             .setTxnId(id)
                             .setNamespace(at.namespace())
@@ -157,7 +157,7 @@ enum WriteRoute {
                     stub.commit(CommitRequest.newBuilder().setTxnId(id).build());
             return OK;
         } finally {
-            var unused = stub.abort(AbortRequest.newBuilder().setTxnId(id).build());
+            var _ = stub.abort(AbortRequest.newBuilder().setTxnId(id).build());
         }
     }
 
@@ -190,7 +190,7 @@ enum WriteRoute {
         var stub = LargeValueServiceGrpc.newBlockingStub(at.channel());
         CommitRequest commit = request(at.operation().setJson(VALUE));
         ByteString content = commit.getTransaction().toByteString();
-        var unused = stub.putPart(PutPartRequest.newBuilder()
+        var _ = stub.putPart(PutPartRequest.newBuilder()
                 .setNamespace(at.namespace())
                 .setUpload(commit.getTxnId())
                 .setUploadParts(1)
@@ -205,7 +205,7 @@ enum WriteRoute {
     }
 
     private static String revert(Target at, String key) {
-        var unused = HistoryServiceGrpc.newBlockingStub(at.channel())
+        var _ = HistoryServiceGrpc.newBlockingStub(at.channel())
                 .revert(RevertRequest.newBuilder()
                         .setTxnId(newId())
                         .setNamespace(at.namespace())
@@ -218,7 +218,7 @@ enum WriteRoute {
 
     private static String merge(Target at) {
         commit(at, at.operation().setTimeline(at.timeline()).setJson(VALUE));
-        var unused = TimelineServiceGrpc.newBlockingStub(at.channel())
+        var _ = TimelineServiceGrpc.newBlockingStub(at.channel())
                 .mergeTimeline(MergeTimelineRequest.newBuilder()
                         .setTxnId(newId())
                         .setNamespace(at.namespace())

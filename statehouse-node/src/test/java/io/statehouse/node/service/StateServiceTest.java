@@ -138,7 +138,7 @@ class StateServiceTest {
                 observed, AccessPolicy.OPEN, new LimitGuard(Limits.DEFAULT), DiskGauge.of(null, 0));
         var transaction = new CommitTransaction(
                 new TxnId("t" + operations.size()), operations, List.of(), List.of(), CommitOrigin.NONE);
-        var unused = new StateService(node, new NoPeers(), metrics, deadlines).commitInline(caller, transaction);
+        var _ = new StateService(node, new NoPeers(), metrics, deadlines).commitInline(caller, transaction);
         return called.stream()
                 .filter(name -> name.startsWith("propose"))
                 .findFirst()

@@ -29,6 +29,7 @@ import io.statehouse.statemachine.storage.TreeStore;
 import io.statehouse.statemachine.view.PageRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -316,7 +317,7 @@ class MergeListsTest {
             if (isGroup(branch, parent, changes) && changes.values().stream().anyMatch(Change::isConflict)) {
                 changes.replaceAll((name, change) -> new Change(true, change.effect));
             }
-            return changes;
+            return Collections.unmodifiableMap(changes);
         }
 
         private static boolean isGroup(Branch branch, Branch parent, Map<String, Change> changes) {

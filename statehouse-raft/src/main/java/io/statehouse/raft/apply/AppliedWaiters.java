@@ -43,7 +43,7 @@ public final class AppliedWaiters {
         }
         var waiter = new Waiter(target, tickets.incrementAndGet(), new CompletableFuture<>());
         waiters.add(waiter);
-        var unused = waiter.future.whenComplete((done, failure) -> forget(waiter));
+        var _ = waiter.future.whenComplete((done, failure) -> forget(waiter));
         // The counter may have advanced, or failAll may have run, between the first check and the add.
         LogException end = ended;
         if (reached.get() >= target) {

@@ -246,7 +246,7 @@ public final class Replica {
 
     /** Stops the process when the database failed in the background. */
     public void requireHealthy() {
-        var unused = query(state -> {
+        var _ = query(state -> {
             state.requireHealthy();
             return state.applied();
         });

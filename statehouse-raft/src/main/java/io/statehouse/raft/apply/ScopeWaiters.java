@@ -6,8 +6,10 @@ import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.event.KeyEvent;
 import io.statehouse.statemachine.journal.JournalQuery.Scope;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,9 +41,10 @@ public final class ScopeWaiters {
         // No commit_ts reaches this target. The waiter only counts against the limit and fails with the others.
         CompletableFuture<Void> wait = commits.await(Long.MAX_VALUE);
         synchronized (byScope) {
-            byScope.computeIfAbsent(scope, first -> new HashSet<>()).add(wait);
+            byScope.computeIfAbsent(scope, _ -> Collections.newSetFromMap(new IdentityHashMap<>()))
+                    .add(wait);
         }
-        var unused = wait.whenComplete((done, failure) -> forget(scope, wait));
+        var _ = wait.whenComplete((done, failure) -> forget(scope, wait));
         // A commit that was applied before the waiter was registered did not wake it.
         if (commits.reached() >= from.value()) {
             wait.complete(null);

@@ -81,7 +81,7 @@ public final class StateFlusher implements AutoCloseable {
 
     public void start() {
         long millis = options.flushInterval().toMillis();
-        var unused = thread.scheduleWithFixedDelay(() -> flushOrHalt(false), millis, millis, TimeUnit.MILLISECONDS);
+        var _ = thread.scheduleWithFixedDelay(() -> flushOrHalt(false), millis, millis, TimeUnit.MILLISECONDS);
     }
 
     /** Flushes now, and purges the log even if it is below the purge threshold. */

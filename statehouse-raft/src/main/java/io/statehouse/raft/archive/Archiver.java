@@ -124,14 +124,14 @@ public final class Archiver implements AutoCloseable {
             completeWaiters();
         }
         if (!wasResumed && shipper.isResumed()) {
-            long unused = checks.request();
+            long _ = checks.request();
             baseLoop.wake();
             checkLoop.wake();
         }
     }
 
     private void verifyAndShip() {
-        var unused = shipper.requestVerification();
+        var _ = shipper.requestVerification();
         logLoop.wake();
     }
 
@@ -257,7 +257,7 @@ public final class Archiver implements AutoCloseable {
 
     private CompletableFuture<ArchiveStatus> sync(CompletableFuture<Void> barrier, Supplier<BooleanSupplier> work) {
         var result = new CompletableFuture<ArchiveStatus>();
-        var unused = barrier.thenCompose(passed -> {
+        var _ = barrier.thenCompose(passed -> {
                     BooleanSupplier isDone = work.get();
                     BooleanSupplier isVerified = shipper.requestVerification();
                     long check = checks.request();
@@ -281,7 +281,7 @@ public final class Archiver implements AutoCloseable {
     private CompletableFuture<Void> uploadApplied(BooleanSupplier condition) {
         var uploaded = new CompletableFuture<Void>();
         waiters.add(new Waiter(member.replica().entries().reached(), condition, uploaded));
-        var unused = uploaded.whenComplete(
+        var _ = uploaded.whenComplete(
                 (done, failure) -> waiters.removeIf(waiter -> waiter.archived().isDone()));
         completeWaiters();
         logLoop.wake();

@@ -92,7 +92,7 @@ final class BaseUpload {
         Collections.shuffle(names, member.random());
         for (String name : names.subList(0, Math.min(PIECES_CHECKED, names.size()))) {
             try {
-                int unused = archive.read(name, contents -> contents.length);
+                int _ = archive.read(name, contents -> contents.length);
             } catch (BadObjectException e) {
                 LOG.warn("{}; it is uploaded again if this base needs it", e.getMessage());
                 stored.remove(name);

@@ -17,6 +17,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -209,7 +210,7 @@ public final class DirectoryStore implements ObjectStore {
         } catch (DirectoryIteratorException e) {
             throw e.getCause();
         }
-        return names;
+        return Collections.unmodifiableList(names);
     }
 
     private static @Nullable BasicFileAttributes attributesOf(Path path) throws IOException {

@@ -100,7 +100,7 @@ public final class ErasureObjects {
     void deleteDamaged() throws IOException {
         for (Name name : list(PREFIX + archive.keys().writer().id() + "/", "")) {
             try {
-                var unused = archive.read(name.toString(), contents -> decode(name, contents));
+                var _ = archive.read(name.toString(), contents -> decode(name, contents));
             } catch (BadObjectException e) {
                 if (e.kind() == BadObjectException.Kind.DAMAGED) {
                     archive.delete(name.toString());

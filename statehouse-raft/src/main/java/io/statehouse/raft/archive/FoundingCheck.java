@@ -156,7 +156,7 @@ public final class FoundingCheck extends PeriodicTask {
 
     private void mark() throws InterruptedException, ExecutionException, TimeoutException {
         try {
-            var unused = log.apply(new MarkFounding(found)).get(REQUEST_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = log.apply(new MarkFounding(found)).get(REQUEST_WAIT.toMillis(), TimeUnit.MILLISECONDS);
             pollNow();
         } catch (LogException.TooNew e) {
             LOG.error(

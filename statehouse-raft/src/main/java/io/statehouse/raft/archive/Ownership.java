@@ -102,7 +102,7 @@ final class Ownership {
             isContested = timed != null;
             LOG.info(
                     "requesting the archive from its last writer, which has {} ms to respond", takeoverWait.toMillis());
-            boolean unused = append(last.next(State.REQUESTED));
+            boolean _ = append(last.next(State.REQUESTED));
             number++;
         }
         if (timed == null || timed.number() != number) {
@@ -172,7 +172,7 @@ final class Ownership {
             claim = null;
             WriterRecord last = WriterRecord.last(archive);
             if (last != null && isOwn(last)) {
-                boolean unused = append(last.next(State.RELEASED));
+                boolean _ = append(last.next(State.RELEASED));
             }
         } finally {
             lock.unlock();

@@ -30,7 +30,7 @@ final class Pacer {
      */
     Pacer(Duration period, BooleanSupplier isUrgent) {
         this(period, isUrgent, System::nanoTime, nanos -> {
-            boolean unused = ConditionWait.isOver(Duration.ofNanos(nanos));
+            boolean _ = ConditionWait.isOver(Duration.ofNanos(nanos));
         });
     }
 

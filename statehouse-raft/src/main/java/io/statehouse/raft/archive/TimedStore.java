@@ -56,7 +56,7 @@ final class TimedStore implements ObjectStore {
 
     @Override
     public void put(String name, byte[] contents) throws IOException {
-        long unused = call("uploading " + name, () -> {
+        long _ = call("uploading " + name, () -> {
             store.put(name, contents);
             return sentBytes.addAndGet(contents.length);
         });
@@ -64,7 +64,7 @@ final class TimedStore implements ObjectStore {
 
     @Override
     public void create(String name, byte[] contents) throws IOException {
-        long unused = call("uploading " + name, () -> {
+        long _ = call("uploading " + name, () -> {
             store.create(name, contents);
             return sentBytes.addAndGet(contents.length);
         });
@@ -83,7 +83,7 @@ final class TimedStore implements ObjectStore {
 
     @Override
     public void delete(String name) throws IOException {
-        boolean unused = call("deleting " + name, () -> {
+        boolean _ = call("deleting " + name, () -> {
             store.delete(name);
             return true;
         });

@@ -173,7 +173,7 @@ public final class ArchiveRestore {
             try (StateMachine state = RestoreTarget.open(laterState.directory())) {
                 requireLastIfComplete(at, state.progress().commitTs());
                 // Otherwise erased data would be carried.
-                int unused = RestoreTarget.erase(state, LaterState.applicable(erasures, state, at), request.hooks());
+                int _ = RestoreTarget.erase(state, LaterState.applicable(erasures, state, at), request.hooks());
             }
             RestoreTarget.carry(laterState.directory(), staging, request.hooks());
             point = point.withLaterState(laterState.index());

@@ -134,7 +134,7 @@ public final class Drill {
         }
         Path staging = BaseDownload.run(archive, earlier, target, progress);
         try (StateMachine state = RestoreTarget.open(staging)) {
-            boolean unused = new LogReplay(archive, state, progress).run(route.objects(), route.limit());
+            boolean _ = new LogReplay(archive, state, progress).run(route.objects(), route.limit());
             BaseDownload.requireState(archive, newest, archive.manifest(newest), state.progress());
         }
         SnapshotDirectory.remove(staging);
@@ -145,7 +145,7 @@ public final class Drill {
         Path staging = BaseDownload.run(archive, base, target, progress);
         Applied holds;
         try (StateMachine state = RestoreTarget.open(staging)) {
-            boolean unused = new LogReplay(archive, state, progress).run(route.objects(), route.limit());
+            boolean _ = new LogReplay(archive, state, progress).run(route.objects(), route.limit());
             holds = state.progress();
             // All of them are read, because a restore to an earlier point needs those that this state has.
             int applied = RestoreTarget.erase(

@@ -126,7 +126,7 @@ final class LaterState {
     /** Applies the log as far as possible, and returns the reason that applies if it stopped early. */
     private String replay(StateMachine state, long to) throws IOException {
         try {
-            boolean unused = new LogReplay(archive, state, progress)
+            boolean _ = new LogReplay(archive, state, progress)
                     .run(listing.logAfter(state.applied().index()), LogReplay.Limit.atIndex(to));
             return "log entry " + (state.applied().index() + 1) + " is missing";
         } catch (BadObjectException e) {

@@ -116,7 +116,7 @@ final class LogReplay {
             if (limit.excludes(entry.position(), batch)) {
                 return false;
             }
-            var unused = state.execute(entry.position(), batch);
+            var _ = state.execute(entry.position(), batch);
         } else {
             state.skip(entry.position());
         }

@@ -38,7 +38,7 @@ public final class Promotion {
             DiskGuard.requireNodeId(request.nodeId());
             if (StandbyMark.read(target) == null) {
                 // Refuses before the lock creates the directory.
-                String unused = Standby.requireStandby(target, "");
+                String _ = Standby.requireStandby(target, "");
             }
             return target.locked(() -> new Promotion(target, request, lines).promote(source));
         });

@@ -195,7 +195,7 @@ final class RestoreTarget {
 
     private static void rewind(RocksStore store, CommitTs at) {
         try {
-            Applied unused = Rewind.run(store, at);
+            Applied _ = Rewind.run(store, at);
         } catch (IllegalArgumentException e) {
             throw new StartRefusedException(ExitCode.BAD_CONFIGURATION, e.getMessage() + "; nothing was written", e);
         }
@@ -212,7 +212,7 @@ final class RestoreTarget {
         try (RocksStore store = RocksStore.open(staging)) {
             Cleanups.reopenAll(store);
         }
-        LogPosition unused = SnapshotFetch.verify(state, staging);
+        LogPosition _ = SnapshotFetch.verify(state, staging);
         Applied holds = state.progressOf(staging);
         switchTo(staging);
         return holds;

@@ -123,7 +123,7 @@ public final class Salvage {
         try (StateMachine state = StateMachine.open(RocksStore.open(scratch), Limits.DEFAULT)) {
             LogPosition last = log.verify(state.applied());
             log.read(state.applied(), (position, entry) -> apply(state, position, entry));
-            LogPosition unused = state.makeDurable();
+            LogPosition _ = state.makeDurable();
             state.checkpoint(partial);
             restrictToOwner(partial);
             return new Saved(log.nodeId(), last, state.progress().commitTs());
@@ -147,7 +147,7 @@ public final class Salvage {
         LogEntryProto proto = LogEntryProto.parseFrom(entry);
         if (proto.hasStateMachineLogEntry()) {
             ByteBuffer batch = proto.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer();
-            var unused = state.execute(position, LogCodec.decode(batch));
+            var _ = state.execute(position, LogCodec.decode(batch));
         } else {
             state.skip(position);
         }

@@ -68,7 +68,7 @@ public final class Standby {
     public static void follow(ArchiveSource source, Path dataDirectory, Duration interval, Consumer<String> lines) {
         var target = new RestoreTarget(dataDirectory);
         var progress = new RestoreProgress(lines);
-        boolean unused = RestoreTarget.refusing("follow the archive in " + dataDirectory, () -> {
+        boolean _ = RestoreTarget.refusing("follow the archive in " + dataDirectory, () -> {
             if (StandbyMark.read(target) == null) {
                 target.requireUnused();
                 ClusterArchive archive = source.open("");
@@ -137,7 +137,7 @@ public final class Standby {
         try {
             advance();
             flushes.runIfDue(() -> {
-                var unused = state().makeDurable();
+                var _ = state().makeDurable();
             });
             cleanIfNeeded();
         } catch (LogReplay.DivergedException e) {
@@ -167,7 +167,7 @@ public final class Standby {
         if (state().applied().index() == before) {
             // Expiry may have deleted the whole log that follows this state.
             baseChecks.runIfDue(() -> {
-                boolean unused = loadNewerBase();
+                boolean _ = loadNewerBase();
             });
         }
         reports.runIfDue(() -> progress.report("Following at " + RestoreProgress.describe(state().progress())));
@@ -179,7 +179,7 @@ public final class Standby {
         archive.listLog(index, listed::add);
         // An empty database has no use for the log: a restored cluster's does not start at an empty state.
         List<ClusterArchive.ListedLog> next = index < 0 ? List.of() : ArchiveListing.connected(listed, index);
-        boolean unused = Objects.requireNonNull(replay).run(next, LogReplay.Limit.NONE);
+        boolean _ = Objects.requireNonNull(replay).run(next, LogReplay.Limit.NONE);
         if (next.size() < listed.size()) {
             throw new BadObjectException(
                     archive.fullName("log/"), "with entry " + (state().applied().index() + 1) + " is missing");

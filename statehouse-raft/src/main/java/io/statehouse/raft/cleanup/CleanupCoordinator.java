@@ -100,12 +100,12 @@ public final class CleanupCoordinator extends PeriodicTask {
                 leader.query(state -> state.storeStatistics().fileBytes()));
         for (String member : round.due(last, urgentThrough, interval, clock.millis(), rounds++)) {
             // The next poll shows whether it has started.
-            var unused = Objects.requireNonNull(scrubbers.get(member)).apply(Scrubber.request(last));
+            var _ = Objects.requireNonNull(scrubbers.get(member)).apply(Scrubber.request(last));
         }
         CleanupProgress progress = round.progress(before, stored, last);
         // A member cannot purge its last log entry, so on an idle cluster this entry is what lets it finish.
         if (!progress.equals(stored) || round.isAny(Phase.NEXT_ENTRY)) {
-            var unused = log.apply(new RecordCleanup(progress)).get(COMMIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            var _ = log.apply(new RecordCleanup(progress)).get(COMMIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         }
     }
 

@@ -98,7 +98,7 @@ public final class Scrubber implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             if (!isClosed) {
                 LOG.warn("disk cleanup failed and will be retried member={}", memberId, e);
-                boolean unused = ConditionWait.isOver(FAILURE_BACKOFF);
+                boolean _ = ConditionWait.isOver(FAILURE_BACKOFF);
             }
         } finally {
             phase.set(Phase.IDLE);
@@ -148,7 +148,7 @@ public final class Scrubber implements AutoCloseable {
     private void cleanTables(Job job) {
         Scrub scrub = job.scrub();
         await(job, Phase.READERS, () -> scrub.isAbandoned() || !scrub.hasEarlierReaders());
-        var unused = replica.makeDurable();
+        var _ = replica.makeDurable();
         while (true) {
             await(job, Phase.DISK_SPACE, () -> scrub.isAbandoned() || scrub.hasRoom());
             requireOpen(scrub);
@@ -163,7 +163,7 @@ public final class Scrubber implements AutoCloseable {
 
     private void reopen(Job job) {
         // Closing flushes while commits are blocked, so flush most of the data beforehand.
-        var unused = replica.makeDurable();
+        var _ = replica.makeDurable();
         await(job, Phase.READERS, () -> {
             requireOpen(job.scrub());
             return replica.reopen(directory, job.database(), job.scrub());

@@ -57,7 +57,7 @@ public final class ClockRounds extends PeriodicTask {
         }
         // Running members know whether the clocks have jumped. Earlier releases do not support this request.
         long sent = System.nanoTime();
-        var unused = link.readAgreedTime(member).whenComplete((millis, failure) -> {
+        var _ = link.readAgreedTime(member).whenComplete((millis, failure) -> {
             if (failure == null && millis > 0) {
                 clock.learnAgreed(member.id(), millis, sent);
             }
@@ -67,7 +67,7 @@ public final class ClockRounds extends PeriodicTask {
 
     private void requestClock(Member member) {
         long sent = System.nanoTime();
-        var unused = link.readClock(member).thenAccept(millis -> {
+        var _ = link.readClock(member).thenAccept(millis -> {
             long took = System.nanoTime() - sent;
             if (took <= ROUND_TRIP_MAX.toNanos()) {
                 clock.learn(member.id(), millis, sent + took / 2);

@@ -140,7 +140,7 @@ public final class FeatureLevels extends PeriodicTask {
                 return link.readFeatureLevel(newcomer).get();
             } catch (ExecutionException e) {
                 LOG.debug("a joining node did not report its feature level", e);
-                boolean unused = ConditionWait.isOver(RETRY_INTERVAL);
+                boolean _ = ConditionWait.isOver(RETRY_INTERVAL);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new LogException.Unavailable("interrupted", e);

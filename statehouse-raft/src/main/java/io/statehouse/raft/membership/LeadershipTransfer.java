@@ -81,7 +81,7 @@ public final class LeadershipTransfer {
         try {
             if (division.getInfo().isLeader()
                     && division.getRaftConf().getCurrentPeers().size() > 1) {
-                String unused = run(null);
+                String _ = run(null);
             }
         } catch (LogException e) {
             LOG.warn(

@@ -170,7 +170,7 @@ public final class MemberConnections extends PeriodicTask {
 
     private void announce(Member member, AddressAnnouncement announcement) {
         if (requested.add(member)) {
-            var unused = link.announce(member, announcement).whenComplete((isFound, failure) -> {
+            var _ = link.announce(member, announcement).whenComplete((isFound, failure) -> {
                 requested.remove(member);
                 if (failure == null && isFound) {
                     foundAt.put(member.id(), announcement.member());
@@ -208,7 +208,7 @@ public final class MemberConnections extends PeriodicTask {
         boolean isKnown = addresses.current(configured).equals(announcement.member());
         if (!isKnown && checked.add(announcement.peerId())) {
             // One thread per check, because an address that drops packets takes seconds to time out.
-            var unused = Thread.ofVirtual()
+            var _ = Thread.ofVirtual()
                     .name(options.self().id() + "-looks-for-" + configured.id())
                     .start(() -> check(configured, announcement));
         }

@@ -85,7 +85,7 @@ public final class Membership {
                     Reason.IN_PROGRESS, "another membership change is in progress: " + first.change());
         }
         try {
-            var unused = begin(change).whenComplete((done, failure) -> {
+            var _ = begin(change).whenComplete((done, failure) -> {
                 if (failure == null) {
                     requested.end().complete(null);
                 } else {
@@ -132,7 +132,7 @@ public final class Membership {
             LOG.info("members have moved, changing their addresses to={}", Members.members(wanted));
         }
         try {
-            var unused = set(voters, wanted).exceptionally(Membership::onNotUpdated);
+            var _ = set(voters, wanted).exceptionally(Membership::onNotUpdated);
         } catch (IOException e) {
             onNotUpdated(e);
         }

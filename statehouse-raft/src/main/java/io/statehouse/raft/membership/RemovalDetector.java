@@ -12,6 +12,7 @@ import io.statehouse.raft.peer.PeerLink;
 import io.statehouse.raft.settings.RaftOptions;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -179,7 +180,7 @@ public final class RemovalDetector extends PeriodicTask {
                 return Set.of();
             }
         }
-        return responses;
+        return Collections.unmodifiableSet(responses);
     }
 
     /** Returns the possible leaders: the members of the last known configuration and of the startup options. */

@@ -85,7 +85,7 @@ public final class PeerConnections<P extends Closeable> {
     /** Closing can take seconds, which must not delay the next connection. */
     private void closeLater(@Nullable Connection<P> connection) {
         if (connection != null) {
-            Thread unused = Thread.ofVirtual().name(name + "-disconnect").start(() -> close(connection));
+            Thread _ = Thread.ofVirtual().name(name + "-disconnect").start(() -> close(connection));
         }
     }
 

@@ -151,7 +151,7 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
     private void admit(byte[] request, StreamObserver<byte[]> reply) {
         String peerId = PeerMethods.text(request);
         if (!isOtherNode(Members.name(peerId), reply)) {
-            var unused = handlers.admit.apply(peerId).thenAccept(status -> {
+            var _ = handlers.admit.apply(peerId).thenAccept(status -> {
                 reply.onNext(status.getBytes(StandardCharsets.UTF_8));
                 reply.onCompleted();
             });
@@ -171,7 +171,7 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
     }
 
     private void respondAsLeader(StreamObserver<byte[]> reply, LongUnaryOperator handler) {
-        var unused = handlers.confirmLeadership.get().whenComplete((index, failure) -> {
+        var _ = handlers.confirmLeadership.get().whenComplete((index, failure) -> {
             if (failure != null) {
                 reply.onError(Status.FAILED_PRECONDITION
                         .withDescription(RatisFailures.waiting(failure).getMessage())

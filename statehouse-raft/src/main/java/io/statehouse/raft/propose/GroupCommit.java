@@ -143,7 +143,7 @@ public final class GroupCommit implements AutoCloseable {
         try {
             byte[] entry = encode(batchId, commands);
             times.submitted(entry.length);
-            var unused = submission
+            var _ = submission
                     .submit(batchId, entry)
                     .whenComplete((reply, failure) -> onRatisReply(batch, reply, failure));
         } catch (IOException | RuntimeException e) {

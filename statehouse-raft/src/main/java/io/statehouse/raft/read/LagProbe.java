@@ -51,7 +51,7 @@ public final class LagProbe extends PeriodicTask {
             // Keeps this member ready when it hands over leadership.
             lag.record(division.getRaftLog().getLastCommittedIndex(), now);
         } else if (!division.getInfo().isLeader()) {
-            var unused = CompletableFuture.completedFuture(leader)
+            var _ = CompletableFuture.completedFuture(leader)
                     .thenCompose(link::readIndex)
                     .whenComplete((index, failure) -> {
                         if (failure == null) {

@@ -104,7 +104,7 @@ public final class ReadBarrier {
 
     /** Schedules the single timer that all rounds share. It runs only while there are rounds. */
     private void schedulePoll(@Nullable LeadershipRound seen) {
-        var unused = new CompletableFuture<@Nullable LeadershipRound>()
+        var _ = new CompletableFuture<@Nullable LeadershipRound>()
                 .completeOnTimeout(seen, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
                 .thenAccept(this::poll);
     }

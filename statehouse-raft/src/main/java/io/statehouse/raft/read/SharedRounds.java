@@ -46,7 +46,7 @@ final class SharedRounds {
             CompletableFuture<Long> present = waiting;
             CompletableFuture<Long> response = send();
             if (!response.isDone()) {
-                var unused = response.whenComplete((index, failure) -> {
+                var _ = response.whenComplete((index, failure) -> {
                     CompletableFuture<Long> successor = finish(present, response);
                     if (successor != null) {
                         start(successor);
@@ -76,7 +76,7 @@ final class SharedRounds {
             running = successor;
             next = null;
         }
-        var unused = response.whenComplete((index, failure) -> {
+        var _ = response.whenComplete((index, failure) -> {
             if (failure != null) {
                 waiting.completeExceptionally(failure);
             } else {

@@ -283,7 +283,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
 
     /** Proposes an internal command and ignores the outcome, because a later attempt proposes an equivalent one. */
     private void proposeInternal(Command command) {
-        var unused = propose(PendingCommand.of(Sender.INTERNAL, command));
+        var _ = propose(PendingCommand.of(Sender.INTERNAL, command));
     }
 
     StateCopy copy() {
@@ -336,7 +336,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
                 replica.commits().reached());
         time.logTime().restart();
         // Runs immediately, except just after startup, when the clocks have not been compared yet.
-        var unused = time.clock().agreed().thenRun(this::openIfLeading);
+        var _ = time.clock().agreed().thenRun(this::openIfLeading);
     }
 
     private void openIfLeading() {
@@ -388,7 +388,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
     /** Stops as if the process had been killed, as far as that is possible in process. For tests. */
     void abandon() {
         closeThreads();
-        boolean unused = closeServer();
+        boolean _ = closeServer();
         guard.close();
     }
 

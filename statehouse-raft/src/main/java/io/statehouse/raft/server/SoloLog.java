@@ -115,7 +115,7 @@ public final class SoloLog implements ReplicatedLog, TimedCommands.Watched {
     }
 
     private void proposeInternal(Command command) {
-        var unused = propose(command);
+        var _ = propose(command);
     }
 
     private void applyUntilClosed() {

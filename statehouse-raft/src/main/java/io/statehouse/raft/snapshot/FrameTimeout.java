@@ -21,11 +21,10 @@ public final class FrameTimeout implements Iterator<byte[]>, AutoCloseable {
     @Override
     public boolean hasNext() {
         var arrival = new CompletableFuture<Void>();
-        var unused = arrival.orTimeout(stallMax.toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionally(late -> {
-                    call.cancel("nothing was received for " + stallMax.toMillis() + " ms", late);
-                    return null;
-                });
+        var _ = arrival.orTimeout(stallMax.toMillis(), TimeUnit.MILLISECONDS).exceptionally(late -> {
+            call.cancel("nothing was received for " + stallMax.toMillis() + " ms", late);
+            return null;
+        });
         try {
             return frames.hasNext();
         } finally {

@@ -69,7 +69,7 @@ public final class SnapshotInstall implements AutoCloseable {
                 .daemon()
                 .factory());
         this.appliedAtAttempt = replica.entries().reached();
-        var unused = thread.scheduleWithFixedDelay(
+        var _ = thread.scheduleWithFixedDelay(
                 this::removeIfObsolete, CLEANUP_SECONDS, CLEANUP_SECONDS, TimeUnit.SECONDS);
     }
 

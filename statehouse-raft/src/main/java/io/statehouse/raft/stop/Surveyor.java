@@ -39,7 +39,7 @@ public record Surveyor(RaftServer.Division division, PeerLink link, ReadRoute re
         long deadline = System.nanoTime() + APPLY_WAIT.toNanos();
         Map<String, CompletableFuture<StopStatus>> requests = new HashMap<>();
         for (RaftPeer peer : Members.peers(division)) {
-            var unused = requests.computeIfAbsent(
+            var _ = requests.computeIfAbsent(
                     peer.getId().toString(), id -> statusAt(peer, index == null ? -1 : index, deadline));
         }
         Map<String, StopStatus> statuses = new HashMap<>();

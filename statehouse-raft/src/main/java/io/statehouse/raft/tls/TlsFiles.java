@@ -28,7 +28,7 @@ public record TlsFiles(Path certificate, Path key, @Nullable Path authorities) {
      */
     public Instant validUntil() throws IOException, GeneralSecurityException {
         if (authorities != null) {
-            List<X509Certificate> unused = Pem.certificates(authorities);
+            List<X509Certificate> _ = Pem.certificates(authorities);
         }
         return Pem.identity(certificate, key).chain().stream()
                 .map(each -> each.getNotAfter().toInstant())

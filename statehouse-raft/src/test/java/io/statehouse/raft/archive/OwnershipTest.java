@@ -115,7 +115,7 @@ class OwnershipTest {
                     confirmed += owners;
                 }
                 default -> {
-                    boolean unused = writer.isHeld() || writer.tryAcquire();
+                    boolean _ = writer.isHeld() || writer.tryAcquire();
                 }
             }
         }

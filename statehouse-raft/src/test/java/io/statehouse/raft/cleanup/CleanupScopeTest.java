@@ -89,6 +89,6 @@ class CleanupScopeTest {
 
     private void execute(Command command) {
         var batch = new LoggedBatch(new Stamp(1_000, new byte[] {(byte) index}), 1, index, List.of(command));
-        var unused = state.execute(new LogPosition(1, index++), batch);
+        var _ = state.execute(new LogPosition(1, index++), batch);
     }
 }

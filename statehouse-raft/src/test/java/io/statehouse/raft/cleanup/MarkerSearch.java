@@ -71,11 +71,11 @@ public final class MarkerSearch {
             String content = content(file);
             for (String marker : markers) {
                 if (forms(marker).stream().anyMatch(content::contains)) {
-                    found.computeIfAbsent(marker, unused -> new ArrayList<>()).add(directory.relativize(file));
+                    found.computeIfAbsent(marker, _ -> new ArrayList<>()).add(directory.relativize(file));
                 }
             }
             if (content.endsWith(HIDDEN_ROWS)) {
-                found.computeIfAbsent(HIDDEN_ROWS, unused -> new ArrayList<>()).add(directory.relativize(file));
+                found.computeIfAbsent(HIDDEN_ROWS, _ -> new ArrayList<>()).add(directory.relativize(file));
             }
         }
         return found;

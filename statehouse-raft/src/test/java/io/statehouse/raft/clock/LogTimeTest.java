@@ -34,7 +34,7 @@ class LogTimeTest {
         assertThat(time.ahead()).isEqualTo(Duration.ofSeconds(1));
         for (int passed = 0; passed < 5_000; passed++) {
             pass(1);
-            long unused = time.millis();
+            long _ = time.millis();
         }
         assertThat(time.millis()).isEqualTo(NOON + 1_000 + 4_500);
         pass(6_000);
@@ -68,7 +68,7 @@ class LogTimeTest {
     @Test
     void goesOnFromWhereAnotherLeaderHasLeftIt() {
         appliedMillis.set(NOON + DAY);
-        long unused = time.millis();
+        long _ = time.millis();
 
         appliedMillis.set(NOON + 2 * DAY);
         pass(10);

@@ -45,7 +45,7 @@ class KilledProcessTest {
 
     private int killAfterMillis(int millis, int ackedBefore) throws Exception {
         Process process = start(System.getProperty("java.class.path"));
-        CompletableFuture<Void> unused = CompletableFuture.runAsync(
+        CompletableFuture<Void> _ = CompletableFuture.runAsync(
                 () -> kill(process), CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS));
         return readUntilEnd(process, Integer.MAX_VALUE, ackedBefore);
     }

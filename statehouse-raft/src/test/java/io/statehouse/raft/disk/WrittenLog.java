@@ -86,7 +86,7 @@ final class WrittenLog {
     @Nullable
     StartRefusedException prove(LogMarks marks, LogPosition durable) {
         try {
-            var unused = new LogTailCheck(directory, marks, durable).verify();
+            var _ = new LogTailCheck(directory, marks, durable).verify();
             return null;
         } catch (StartRefusedException e) {
             return e;

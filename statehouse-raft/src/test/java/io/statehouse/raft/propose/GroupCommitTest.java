@@ -121,7 +121,7 @@ class GroupCommitTest {
     void aFullEntryDoesNotWaitForMoreCommands() throws InterruptedException {
         putThreeUnderWay();
 
-        var unused = proposals.propose(new PendingCommand(
+        var _ = proposals.propose(new PendingCommand(
                 Sender.INTERNAL,
                 LogCommands.put("x", "k", "1"),
                 RaftSettings.ENTRY_BYTES_MAX / 2,
@@ -237,7 +237,7 @@ class GroupCommitTest {
     }
 
     private void begin(String txnId) {
-        var unused = propose(txnId);
+        var _ = propose(txnId);
     }
 
     private CompletableFuture<Reply> propose(String txnId) {

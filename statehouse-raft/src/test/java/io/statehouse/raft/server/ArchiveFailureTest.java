@@ -63,7 +63,7 @@ class ArchiveFailureTest {
             var isolation = Isolation.of(leader);
             try {
                 long lost = raftLog(cluster, leader).getNextIndex();
-                var unused = cluster.log(leader).propose(LogCommands.put("lost", "lost", "1"));
+                var _ = cluster.log(leader).propose(LogCommands.put("lost", "lost", "1"));
                 followers.parallelStream().forEach(cluster::kill);
                 await().atMost(TIMEOUT).until(() -> raftLog(cluster, leader).getFlushIndex() >= lost);
             } finally {

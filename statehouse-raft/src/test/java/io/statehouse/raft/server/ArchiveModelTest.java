@@ -131,7 +131,7 @@ class ArchiveModelTest {
             putMany(cluster, 1);
             putMany(cluster, 1);
             return cluster.ids().stream().allMatch(id -> {
-                var unused = cluster.log(id).takeSnapshot().join();
+                var _ = cluster.log(id).takeSnapshot().join();
                 return cluster.log(id).running().division().getRaftLog().getStartIndex() > behind + 10;
             });
         });
@@ -196,7 +196,7 @@ class ArchiveModelTest {
         }
         RatisLog leader = cluster.log(cluster.awaitLeader());
         puts.keySet().forEach(command -> {
-            var unused = leader.propose(command);
+            var _ = leader.propose(command);
         });
         SortedMap<CommitTs, Map.Entry<String, String>> committed = new TreeMap<>();
         puts.forEach((command, put) -> committed.put(((Reply.Committed) cluster.commit(command)).commitTs(), put));

@@ -106,7 +106,7 @@ class ClockJumpTest {
         try (var cluster = start()) {
             cluster.commit(hold("t1", "hour", Duration.ofHours(1)));
             for (String id : cluster.ids()) {
-                long unused = cluster.log(id).logTime().millis();
+                long _ = cluster.log(id).logTime().millis();
             }
             putClocksRight(cluster);
 

@@ -98,7 +98,7 @@ class FeatureLevelTest {
             cluster.awaitLeader();
 
             // Past the question whether all members know it.
-            var unused = cluster.log("n1").propose(new RaiseFeatureLevel(FeatureLevel.LATEST));
+            var _ = cluster.log("n1").propose(new RaiseFeatureLevel(FeatureLevel.LATEST));
 
             await().atMost(LocalCluster.SOON)
                     .untilAsserted(() -> assertThat(cluster.halts())

@@ -50,7 +50,7 @@ class HaltTest {
             cluster.awaitEqual();
             var unknown = "of a later release".getBytes(StandardCharsets.UTF_8);
 
-            var unused = cluster.log(cluster.awaitLeader()).running().submit(1_000_000, unknown);
+            var _ = cluster.log(cluster.awaitLeader()).running().submit(1_000_000, unknown);
 
             await().atMost(LocalCluster.SOON)
                     .untilAsserted(() -> assertThat(cluster.halts())

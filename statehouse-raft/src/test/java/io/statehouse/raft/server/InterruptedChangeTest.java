@@ -81,6 +81,6 @@ class InterruptedChangeTest {
                 .toList();
         var request = new SetConfigurationRequest(
                 ClientId.randomId(), division.getId(), division.getMemberId().getGroupId(), 1, remaining);
-        var unused = division.getRaftServer().setConfigurationAsync(request);
+        var _ = division.getRaftServer().setConfigurationAsync(request);
     }
 }

@@ -170,7 +170,7 @@ public final class LocalCluster implements AutoCloseable {
         // One that is refused leaves, and the others would wait for it.
         var refused = new CompletableFuture<Void>();
         for (var start : starts) {
-            var unused = start.whenComplete((log, failure) -> {
+            var _ = start.whenComplete((log, failure) -> {
                 if (failure != null) {
                     refused.completeExceptionally(failure);
                 }

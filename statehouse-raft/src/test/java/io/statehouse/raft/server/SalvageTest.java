@@ -45,7 +45,7 @@ class SalvageTest {
         assertThat(saved.at().value()).isEqualTo(PUT_COUNT);
         Path restored = directory.resolve("new");
         for (String id : new String[] {"n1", "n2", "n3"}) {
-            var unused = Restore.run(directory.resolve("saved"), restored.resolve(id), id);
+            var _ = Restore.run(directory.resolve("saved"), restored.resolve(id), id);
         }
         try (var cluster = LocalCluster.start(restored, 3)) {
             cluster.commit(LogCommands.put("new", "new", "1"));

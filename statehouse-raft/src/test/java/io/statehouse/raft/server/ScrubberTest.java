@@ -170,7 +170,7 @@ class ScrubberTest {
         cluster.commit(LogCommands.put("write-" + finished, "~" + name, "\"" + value + "\""));
         cluster.awaitEqual();
         for (String member : cluster.ids()) {
-            var unused = cluster.log(member).takeSnapshot().join();
+            var _ = cluster.log(member).takeSnapshot().join();
             assertThat(search(member)).as(member).containsKeys(name, value);
         }
     }

@@ -122,7 +122,7 @@ final class Execution {
         List<Reply> replies = new ArrayList<>(commands.size());
         for (Command command : commands) {
             replies.add(execute(command));
-            boolean unused = writer.sweepReplies();
+            boolean _ = writer.sweepReplies();
         }
         return replies;
     }
@@ -180,8 +180,7 @@ final class Execution {
             }
             case MarkFounding found -> {
                 Applied now = writer.applied();
-                Reply unused =
-                        changeMark(mark -> mark.withFounding(found.founding(), now.commitTs(), now.logWallMillis()));
+                Reply _ = changeMark(mark -> mark.withFounding(found.founding(), now.commitTs(), now.logWallMillis()));
                 yield new Reply.Done();
             }
             case ResetLogTime reset -> background.reset();

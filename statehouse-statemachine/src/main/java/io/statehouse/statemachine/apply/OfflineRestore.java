@@ -67,7 +67,7 @@ public final class OfflineRestore {
 
     static void step(StateMachine state, Consumer<Execution> work) {
         Stamp stamp = new Stamp(state.logWallMillis(), state.chainHash());
-        boolean unused = state.apply(state.applied(), stamp, commit -> {}, execution -> {
+        boolean _ = state.apply(state.applied(), stamp, commit -> {}, execution -> {
             work.accept(execution);
             return true;
         });

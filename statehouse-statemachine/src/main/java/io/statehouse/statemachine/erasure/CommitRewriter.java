@@ -72,7 +72,7 @@ final class CommitRewriter {
      */
     void reserve(JournalRecord record) {
         if (record.isLegacy()) {
-            byte[] unused = chainHashBefore(record.commit().commitTs());
+            byte[] _ = chainHashBefore(record.commit().commitTs());
         }
     }
 

@@ -13,6 +13,7 @@ import io.statehouse.statemachine.storage.Rows;
 import io.statehouse.statemachine.storage.Table;
 import io.statehouse.statemachine.storage.WriteUnit;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -65,7 +66,7 @@ public final class JournalIndex {
         for (KeyEvent event : events) {
             agents.add(event.key().agent());
         }
-        return agents;
+        return Collections.unmodifiableCollection(agents);
     }
 
     private static void list(Table table, byte[] parent, CommittedTransaction commit, WriteUnit unit) {

@@ -185,7 +185,7 @@ public final class JsonCheck {
         while (true) {
             int first = take();
             if (first == '\\') {
-                int unused = escaped();
+                int _ = escaped();
                 continue;
             }
             if (first == '"') {

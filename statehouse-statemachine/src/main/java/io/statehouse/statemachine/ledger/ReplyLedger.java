@@ -212,7 +212,7 @@ public final class ReplyLedger {
         bytes.spend(row.length);
         TxnId id = JournalCodec.decodeOwnedTxnId(row);
         if (!deleteIfForgotten(KeyCodec.ofTxn(id.common()), logWallMillis, unit)) {
-            boolean unused = deleteIfForgotten(KeyCodec.ofTxn(id), logWallMillis, unit);
+            boolean _ = deleteIfForgotten(KeyCodec.ofTxn(id), logWallMillis, unit);
         }
         return new LedgerSweep(ledgerSweep.refusals(), ledgerSweep.refusalsSwept(), at);
     }
@@ -229,7 +229,7 @@ public final class ReplyLedger {
             return ledgerSweep;
         }
         nextRefusalDue = Long.MIN_VALUE;
-        boolean unused = deleteIfForgotten(KeyCodec.txnOfRefusal(refusal), logWallMillis, unit);
+        boolean _ = deleteIfForgotten(KeyCodec.txnOfRefusal(refusal), logWallMillis, unit);
         unit.delete(Table.REFUSALS, order);
         return new LedgerSweep(ledgerSweep.refusals(), number, ledgerSweep.commitsSwept());
     }

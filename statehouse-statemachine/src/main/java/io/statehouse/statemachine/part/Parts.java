@@ -13,6 +13,7 @@ import io.statehouse.statemachine.storage.Rows;
 import io.statehouse.statemachine.storage.Table;
 import io.statehouse.statemachine.storage.WriteUnit;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -61,7 +62,7 @@ public final class Parts {
         for (PartId part : value.parts().parts()) {
             places.add(new Place(namespace, part));
         }
-        return places;
+        return Collections.unmodifiableSet(places);
     }
 
     static boolean isUsed(Place place, Rows rows) {

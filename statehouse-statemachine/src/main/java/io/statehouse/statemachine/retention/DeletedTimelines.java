@@ -106,7 +106,7 @@ public final class DeletedTimelines {
         for (CreatedVersion made : JournalCodec.decodeVersions(row)) {
             if (made.key().agent().timeline().equals(timeline)) {
                 operations.spend(1);
-                boolean unused = erasure.eraseOlder(made.key(), at.next());
+                boolean _ = erasure.eraseOlder(made.key(), at.next());
                 byte[] key = KeyCodec.ofKey(made.key());
                 byte[] head = unit.get(Table.HEADS, key);
                 if (head != null && HeadCodec.decode(head).commitTs().equals(at)) {

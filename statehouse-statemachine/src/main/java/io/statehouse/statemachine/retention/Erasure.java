@@ -45,7 +45,7 @@ public final class Erasure {
     boolean eraseOlder(Key key, CommitTs at) {
         List<Row> older = unit.all(Table.VERSIONS, olderThan(key, at));
         for (Row row : older) {
-            long unused = erase(key, row);
+            long _ = erase(key, row);
         }
         return !older.isEmpty();
     }

@@ -125,7 +125,7 @@ public final class HistoryRetention {
                         Math.max(1, operations / spaces.size()),
                         BYTES_PER_COMMIT + TIMES_COMMIT_SIZE * bytes);
             } else if (row != null) {
-                int unused = legacy().advance(
+                int _ = legacy().advance(
                                 namespace,
                                 RetentionCodec.decode(row),
                                 Math.max(1, OPERATIONS_PER_COMMIT / spaces.size()));

@@ -60,7 +60,7 @@ final class Hollowing {
             unit.deleteRowsOf(indexed);
         }
         for (byte[] namespace : namespaces) {
-            boolean unused = unlist(Table.NAMESPACES, Table.NAMESPACE_EVENTS, namespace, at);
+            boolean _ = unlist(Table.NAMESPACES, Table.NAMESPACE_EVENTS, namespace, at);
         }
         for (KeyEvent event : commit.events()) {
             Agent agent = event.key().agent();

@@ -194,7 +194,7 @@ public final class HorizonStep {
     private CommitTs drop(KeyEvent delete, CommittedTransaction commit) {
         byte[] key = KeyCodec.ofKey(delete.key());
         CommitTs created = new CommitTs(KeyCodec.number(Objects.requireNonNull(unit.get(Table.KEYS, key))));
-        boolean unused = erasure.eraseOlder(delete.key(), commit.commitTs().next());
+        boolean _ = erasure.eraseOlder(delete.key(), commit.commitTs().next());
         KeyIndexer.remove(key, unit);
         unit.delete(Table.HEADS, key);
         unit.delete(Table.KEYS, key);

@@ -1,6 +1,7 @@
 package io.statehouse.statemachine.storage;
 
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +70,7 @@ final class GarbageMeter implements WriteUnit.Writer {
         }
         Map<Table, Garbage> garbage = new EnumMap<>(Table.class);
         tallies.forEach((table, tally) -> garbage.put(table, tally.garbage));
-        return garbage;
+        return Collections.unmodifiableMap(garbage);
     }
 
     @Override
@@ -93,7 +94,7 @@ final class GarbageMeter implements WriteUnit.Writer {
     }
 
     private void count(Table table, byte[] key) {
-        Tally tally = tallies.computeIfAbsent(table, unused -> new Tally(key));
+        Tally tally = tallies.computeIfAbsent(table, _ -> new Tally(key));
         long bytes = key.length + (holdsValues(table) ? valueBytes(table, key, tally) : 0);
         if (isScanned(table)) {
             bytes = Math.max(bytes, SCANNED_TOMBSTONE_BYTES);

@@ -11,6 +11,7 @@ import io.statehouse.statemachine.json.JsonSyntaxException;
 import io.statehouse.statemachine.state.StoredEntry;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -41,7 +42,7 @@ final class DraftConditions {
             // Which item an append writes depends on the length of its list.
             List<CommitCondition> both = new ArrayList<>(unchanged(list, draft.base()));
             both.addAll(unchanged(key, draft.base()));
-            return both;
+            return Collections.unmodifiableList(both);
         }
         if (operations.isEmpty()) {
             return List.of(condition);

@@ -42,7 +42,7 @@ class ErasedReadsTest {
 
     private static StateMachine restore(TreeStore backup, ErasureSession session) {
         StateMachine restored = StateMachine.open(backup, Limits.DEFAULT);
-        int unused = OfflineErasure.apply(restored, session.state.erasures().list(0, 10));
+        int _ = OfflineErasure.apply(restored, session.state.erasures().list(0, 10));
         assertConsistent(backup);
         return restored;
     }

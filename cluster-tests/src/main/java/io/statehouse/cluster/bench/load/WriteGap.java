@@ -62,7 +62,7 @@ public final class WriteGap {
 
     private void write(Caller caller, long began) {
         try {
-            long unused = caller.call();
+            long _ = caller.call();
             gap.succeeded(System.nanoTime());
             acknowledged.incrementAndGet();
             if (struck != Long.MAX_VALUE && began - struck > 0) {

@@ -64,7 +64,7 @@ final class Operator implements AutoCloseable {
         Map<String, String> hold = Map.of("scope", "tool:other");
         long began = System.nanoTime();
         try {
-            var unused = client.agentLayer().execute("holds.set", hold);
+            var _ = client.agentLayer().execute("holds.set", hold);
         } finally {
             slowestHoldMillis.accumulateAndGet((System.nanoTime() - began) / 1_000_000, Math::max);
         }

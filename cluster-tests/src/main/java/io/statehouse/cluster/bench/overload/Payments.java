@@ -65,7 +65,7 @@ final class Payments implements AutoCloseable {
             ModelCall first = begin(run, List.of(QUESTION));
             ending = Ending.BROKEN;
             finish(first);
-            var unused = run.callTool("c1", TOOL, Json.of(Map.of("invoice", invoice)), any -> {}, () -> {
+            var _ = run.callTool("c1", TOOL, Json.of(Map.of("invoice", invoice)), any -> {}, () -> {
                 payment.run();
                 return Json.of("paid");
             });
@@ -84,13 +84,13 @@ final class Payments implements AutoCloseable {
 
     private static ModelCall begin(Run run, List<Json> messages) {
         ModelCall call = run.modelCall(new ModelRequest("m", null, messages, List.of(), Json.EMPTY_OBJECT));
-        var unused = call.begin();
+        var _ = call.begin();
         return call;
     }
 
     private static void finish(ModelCall call) {
         Await.pause(MODEL_TIME);
-        var unused = call.finish(new ModelReply(ANSWER, ANSWER, "m", new Usage(1, 1, 0, 0)));
+        var _ = call.finish(new ModelReply(ANSWER, ANSWER, "m", new Usage(1, 1, 0, 0)));
     }
 
     @Override

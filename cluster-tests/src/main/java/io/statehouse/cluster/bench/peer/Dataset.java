@@ -56,7 +56,7 @@ final class Dataset {
         var next = new AtomicInteger();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<?>> writers = IntStream.range(0, WRITERS)
-                    .<Future<?>>mapToObj(unused -> threads.submit(() -> {
+                    .<Future<?>>mapToObj(_ -> threads.submit(() -> {
                         try (PeerConnection connection = connections.call()) {
                             for (int i = next.getAndIncrement(); i < count; i = next.getAndIncrement()) {
                                 writing.write(connection, i);

@@ -190,7 +190,7 @@ final class EtcdPeer extends ConnectedPeer implements Peer.Replicated {
     private final class Connection implements PeerConnection {
         @Override
         public void put(String agent, String key, String value) {
-            UnknownFieldSet unused = call(leader, PUT, EtcdMessage.of(1, key(agent, key), 2, value));
+            UnknownFieldSet _ = call(leader, PUT, EtcdMessage.of(1, key(agent, key), 2, value));
         }
 
         @Override
@@ -252,7 +252,7 @@ final class EtcdPeer extends ConnectedPeer implements Peer.Replicated {
             ClientCalls.asyncBidiStreamingCall(channel(leader).newCall(WATCH, CallOptions.DEFAULT), this)
                     .onNext(EtcdMessage.of(1, create));
             // The first response confirms that the watch has started.
-            UnknownFieldSet unused = next(callMax);
+            UnknownFieldSet _ = next(callMax);
         }
 
         @Override
@@ -302,7 +302,7 @@ final class EtcdPeer extends ConnectedPeer implements Peer.Replicated {
         int[] member = {number % SIZE};
         return () -> {
             try {
-                UnknownFieldSet unused = call(member[0], PUT, request);
+                UnknownFieldSet _ = call(member[0], PUT, request);
                 return 1;
             } catch (StatusRuntimeException e) {
                 member[0] = (member[0] + 1) % SIZE;

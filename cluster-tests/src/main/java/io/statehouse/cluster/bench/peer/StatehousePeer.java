@@ -63,12 +63,12 @@ final class StatehousePeer extends ConnectedPeer implements Peer.Replicated {
     private record Connection(StatehouseClient client) implements PeerConnection {
         @Override
         public void put(String agent, String key, String value) {
-            CommitResult unused = client.putAsync(agent, key, json(value)).join();
+            CommitResult _ = client.putAsync(agent, key, json(value)).join();
         }
 
         @Override
         public void get(String agent, String key) {
-            Json unused = client.getAsync(agent, key).join().require();
+            Json _ = client.getAsync(agent, key).join().require();
         }
 
         @Override

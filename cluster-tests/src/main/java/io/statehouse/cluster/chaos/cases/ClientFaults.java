@@ -120,7 +120,7 @@ final class ClientFaults {
         try (RecordedClient client = scene.hireClient()) {
             for (int i = 0; !isStopping.get(); i++) {
                 var put = new KeyOperation.Put(agent.key("key-" + i % FLOOD_KEYS), value);
-                var unused = client.commit(client.newId(), List.of(put), List.of());
+                var _ = client.commit(client.newId(), List.of(put), List.of());
                 Await.pause(between);
             }
         }
@@ -139,9 +139,8 @@ final class ClientFaults {
         var channel = Grpc.newChannelBuilder(node.api(), InsecureChannelCredentials.create())
                 .build();
         var opened = new AtomicInteger();
-        var calls = IntStream.range(0, READERS)
-                .mapToObj(unused -> open(channel, opened))
-                .toList();
+        var calls =
+                IntStream.range(0, READERS).mapToObj(_ -> open(channel, opened)).toList();
         long before = resident(node);
         return new Harm(
                 node.id(), () -> opened.get() == READERS ? "all " + READERS + " streams have begun" : null, () -> {

@@ -21,7 +21,7 @@ final class DiskFaults {
     /** The node exited by itself and reported the reason. */
     private static final String STOPPED = "stopped with " + ExitCode.STORAGE_FAILED;
 
-    /** The node's exit hung in a library, which can happen before Java 22, and its guard killed it. */
+    /** The node's exit hung in a library, which can happen without a native linker, and its guard killed it. */
     private static final String GUARDED = "stopped and killed by its guard";
 
     /** The node had enough space already allocated. */

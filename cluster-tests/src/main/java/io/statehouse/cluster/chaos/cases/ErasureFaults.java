@@ -44,7 +44,7 @@ final class ErasureFaults {
 
     private static void eraseDuring(Fault fault, String agent, StatehouseClient client, Scene scene) {
         Json neighbor = Json.of(agent);
-        var unused = retried(() -> client.put(agent, "neighbor", neighbor));
+        var _ = retried(() -> client.put(agent, "neighbor", neighbor));
         var unusedToo = retried(() -> client.put(agent, "secret", Json.of("to be erased")));
         long number = retried(() -> client.erasures().erase("chaos", ErasureTarget.key(agent, "secret")))
                 .number();

@@ -109,7 +109,7 @@ final class NetworkFaults {
     static Fault late(String name, Weather weather) {
         return new Fault(name, scene -> {
             // The result is unused, but removing this random draw would change the plans of known seeds.
-            var unused = Victim.FOLLOWER.pick(scene);
+            var _ = Victim.FOLLOWER.pick(scene);
             List<TcpProxy> proxies = scene.site().peerProxies();
             long piecesBefore = pieces(proxies);
             Duration heldBefore = held(proxies);
@@ -198,7 +198,7 @@ final class NetworkFaults {
                     () -> {
                         proxy.setWeather(Weather.FAIR);
                         // Held-back data would arrive late, whereas a real network would have dropped it.
-                        var unused = proxy.resetConnections();
+                        var _ = proxy.resetConnections();
                     });
         });
     }

@@ -122,7 +122,7 @@ final class ProcessFaults {
             long term = scene.termOf(leader);
             String failure = "";
             try (var client = scene.cluster().client()) {
-                var unused = client.admin().transferLeadership(heir.id());
+                var _ = client.admin().transferLeadership(heir.id());
             } catch (StatehouseException e) {
                 // The evidence shows whether the transfer happened anyway.
                 failure = String.valueOf(e.getMessage());

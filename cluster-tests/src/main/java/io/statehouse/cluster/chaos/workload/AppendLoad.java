@@ -41,7 +41,7 @@ public final class AppendLoad extends Workload {
             if (desk.chance(READ_PERCENT)) {
                 steps.addFirst(new Step.ReadList(list(generation, desk)));
             }
-            var unused = desk.client().append(new Request.Append(desk.client().newId(), steps));
+            var _ = desk.client().append(new Request.Append(desk.client().newId(), steps));
         };
     }
 

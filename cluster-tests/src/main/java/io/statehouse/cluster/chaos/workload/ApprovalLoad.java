@@ -63,7 +63,7 @@ public final class ApprovalLoad extends Workload {
                     isRefusing ? "refused" : "approved",
                     "by",
                     "process-" + desk.process());
-            var unused = desk.execute("approval.decide", decision);
+            var _ = desk.execute("approval.decide", decision);
         }
     }
 
@@ -73,7 +73,6 @@ public final class ApprovalLoad extends Workload {
         Key grant = DECISIONS.key("grant/" + id + "/" + approval.text("digest"));
         List<KeyOperation> operations =
                 List.of(Words.put(ORDERS.key(id), desk.process()), new KeyOperation.Delete(grant));
-        var unused =
-                desk.anyClient().commit(desk.client().newId(), operations, List.of(new CommitCondition.Exists(grant)));
+        var _ = desk.anyClient().commit(desk.client().newId(), operations, List.of(new CommitCondition.Exists(grant)));
     }
 }

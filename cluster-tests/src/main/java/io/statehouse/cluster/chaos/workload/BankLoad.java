@@ -66,7 +66,7 @@ public final class BankLoad extends Workload {
         Response.Row source = rows.get(from);
         Response.Row target = rows.get(to);
         long amount = Math.min(balance(source), 1 + desk.random().nextLong(AMOUNT_MAX));
-        var unused = desk.commit(
+        var _ = desk.commit(
                 List.of(
                         Words.put(key(source), balance(source) - amount),
                         Words.put(key(target), balance(target) + amount)),

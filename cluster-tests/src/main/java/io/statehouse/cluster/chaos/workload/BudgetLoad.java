@@ -41,7 +41,7 @@ public final class BudgetLoad extends Workload {
             if (budget == 0) {
                 open(1, desk);
             } else if (desk.chance(LOOK_PERCENT)) {
-                var unused = look(budget, desk);
+                var _ = look(budget, desk);
             } else {
                 spend(budget, desk);
             }
@@ -63,7 +63,7 @@ public final class BudgetLoad extends Workload {
             open(budget + 1, desk);
         } else if (held instanceof Response.Answered answered && !desk.chance(SILENT_PERCENT)) {
             String id = JsonMembers.parse(answered.json()).text("id");
-            var unused = desk.chance(RELEASE_PERCENT)
+            var _ = desk.chance(RELEASE_PERCENT)
                     ? ask(desk, "budget.release", Map.of("id", id))
                     : ask(
                             desk,

@@ -49,7 +49,7 @@ public final class IdempotencyLoad extends Workload {
             Order sent = order == null ? make(desk) : order;
             boolean isForgery = order != null && desk.chance(FORGERY_PERCENT);
             var forged = new KeyOperation.Put(sent.operation().key(), Words.json("\"forged\""));
-            var unused = desk.anyClient()
+            var _ = desk.anyClient()
                     .commit(sent.id(), List.of(isForgery ? forged : sent.operation()), sent.conditions());
         };
     }

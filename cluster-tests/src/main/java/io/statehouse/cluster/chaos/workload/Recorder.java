@@ -50,7 +50,7 @@ public final class Recorder {
             return ended(id, request, Failures.outcomeOf(e), answeredBy.get(), Failures.answerIn(e));
         } catch (RuntimeException e) {
             // An unexpected exception fails the run. Record the outcome as unknown first.
-            var unused = ended(id, request, Outcome.UNKNOWN, AnsweredBy.UNKNOWN, null);
+            var _ = ended(id, request, Outcome.UNKNOWN, AnsweredBy.UNKNOWN, null);
             throw e;
         }
     }

@@ -73,7 +73,7 @@ public final class SessionLoad extends Workload {
                     append(fences, desk);
                 }
                 if (!fences.isEmpty() && desk.chance(RELEASE_PERCENT)) {
-                    var unused = desk.execute("lease.release", Map.of("fences", fences));
+                    var _ = desk.execute("lease.release", Map.of("fences", fences));
                 }
             }
         };
@@ -83,7 +83,7 @@ public final class SessionLoad extends Workload {
         RecordedClient client = desk.anyClient();
         int session = desk.random().nextInt(SESSIONS);
         long from = Math.max(1, newest.get(session).get() - TAIL);
-        var unused = client.query("events.read", Map.of("id", name(session), "from_seq", from));
+        var _ = client.query("events.read", Map.of("id", name(session), "from_seq", from));
     }
 
     private void append(List<Map<String, Object>> fences, Desk desk) {

@@ -33,7 +33,7 @@ public final class SetLoad extends Workload {
     Actor hire(Desk desk) {
         return () -> {
             if (desk.chance(SCAN_PERCENT)) {
-                var unused = desk.anyClient().ask(scan(elements.get()));
+                var _ = desk.anyClient().ask(scan(elements.get()));
             } else {
                 add(desk, 1 + desk.random().nextInt(ELEMENTS_AT_ONCE_MAX));
             }
@@ -46,7 +46,7 @@ public final class SetLoad extends Workload {
         for (long element = first; element < first + count; element++) {
             operations.add(Words.put(set(element).key("element-" + element), element));
         }
-        var unused = desk.commit(operations);
+        var _ = desk.commit(operations);
     }
 
     private static Request.Scan scan(long element) {

@@ -101,7 +101,7 @@ public final class StagedLoad extends Workload {
 
     private static void abort(TxnId id, Desk desk) {
         var request = AbortRequest.newBuilder().setTxnId(id.value()).build();
-        var unused = desk.record(new Request.Abort(id), () -> {
+        var _ = desk.record(new Request.Abort(id), () -> {
             var unusedAnswer = stub(desk).abort(request);
             return new Response.Done();
         });

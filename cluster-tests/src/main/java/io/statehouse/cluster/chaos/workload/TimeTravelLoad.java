@@ -57,7 +57,7 @@ public final class TimeTravelLoad extends Workload {
                 }
             } else {
                 Request.Question question = question();
-                var unused = desk.anyNode().ask(question);
+                var _ = desk.anyNode().ask(question);
             }
         }
 

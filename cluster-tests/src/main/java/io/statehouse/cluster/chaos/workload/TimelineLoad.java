@@ -63,7 +63,7 @@ public final class TimelineLoad extends Workload {
         for (int key = 0; key < KEYS; key++) {
             puts.add(put(key));
         }
-        var unused = desk.commit(puts);
+        var _ = desk.commit(puts);
     }
 
     private static String key(int number) {
@@ -107,7 +107,7 @@ public final class TimelineLoad extends Workload {
             if (now == null) {
                 branch = fork();
             } else if (desk.chance(PARENT_PERCENT)) {
-                var unused = desk.commit(List.of(put(desk.random().nextInt(KEYS))));
+                var _ = desk.commit(List.of(put(desk.random().nextInt(KEYS))));
             } else if (desk.chance(LOOK_PERCENT)) {
                 look(now);
             } else if (now.unwritten().isEmpty()) {
@@ -159,7 +159,7 @@ public final class TimelineLoad extends Workload {
                     .id(id.value())
                     .put(TRUNK.id(), key, Json.of(value))
                     .build();
-            var unused = change(
+            var _ = change(
                     id,
                     "timeline.put",
                     Map.of("timeline", on.name(), "key", key, "value", value),
@@ -196,11 +196,11 @@ public final class TimelineLoad extends Workload {
                         merge(done, MergeChoice.MERGE_CHOICE_REFUSE) || merge(done, MergeChoice.MERGE_CHOICE_THEIRS);
                 if (isMerged && desk.chance(AGAIN_PERCENT)) {
                     // A second merge must find nothing left to merge.
-                    var unused = merge(done, MergeChoice.MERGE_CHOICE_THEIRS);
+                    var _ = merge(done, MergeChoice.MERGE_CHOICE_THEIRS);
                 }
             }
             TxnId id = desk.client().newId();
-            var unused = change(id, "timeline.delete", Map.of("timeline", done.name()), () -> {
+            var _ = change(id, "timeline.delete", Map.of("timeline", done.name()), () -> {
                 var deleted = stub().deleteTimeline(DeleteTimelineRequest.newBuilder()
                         .setNamespace(Agent.DEFAULT_NAMESPACE)
                         .setNumber(done.number())
@@ -239,7 +239,7 @@ public final class TimelineLoad extends Workload {
 
         private void ask(String method, Branch about, Supplier<List<Map<String, Object>>> rows) {
             var params = json(Map.of("timeline", about.name()));
-            var unused = record(new Request.Query(method, params), () -> Map.of("rows", rows.get()));
+            var _ = record(new Request.Query(method, params), () -> Map.of("rows", rows.get()));
         }
 
         private @Nullable Response record(Request request, Supplier<Map<String, ?>> call) {

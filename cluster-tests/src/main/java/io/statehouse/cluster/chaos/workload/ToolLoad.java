@@ -53,7 +53,7 @@ public final class ToolLoad extends Workload {
                     : 0;
             if (token > 0 && !desk.chance(SILENT_PERCENT)) {
                 var output = Map.of("n", outputs.incrementAndGet());
-                var unused = desk.execute(
+                var _ = desk.execute(
                         "tools.finish",
                         Map.of("key", key(effect), "token", token, "outcome", "succeeded", "output", output));
             }

@@ -82,7 +82,7 @@ public final class WatchLoad extends Workload {
         @Override
         public void act() {
             long stay = desk.random().nextLong(STAY_MIN.toMillis(), STAY_MAX.toMillis());
-            var unused = watch(Duration.ofMillis(stay), null);
+            var _ = watch(Duration.ofMillis(stay), null);
         }
 
         @Override

@@ -44,7 +44,7 @@ final class RegisterCalls {
             Key key = keyOf(call);
             Timed<RegisterOperation> timed = key == null ? null : timed(call);
             if (key != null && timed != null) {
-                byKey.computeIfAbsent(key, unused -> new ArrayList<>()).add(new Touch(call, timed));
+                byKey.computeIfAbsent(key, _ -> new ArrayList<>()).add(new Touch(call, timed));
             }
         }
         for (Call call : history.callsOf(Load.AUDIT).toList()) {

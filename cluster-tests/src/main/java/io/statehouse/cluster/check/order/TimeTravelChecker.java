@@ -36,7 +36,7 @@ public final class TimeTravelChecker implements Checker {
                 findings.add(Anomaly.PAST_CHANGED, other, call);
             }
             if (answers != null) {
-                boolean unused = answers.judgeSeen(call);
+                boolean _ = answers.judgeSeen(call);
             }
         }
         return findings.verdict(examined);

@@ -77,7 +77,7 @@ public final class StagedChecker implements Checker {
     }
 
     private static Staging of(TxnId id, Map<TxnId, Staging> stagings) {
-        return stagings.computeIfAbsent(id, unused -> new Staging());
+        return stagings.computeIfAbsent(id, _ -> new Staging());
     }
 
     private static void judgeAnswers(Staging staging, Findings findings) {

@@ -62,7 +62,7 @@ class ComparisonReportTest {
 
     private static void requireWellFormed(Collection<String> drawings) throws Exception {
         for (String drawing : drawings) {
-            var unused = DocumentBuilderFactory.newInstance()
+            var _ = DocumentBuilderFactory.newInstance()
                     .newDocumentBuilder()
                     .parse(new InputSource(new StringReader(drawing)));
         }

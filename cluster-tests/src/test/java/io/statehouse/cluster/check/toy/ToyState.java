@@ -80,7 +80,7 @@ final class ToyState {
             long version = at(key, Long.MAX_VALUE).version() + versionStep;
             versions.add(version);
             JsonBytes value = operation instanceof KeyOperation.Put put ? put.value() : null;
-            cells.computeIfAbsent(key, unused -> new ArrayList<>()).add(new Cell(value, version, commitTs));
+            cells.computeIfAbsent(key, _ -> new ArrayList<>()).add(new Cell(value, version, commitTs));
             events.add(
                     value == null
                             ? new KeyEvent.EntryDeleted(key, version)

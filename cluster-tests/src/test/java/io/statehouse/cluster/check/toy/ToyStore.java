@@ -16,6 +16,7 @@ import io.statehouse.statemachine.command.KeyOperation;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -237,7 +238,7 @@ final class ToyStore {
         for (String element : text.substring(1, text.length() - 1).split(", ", -1)) {
             elements.add(Long.parseLong(element));
         }
-        return elements;
+        return Collections.unmodifiableList(elements);
     }
 
     private Response begin() {

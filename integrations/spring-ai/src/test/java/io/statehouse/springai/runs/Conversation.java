@@ -323,7 +323,7 @@ final class Conversation implements AutoCloseable {
         var approvals = db.agentLayer().approvals("ada");
         if (step.has("decide")) {
             for (var pending : approvals.pending()) {
-                var unused = text(step, "decide").equals("approved")
+                var _ = text(step, "decide").equals("approved")
                         ? approvals.approve(pending, "ada", "checked")
                         : approvals.refuse(pending, "ada", "checked");
             }

@@ -362,7 +362,7 @@ class FailClosedTest {
     private void approveAll() {
         var approvals = client.agentLayer().approvals("ada");
         for (var pending : approvals.pending()) {
-            var unused = approvals.approve(pending, "ada", "checked");
+            var _ = approvals.approve(pending, "ada", "checked");
         }
     }
 

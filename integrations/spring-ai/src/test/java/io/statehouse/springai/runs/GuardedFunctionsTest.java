@@ -180,7 +180,7 @@ class GuardedFunctionsTest {
     private void decide(boolean isApproved) {
         var approvals = client.agentLayer().approvals("ada");
         var pending = approvals.pending().get(0);
-        var unused = isApproved ? approvals.approve(pending, "ada", "") : approvals.refuse(pending, "ada", "");
+        var _ = isApproved ? approvals.approve(pending, "ada", "") : approvals.refuse(pending, "ada", "");
     }
 
     private static String say(

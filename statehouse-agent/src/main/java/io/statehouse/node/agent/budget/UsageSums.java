@@ -124,7 +124,7 @@ final class UsageSums {
 
     private static @Nullable String day(String name, @Nullable String day) {
         if (day != null) {
-            long unused = Field.millis(name, day + "T00:00:00Z");
+            long _ = Field.millis(name, day + "T00:00:00Z");
         }
         return day;
     }

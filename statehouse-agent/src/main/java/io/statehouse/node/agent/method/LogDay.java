@@ -105,7 +105,7 @@ public record LogDay(String name, List<CommitCondition> conditions) {
                             List.of(new KeyOperation.Delete(key(call))),
                             List.of(new CommitCondition.VersionEquals(key(call), version)));
             String day = of(requested.wallMillis());
-            var unused = call.withNewId()
+            var _ = call.withNewId()
                     .commitBlind(
                             List.of(new KeyOperation.Put(
                                     key(call),

@@ -264,7 +264,7 @@ public final class MethodCall implements Keyspace {
 
     /** Like {@link Decisions#indexed}, after a read barrier. It works for about a second at most. */
     public ListPage<String> indexed(IndexRule rule, @Nullable String after, int max) {
-        var unused = read(StateView::at);
+        var _ = read(StateView::at);
         return decisions.indexed(rule, after, max, endOfWait(INDEXING_MILLIS));
     }
 

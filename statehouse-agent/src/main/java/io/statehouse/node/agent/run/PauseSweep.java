@@ -122,7 +122,7 @@ final class PauseSweep {
             while (isIncomplete && latest != null) {
                 Consumer<RunTable> sweep = latest;
                 isIncomplete = false;
-                var unused = new SessionDecision(call.withNewId(), sessionId, null)
+                var _ = new SessionDecision(call.withNewId(), sessionId, null)
                         .commit(
                                 change -> {
                                     sweep.accept(new RunTable(change));

@@ -39,7 +39,7 @@ final class AuditedListener<Q> extends SimpleForwardingServerCallListener<Q> {
         synchronized (this) {
             isWaiting = true;
         }
-        var unused = audit.get().whenCompleteAsync((written, failure) -> begin(failure), threads);
+        var _ = audit.get().whenCompleteAsync((written, failure) -> begin(failure), threads);
     }
 
     private void begin(@Nullable Throwable failure) {

@@ -161,7 +161,7 @@ public final class Calls implements ServerInterceptor {
                 NodeHealth.requireNotBehind(log);
             }
         } catch (PendingRefusal pending) {
-            var unused = pending.error().thenAccept(served::close);
+            var _ = pending.error().thenAccept(served::close);
             return new ServerCall.Listener<>() {};
         } catch (RuntimeException e) {
             served.close("1".equals(headers.get(NO_FORWARD)) ? redirects.insteadOf(e) : e);
@@ -319,7 +319,7 @@ public final class Calls implements ServerInterceptor {
         Context context = Context.current();
         Executor threads = caller().threads();
         // A pending future is completed on one of the log's threads.
-        var unused = future.isDone()
+        var _ = future.isDone()
                 ? future.whenComplete((result, failure) -> finish(observer, form, result, failure))
                 : future.whenComplete((result, failure) ->
                         sender(threads).execute(context.wrap(() -> finish(observer, form, result, failure))));

@@ -54,7 +54,7 @@ record CommitStreamEndpoint(
     private void serve(CallContext caller, StreamedCommit request, CallStream<StreamedCommit, StreamedAnswer> stream) {
         long arrived = System.nanoTime();
         long number = request.getNumber();
-        var unused = begin(caller, request, stream).whenComplete((response, failure) -> {
+        var _ = begin(caller, request, stream).whenComplete((response, failure) -> {
             StreamedAnswer result = response(number, response, failure);
             streams.ended(
                     request.hasExecute() ? "Execute" : "Commit", arrived, result.hasError() ? result.getError() : null);

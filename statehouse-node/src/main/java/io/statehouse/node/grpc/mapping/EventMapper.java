@@ -139,7 +139,7 @@ public record EventMapper(boolean isOfOneAgent, ValueForm form, int messageBytes
     }
 
     private void setListed(Operation.Builder operation, ValueForm.Listed listed) {
-        var unused = form.isStruct() ? operation.setValue(listed.struct()) : operation.setJson(listed.json());
+        var _ = form.isStruct() ? operation.setValue(listed.struct()) : operation.setJson(listed.json());
         if (listed.error() != null) {
             operation.setValueError(listed.error());
         }

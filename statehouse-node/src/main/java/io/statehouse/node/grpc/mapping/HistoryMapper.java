@@ -105,7 +105,7 @@ public final class HistoryMapper {
                     .setValueBytes(value.size());
         } else if (value != null && (form.isStruct() || value.isInParts())) {
             ValueForm.Listed listed = value.isInParts() ? ValueForm.inParts(value) : form.listed(value, bytesMax);
-            var unused = form.isStruct() ? version.setValue(listed.struct()) : version.setJson(listed.json());
+            var _ = form.isStruct() ? version.setValue(listed.struct()) : version.setJson(listed.json());
             if (listed.error() != null) {
                 version.setValueError(listed.error());
             }

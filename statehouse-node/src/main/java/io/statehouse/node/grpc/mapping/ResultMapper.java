@@ -84,7 +84,7 @@ public final class ResultMapper {
             response.setValue(form.alone(value));
         } else if (value != null) {
             Data data = form.data(value);
-            var unused = data == null ? response.setJson(bytes(value)) : response.setData(data);
+            var _ = data == null ? response.setJson(bytes(value)) : response.setData(data);
         }
         return response.setExists(value != null)
                 .setVersion(entry.version())
@@ -124,7 +124,7 @@ public final class ResultMapper {
             response.setStart(form.start(namespace, value)).setValueBytes(value.size());
         } else if (value != null && (form.isStruct() || value.isInParts())) {
             ValueForm.Listed listed = value.isInParts() ? ValueForm.inParts(value) : form.listed(value, bytesMax);
-            var unused = form.isStruct() ? response.setValue(listed.struct()) : response.setJson(listed.json());
+            var _ = form.isStruct() ? response.setValue(listed.struct()) : response.setJson(listed.json());
             if (listed.error() != null) {
                 response.setValueError(listed.error());
             }
@@ -133,7 +133,7 @@ public final class ResultMapper {
             }
         } else if (value != null) {
             Data data = form.data(value);
-            var unused = data == null ? response.setJson(bytes(value)) : response.setData(data);
+            var _ = data == null ? response.setJson(bytes(value)) : response.setData(data);
         }
         return response.build();
     }

@@ -185,7 +185,7 @@ public final class GatheredReads implements CallStream.Handler<StreamedRead, Str
                     latestDeadline.timeLeft().compareTo(read.caller().timeLeft()) < 0 ? read.caller() : latestDeadline;
         }
         try {
-            var unused = state.read(latestDeadline, null, ReadPoint.NOW, view -> response(group, view, stream))
+            var _ = state.read(latestDeadline, null, ReadPoint.NOW, view -> response(group, view, stream))
                     .whenComplete((responses, failure) -> {
                         if (failure == null) {
                             over(group, responses);

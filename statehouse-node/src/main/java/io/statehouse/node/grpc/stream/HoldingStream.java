@@ -97,8 +97,7 @@ public abstract class HoldingStream<H, M> {
         }
         CompletableFuture<Void> next = new CompletableFuture<>();
         waiting = next;
-        var unused =
-                next.completeOnTimeout(null, leftMillis, TimeUnit.MILLISECONDS).thenRun(steps::wake);
+        var _ = next.completeOnTimeout(null, leftMillis, TimeUnit.MILLISECONDS).thenRun(steps::wake);
     }
 
     private void fail(Throwable failure) {

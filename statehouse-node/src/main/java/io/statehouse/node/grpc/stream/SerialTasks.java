@@ -47,7 +47,7 @@ final class SerialTasks<T> {
     /** Runs the first step once the source is open. Must be called before the call's handler returns. */
     void start(ServerCallStreamObserver<?> observer, CompletableFuture<T> opened) {
         observer.setOnReadyHandler(this::wake);
-        var unused = opened.whenComplete((opening, failure) -> {
+        var _ = opened.whenComplete((opening, failure) -> {
             if (failure != null) {
                 failed.accept(failure);
             } else {

@@ -135,7 +135,7 @@ public final class WatchStream {
             next.cancel(false);
             return;
         }
-        var unused = next.copy()
+        var _ = next.copy()
                 .completeOnTimeout(null, time.toNanos(), TimeUnit.NANOSECONDS)
                 .whenComplete((ignored, failure) -> {
                     // A canceled future was replaced by a later step, which has its own wake-up.

@@ -42,7 +42,7 @@ final class GrpcTransport implements Transport, AutoCloseable {
 
     @Override
     public <Q extends Message> void call(MethodDescriptor<Q, ?> method, Q request) {
-        Object unused = response(method, request);
+        Object _ = response(method, request);
     }
 
     <Q, R> R response(MethodDescriptor<Q, R> method, Q request) {

@@ -36,7 +36,7 @@ record HttpTransport(String address, String token) implements Transport {
             connection.getOutputStream().write(inlined(PRINTER.print(request)).getBytes(StandardCharsets.UTF_8));
             // Throws for an error status. Reading to the end lets the connection be reused.
             try (InputStream response = connection.getInputStream()) {
-                byte[] unused = response.readAllBytes();
+                byte[] _ = response.readAllBytes();
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -96,7 +96,7 @@ class AbandonedRequestsTest extends RunFixture {
             Attempt run = start("s" + round, "r");
             String id = "racing-" + round;
 
-            List<Boolean> unused = race(
+            List<Boolean> _ = race(
                     2,
                     n -> n == 0
                             ? abandon(run, id)

@@ -78,7 +78,7 @@ class CarriedFactsTest extends RestoreFixture {
         call("runs.cancel", cancelled.ref("'reason':'fraud'"));
         call("runs.cancel", failed.ref());
         if (source.equals("newer base")) {
-            var unused = ClusterServiceGrpc.newBlockingStub(admin())
+            var _ = ClusterServiceGrpc.newBlockingStub(admin())
                     .takeArchiveBase(TakeArchiveBaseRequest.getDefaultInstance());
         }
         start("later", "r", user("ada")).execute("t1", "succeeded", key("secret", "secret"));

@@ -45,7 +45,7 @@ class RecordKindTest {
                     List.of(),
                     List.of(),
                     new CommitOrigin("", "", List.of(new CommitOrigin.Label("statehouse.method", "runs.veto"))));
-            var unused = state.execute(
+            var _ = state.execute(
                     new LogPosition(1, 0), new LoggedBatch(new Stamp(1, new byte[32]), 1, 1, List.of(commit)));
 
             assertThatThrownBy(() -> StoredKinds.assertListed(state)).hasMessageContaining(agent + " " + name);

@@ -173,7 +173,7 @@ abstract class RestoreFixture extends RunFixture {
     }
 
     void releaseNewRuns() {
-        var unused = ClusterServiceGrpc.newBlockingStub(admin())
+        var _ = ClusterServiceGrpc.newBlockingStub(admin())
                 .releaseNewRuns(ReleaseNewRunsRequest.newBuilder()
                         .setTxnId(UUID.randomUUID().toString())
                         .build());

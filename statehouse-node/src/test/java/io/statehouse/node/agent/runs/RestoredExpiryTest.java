@@ -28,7 +28,7 @@ class RestoredExpiryTest extends RestoreFixture {
                 .isTrue();
         assertThat(call("runs.attention", "{}").object("restore").flag("is_deletion_suspended"))
                 .isTrue();
-        var unused = ClusterServiceGrpc.newBlockingStub(admin())
+        var _ = ClusterServiceGrpc.newBlockingStub(admin())
                 .resumeDeletion(
                         ResumeDeletionRequest.newBuilder().setTxnId("resume").build());
         await().atMost(TIMEOUT).until(() -> !exists());

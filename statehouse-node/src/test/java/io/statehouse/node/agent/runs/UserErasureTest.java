@@ -394,7 +394,7 @@ class UserErasureTest extends RunFixture {
 
     private TreeStore restored(TreeStore backup) {
         TreeStore store = backup.copy();
-        int unused = OfflineErasure.apply(
+        int _ = OfflineErasure.apply(
                 StateMachine.open(store, Limits.DEFAULT),
                 log().query(machine -> machine.erasures().list(0, Integer.MAX_VALUE)));
         return store;

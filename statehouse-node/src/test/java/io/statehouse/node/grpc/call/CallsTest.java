@@ -89,7 +89,7 @@ class CallsTest {
 
     private <Q, R> void begin(int count, MethodDescriptor<Q, R> method) {
         for (int i = 0; i < count; i++) {
-            var unused = calls.interceptCall(new Call<>(method), new Metadata(), (call, headers) -> {
+            var _ = calls.interceptCall(new Call<>(method), new Metadata(), (call, headers) -> {
                 context = Context.current();
                 return new ServerCall.Listener<>() {};
             });

@@ -264,17 +264,16 @@ class GatheredReadsTest {
     }
 
     private static <T> T proxy(Class<T> type, Object behind, Observer observer) {
-        return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, (unused, method, given) -> {
-                    var arguments = given == null ? new Object[0] : given;
-                    return observer.call(method, arguments, () -> {
-                        try {
-                            return method.invoke(behind, arguments);
-                        } catch (InvocationTargetException e) {
-                            throw e.getTargetException();
-                        }
-                    });
-                }));
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, given) -> {
+            var arguments = given == null ? new Object[0] : given;
+            return observer.call(method, arguments, () -> {
+                try {
+                    return method.invoke(behind, arguments);
+                } catch (InvocationTargetException e) {
+                    throw e.getTargetException();
+                }
+            });
+        }));
     }
 
     /** Takes answers when it is ready. */

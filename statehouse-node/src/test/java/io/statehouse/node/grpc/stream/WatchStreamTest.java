@@ -80,8 +80,7 @@ class WatchStreamTest {
 
     private static void commit(ReplicatedLog log, String id, Agent agent) {
         var put = new KeyOperation.Put(agent.key("often"), JsonBytes.ofTrusted("1".getBytes(StandardCharsets.UTF_8)));
-        var unused = log.propose(
-                        new CommitTransaction(new TxnId(id), List.of(put), List.of(), List.of(), CommitOrigin.NONE))
+        var _ = log.propose(new CommitTransaction(new TxnId(id), List.of(put), List.of(), List.of(), CommitOrigin.NONE))
                 .join();
     }
 
@@ -126,7 +125,7 @@ class WatchStreamTest {
             idle.advance(commit -> seen.add(commit.commitTs()));
             woken.advance(commit -> seen.add(commit.commitTs()));
             var keepOne = new RetentionLimits(0, 0, 1);
-            var unused = log.propose(new SetRetention(new TxnId("keep"), Agent.DEFAULT_NAMESPACE, keepOne))
+            var _ = log.propose(new SetRetention(new TxnId("keep"), Agent.DEFAULT_NAMESPACE, keepOne))
                     .join();
             commit(log, "first", BOB);
             commit(log, "second", BOB);

@@ -16,7 +16,7 @@ public final class ConnectionCut {
         // An interrupted thread does not give the calls under way the time to finish.
         Thread.currentThread().interrupt();
         connections.close();
-        boolean unused = Thread.interrupted();
+        boolean _ = Thread.interrupted();
         // The second time it waits for the end.
         connections.close();
     }

@@ -31,7 +31,7 @@ class ElectionTimerTest {
 
             // From now on entries are committed and not applied.
             server.getStateMachine().pause();
-            var unused = cluster.log("n1").propose(LogCommands.put("t2", "k", "2"));
+            var _ = cluster.log("n1").propose(LogCommands.put("t2", "k", "2"));
 
             await("a longer wait")
                     .atMost(SOON)

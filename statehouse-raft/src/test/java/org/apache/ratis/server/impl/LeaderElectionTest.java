@@ -101,7 +101,7 @@ class LeaderElectionTest {
             assertThat(voter.getState().getCurrentTerm()).isEqualTo(won);
 
             // The member learns of the next term, and starts an election for the one after it.
-            var unused = candidate.changeToFollowerAndPersistMetadata(won + 1, false, "a later term");
+            var _ = candidate.changeToFollowerAndPersistMetadata(won + 1, false, "a later term");
             candidate.changeToCandidate(true);
         }
         assertThat(winner.join(SOON)).isTrue();
@@ -130,7 +130,7 @@ class LeaderElectionTest {
             assertThat(candidate.getState().getLeaderId())
                     .as("the leader, which a starting election forgets")
                     .isEqualTo(server("n1").getId());
-            var unused = candidate.changeToFollowerAndPersistMetadata(term, false, "a heartbeat");
+            var _ = candidate.changeToFollowerAndPersistMetadata(term, false, "a heartbeat");
         }
         assertThat(election.join(SOON)).isTrue();
 
@@ -143,7 +143,7 @@ class LeaderElectionTest {
     }
 
     private CompletableFuture<Void> delivery(long term) {
-        return deliveries.computeIfAbsent(term, unused -> new CompletableFuture<>());
+        return deliveries.computeIfAbsent(term, _ -> new CompletableFuture<>());
     }
 
     private static Thread awaitStalledElection(RaftServerImpl candidate) {

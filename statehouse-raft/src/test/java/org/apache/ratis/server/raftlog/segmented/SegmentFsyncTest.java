@@ -89,7 +89,7 @@ class SegmentFsyncTest {
         try (var recording = new Recording()) {
             recording.enable("jdk.FileForce").withoutThreshold();
             recording.start();
-            var unused = action.call();
+            var _ = action.call();
             recording.stop();
             recording.dump(file);
         }
