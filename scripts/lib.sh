@@ -3,9 +3,9 @@
 
 set -euo pipefail
 
-readonly JAVA_MIN=21
+readonly JAVA_MIN=25
 
-# The flags of `jvm.flags` in pom.xml: quiet on every Java from 21 on, where native code is loaded and Unsafe is used.
+# The flags of `jvm.flags` in pom.xml: they silence the warnings about native code and Unsafe.
 readonly JVM_FLAGS=(
   -XX:+IgnoreUnrecognizedVMOptions
   --enable-native-access=ALL-UNNAMED
@@ -193,28 +193,27 @@ require_jdk() {
   find_jdk && return 0
   say "statehouse: no JDK $JAVA_MIN or newer was found (JAVA_HOME, PATH, /usr/lib/jvm, SDKMAN and the like)."
   say "Install one; it need not become the default. For example:"
-  say "  Debian 13, Ubuntu:  sudo apt-get install openjdk-21-jdk-headless"
-  say "  Fedora:             sudo dnf install java-21-openjdk-devel"
-  say "  macOS:              brew install openjdk@21"
-  say "  anywhere:           https://sdkman.io, then: sdk install java 21-tem"
+  say "  Debian 13, Ubuntu:  sudo apt-get install openjdk-25-jdk-headless"
+  say "  Fedora:             sudo dnf install java-25-openjdk-devel"
+  say "  macOS:              brew install openjdk@25"
+  say "  anywhere:           https://sdkman.io, then: sdk install java 25-tem"
   exit 1
 }
 
-# Whether there are npm and a Node for what is written in TypeScript. Before 20.10 the test runner cannot be told how many files to
-# run at once.
+# Whether there are npm and a Node for what is written in TypeScript.
 has_node() {
-  local major minor
+  local major
   command -v npm >/dev/null || return 1
-  IFS=. read -r major minor _ <<<"$(node --version 2>/dev/null)"
+  IFS=. read -r major _ <<<"$(node --version 2>/dev/null)"
   major="${major#v}"
-  [ "${major:-0}" -gt 20 ] || { [ "${major:-0}" -eq 20 ] && [ "$minor" -ge 10 ]; }
+  [ "${major:-0}" -ge 26 ]
 }
 
 require_node() {
   has_node && return 0
-  say "statehouse: Node 20.10 or newer and npm are needed for what is written in TypeScript."
-  say "Install nodejs and npm. Where that Node is older, as in Debian 12, add another one for this clone:"
-  say "  npm install --prefix target/node node@22 npm@10 && export PATH=\"\$PWD/target/node/node_modules/.bin:\$PATH\""
+  say "statehouse: Node 26 or newer and npm are needed for what is written in TypeScript."
+  say "Install nodejs and npm. Where that Node is older, as in Debian, add another one for this clone:"
+  say "  npm install --prefix target/node node@26 npm@11 && export PATH=\"\$PWD/target/node/node_modules/.bin:\$PATH\""
   exit 1
 }
 
@@ -269,34 +268,20 @@ startup_archive() { printf '%s/run/%s-java%s.archive\n' "$(distribution)" "$1" "
 
 # Prints the flags that make a program's archive (make FILE) or use it (use FILE), silent where it does not fit.
 archive_flags() {
-  if [ "$(java_major "$3")" -ge 25 ]; then
-    # The JVM would also cache machine code for this CPU, and run it unchecked on one that lacks its instructions. Images and home
-    # directories are shared between machines.
-    printf '%s\n' -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching
-    case "$1" in
-      make) printf '%s\n' "-XX:AOTCacheOutput=$2" ;;
-      use) printf '%s\n' "-XX:AOTCache=$2" '-Xlog:disable' '-Xlog:all=error:stderr' '-Xlog:aot*=off:stderr' '-Xlog:cds*=off:stderr' ;;
-    esac
-  else
-    case "$1" in
-      make) printf '%s\n' "-XX:ArchiveClassesAtExit=$2" ;;
-      use) printf '%s\n' "-XX:SharedArchiveFile=$2" '-Xlog:disable' '-Xlog:all=error:stderr' '-Xlog:cds*=off:stderr' ;;
-    esac
-  fi
-}
-
-# Before Java 25 an archive builds on one of the JDK's own, which a runtime made by jlink does not have yet.
-require_base_archive() {
-  if [ "$(java_major "$1")" -lt 25 ] && ! ls "$1"/lib/server/classes*.jsa >/dev/null 2>&1; then
-    "$1/bin/java" -Xshare:dump >/dev/null 2>&1 || true
-  fi
+  # The JVM would also cache machine code for this CPU, and run it unchecked on one that lacks its instructions. Images and home
+  # directories are shared between machines.
+  printf '%s\n' -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching
+  case "$1" in
+    make) printf '%s\n' "-XX:AOTCacheOutput=$2" ;;
+    use) printf '%s\n' "-XX:AOTCache=$2" '-Xlog:disable' '-Xlog:all=error:stderr' '-Xlog:aot*=off:stderr' '-Xlog:cds*=off:stderr' ;;
+  esac
 }
 
 # Prints the path of this installation's AOT cache in the user's cache directory. Fails if it has no use for one: a checkout and
-# a warmed installation have their own archive, and Java before 25 cannot create it in one step.
+# a warmed installation have their own archive.
 user_startup_cache() {
   local directory="${XDG_CACHE_HOME:-}" runtime="$STATEHOUSE_ROOT/runtime" major key
-  if is_clone || ! major="$(java_major "$runtime")" || [ "$major" -lt 25 ] ||
+  if is_clone || ! major="$(java_major "$runtime")" ||
     [ -f "$STATEHOUSE_ROOT/run/statehoused-java$major.archive" ]; then return 1; fi
   if [ -z "$directory" ]; then
     [ -n "${HOME:-}" ] || return 1
@@ -329,10 +314,10 @@ run_java() {
   fi
   archive="${startup_cache:-$(startup_archive "$name" "$java_home")}"
   if [ -n "${STATEHOUSE_ARCHIVE:-}" ]; then
-    while IFS= read -r flag; do flags+=("$flag"); done < <(archive_flags make "$STATEHOUSE_ARCHIVE" "$java_home")
+    while IFS= read -r flag; do flags+=("$flag"); done < <(archive_flags make "$STATEHOUSE_ARCHIVE")
   elif [ -f "$archive" ] && [ -z "$(find "$(distribution)/lib" -name '*.jar' -newer "$archive" -print | sed -n 1p)" ]; then
     # One that is older than a jar would run the classes of before.
-    while IFS= read -r flag; do flags+=("$flag"); done < <(archive_flags use "$archive" "$java_home")
+    while IFS= read -r flag; do flags+=("$flag"); done < <(archive_flags use "$archive")
   fi
   CLASSPATH="$(class_path "$name")"
   export CLASSPATH

@@ -20,6 +20,9 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+      - uses: actions/setup-python@v5
+        with:
+          python-version-file: .python-version
       - id: table
         run: |
           matrix="$(./scripts/nightly --matrix)"
@@ -46,9 +49,8 @@ jobs:
           # The bank test builds the released clients from the history.
           fetch-depth: 0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      # .ci/run installs SeaweedFS and rclone with it.
-      - if: contains(matrix.tools, 's3')
-        uses: mamba-org/setup-micromamba@v2
+      # .ci/run installs Python, SeaweedFS and rclone with it.
+      - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
           micromamba-binary-path: /usr/local/bin/micromamba

@@ -29,17 +29,17 @@ jobs:
           persist-credentials: false
           # A test installs from this checkout's Git URL, and uv cannot fetch from a shallow repository.
           fetch-depth: 0
-      # The startup cache needs Java 25, and Temurin's runtime works with old versions of glibc.
+      # Temurin's runtime works with old versions of glibc.
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
           java-version: "25"
       - uses: actions/setup-python@v5
         with:
-          python-version: "3.12"
+          python-version: "3.15"
       - uses: actions/setup-node@v4
         with:
-          node-version: "22"
+          node-version: "26"
       - if: matrix.everything
         run: ./scripts/package --release target/release
       - if: ${{ !matrix.everything }}
