@@ -9,6 +9,7 @@ import com.google.gson.Strictness;
 import com.google.gson.reflect.TypeToken;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
+import com.google.gson.stream.MalformedJsonException;
 import io.statehouse.proto.agent.RawJson;
 import io.statehouse.proto.text.Printable;
 import java.io.IOException;
@@ -64,8 +65,8 @@ public final class Json {
      */
     public static Json parse(String text) {
         GsonVersion.require();
-        try (var reader = strictReader(text)) {
-            walk(reader);
+        try {
+            validate(text);
         } catch (IOException | IllegalStateException e) {
             if (String.valueOf(e.getMessage()).startsWith("Nesting limit")) {
                 throw new IllegalArgumentException("nested deeper than " + JsonWriting.DEPTH_MAX + " levels", e);
@@ -211,7 +212,7 @@ public final class Json {
      * @throws IllegalStateException if the value is nested deeper than 255 levels
      */
     public @Nullable Object toJava() {
-        try (var reader = strictReader(text())) {
+        try (var reader = new PathReader(text(), PathReader.ROOT)) {
             JsonElement element = JsonWriting.ELEMENTS.read(reader);
             return JsonWriting.toJava(element);
         } catch (IOException | JsonParseException e) {
@@ -296,6 +297,15 @@ public final class Json {
     @SuppressWarnings("UnusedMethod") // Jackson calls it.
     private static Json fromJackson(Object value) {
         return of(value);
+    }
+
+    private static void validate(String text) throws IOException {
+        try {
+            walk(strictReader(text));
+        } catch (MalformedJsonException _) {
+            // RFC 8259 allows lone surrogates, but Gson 2.15 refuses them. Their replacements keep every position.
+            walk(strictReader(text.replaceAll("\\p{Cs}", "?").replaceAll("\\\\u[dD]", "\\\\u0")));
+        }
     }
 
     private static JsonReader strictReader(String text) {

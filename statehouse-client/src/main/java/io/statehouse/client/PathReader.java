@@ -1,13 +1,15 @@
 package io.statehouse.client;
 
 import com.google.gson.JsonSyntaxException;
-import com.google.gson.Strictness;
 import com.google.gson.TypeAdapter;
 import com.google.gson.stream.JsonReader;
 import java.io.IOException;
 import java.io.StringReader;
 
-/** Reads a JSON value, or a part of one, so that errors name their path in the whole value. */
+/**
+ * Reads a valid JSON value, or a part of one, so that errors name their path in the whole value. It is not strict,
+ * because Gson would then refuse lone surrogates.
+ */
 final class PathReader extends JsonReader {
     static final String ROOT = "$";
 
@@ -16,7 +18,6 @@ final class PathReader extends JsonReader {
     PathReader(String json, String start) {
         super(new StringReader(json));
         this.start = start;
-        setStrictness(Strictness.STRICT);
     }
 
     <T> T read(TypeAdapter<T> adapter) throws IOException {
