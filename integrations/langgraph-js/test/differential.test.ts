@@ -12,7 +12,7 @@ import {
   type Item,
   MemorySaver,
 } from "@langchain/langgraph-checkpoint";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { StatehouseSaver, StatehouseStore } from "../src/index.js";
 import { collect } from "../src/saver/paging.js";

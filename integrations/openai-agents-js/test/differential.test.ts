@@ -8,7 +8,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import { type AgentInputItem, MemorySession, UserError } from "@openai/agents";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { StatehouseSession } from "../src/index.js";
 import { options, said } from "./common.js";
 

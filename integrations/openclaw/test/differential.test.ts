@@ -8,7 +8,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Statehouse } from "statehouse-client";
 import { ToolCalls } from "../src/calls.js";
 import type { Message } from "../src/host.js";
