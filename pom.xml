@@ -48,7 +48,8 @@
     <ratis.version>3.3.0</ratis.version>
     <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
     <rocksdb.version>11.14.0</rocksdb.version>
-    <protobuf.version>4.37.1</protobuf.version>
+    <!-- No newer than Spring Boot's: generated code that is compiled against 4.37 calls a method that 4.36 lacks. -->
+    <protobuf.version>4.36.2</protobuf.version>
     <grpc.version>1.86.0</grpc.version>
     <netty.version>4.2.22.Final</netty.version>
     <jetty.version>12.1.16</jetty.version>

@@ -268,7 +268,7 @@
                 <artifactItem>
                   <groupId>org.webjars.npm</groupId>
                   <artifactId>preact</artifactId>
-                  <version>10.28.0</version>
+                  <version>10.26.4</version>
                   <includes>**/preact.module.js,**/hooks.module.js,**/LICENSE</includes>
                   <fileMappers>
                     <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper />

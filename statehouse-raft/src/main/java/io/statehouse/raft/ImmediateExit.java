@@ -33,7 +33,7 @@ final class ImmediateExit {
     }
 
     /** Returns null on a platform that has no native linker. */
-    @SuppressWarnings("restricted")
+    @SuppressWarnings("restricted") // The signature matches that of _exit.
     private static @Nullable MethodHandle find() {
         try {
             Linker linker = Linker.nativeLinker();
