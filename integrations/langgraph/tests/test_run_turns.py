@@ -10,6 +10,7 @@ from refunds import isolated
 from run_turns import WAIT, Turns
 
 from langgraph_checkpoint_statehouse import StatehouseSaver
+from langgraph_checkpoint_statehouse._saver.writer import Writer
 from langgraph_checkpoint_statehouse.middleware import StatehouseMiddleware
 from statehouse.runs import Recording, RunLost, RunStopped
 from statehouse.runs.binding import current_rerun
@@ -79,6 +80,24 @@ class TestAttached(GraphTurns):
             first.result(WAIT)
         thought.set()
         assert (second.result(WAIT), asyncio.run(other.say("thanks"))) == ("think", "think, thanks")
+
+    def test_stopped_worker_whose_checkpoint_rereads_the_thread_has_lost_its_run(self, desk, monkeypatch):
+        slow, other = Attached(desk, lease=2), Attached(desk)
+        isolated(slow.house)
+        first = desk.send(slow, "pay A")
+        desk.lose_lease(slow)
+        desk.operator.stop("s")
+        second = desk.send(other, "think")
+        thought = desk.thoughts.get(timeout=WAIT)
+        # The checkpoint may precede the task's writes, and find its parent no longer cached.
+        monkeypatch.setattr(Writer, "put_writes", lambda *_: (request for request in ()))
+        monkeypatch.setattr(slow.served.checkpointer._memory, "parent", lambda _: None)
+        desk.proceed.set()
+        with pytest.raises(RunLost):
+            first.result(WAIT)
+        monkeypatch.undo()
+        thought.set()
+        assert second.result(WAIT).endswith("think")
 
     def test_stopped_worker_cannot_write_between_the_next_turns_read_and_its_write(self, desk):
         slow, other = Attached(desk, lease=2), Attached(desk)

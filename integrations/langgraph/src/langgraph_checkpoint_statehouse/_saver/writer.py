@@ -206,12 +206,14 @@ class Writer:
         self, origin: Place, ticket: Ticket | None, is_guarded: bool, run: str | None, own_id: str = ""
     ) -> Flow[tuple[Head, Parent]]:
         """Reads the current head and the parent checkpoint, and raises if the writer may not continue."""
-        entry, record, deleted = yield _reads.pairs(
-            [(origin.agent, key) for key in (origin.head, origin.checkpoint, DELETED)], None
+        entry, record, deleted, taken = yield _reads.pairs(
+            [(origin.agent, key) for key in (origin.head, origin.checkpoint, DELETED, TAKEN)], None
         )
         head = Head.of(entry)
         if ticket and deleted.commit_ts > ticket.head.since:
             raise ThreadDeleted(origin.thread_id)
+        if self.fence and self.fence.since is not None and taken.commit_ts > self.fence.since:
+            raise self.fence.lost()
         expected = (origin.id, own_id or origin.id, ticket.head.newest if ticket else origin.id)
         # Parallel calls of a subgraph with `checkpointer=True` share a namespace but belong to one run.
         is_overtaken = head.newest not in expected and not self.memory.is_claimed_by(origin.at(head.newest), run)
