@@ -19,7 +19,7 @@ interface SdkCall {
 const current = sharedState("ai-sdk/current", () => new AsyncLocalStorage<SdkCall | undefined>());
 const byExecute = sharedState("ai-sdk/byExecute", () => new WeakMap<object, StartAside>());
 /** Node collects a channel to which nothing refers. */
-const channel = tracingChannel("ai:telemetry");
+const channel = tracingChannel<object, SdkCall | undefined>("ai:telemetry");
 
 /** Makes the SDK carry each call's identity into its callbacks. */
 export function followCallbacks(): void {
