@@ -78,7 +78,8 @@
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <version>3.3.1</version>
+      <!-- That of Spring Boot, which selects jackson-annotations. -->
+      <version>3.1.9</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
