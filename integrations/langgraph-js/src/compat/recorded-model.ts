@@ -15,7 +15,8 @@ export class RecordedModel extends RunnableLambda<Input, AIMessage> {
 
   constructor(model: Model, record: RecordCall) {
     super({ func: (input: Input, config: RunnableConfig) => record(input, (all) => model.invoke(all, config)) });
-    this.streaming = RunnableLambda.from((input: Input, config) => Object(chunksOf(model, record, input, config)));
+    // LangChain calls `next` on the iterable, so that must be the iterator itself.
+    this.streaming = RunnableLambda.from((input: Input, config) => Object(chunksOf(model, record, input, config).values()));
   }
 
   override transform(inputs: AsyncGenerator<Input>, options: Partial<RunnableConfig> = {}): AsyncGenerator<AIMessage> {
