@@ -6,7 +6,7 @@ import * as internal from "@openai/agents-core/utils/internal";
 import { type BaseRecorder, isPatched, isRerun, reportFailedPatch, requirePrivateNames } from "statehouse-client/internal";
 
 /** The versions in the lock file. */
-export const TESTED = { "@openai/agents": "0.20.0", openai: "7.82.1" };
+export const TESTED = { "@openai/agents": "0.20.0", openai: "7.83.0" };
 
 /** Throws `GuardError` if the SDK lacks one of the names. */
 export function requireFramework(): void {

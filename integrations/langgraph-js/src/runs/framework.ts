@@ -6,7 +6,7 @@ import { Pregel } from "@langchain/langgraph/pregel";
 import { requirePrivateNames } from "statehouse-client/internal";
 
 /** The versions in the lock file. */
-export const TESTED = { "@langchain/core": "1.5.1", "@langchain/langgraph": "1.7.5", langchain: "1.6.7" };
+export const TESTED = { "@langchain/core": "1.5.7", "@langchain/langgraph": "1.8.3", langchain: "1.6.16" };
 
 /** Throws `GuardError` if a method that the middleware wraps is missing. Calls would otherwise go unrecorded and uncharged. */
 export function requireFramework(): void {
