@@ -43,7 +43,8 @@ for (const name of BINDINGS) {
   test(`${name} of 0.4 compiles and runs with this client`, () => {
     const binding = join(home, "integrations", name);
     linkDependencies(join(ROOT, "integrations", name), binding);
-    compile(binding);
+    // Those sources were written for the types of Node 20.
+    compile(binding, "--typeRoots", join(PACKAGE, "node_modules/@released-types"));
     run(binding, process.execPath, "../testing/runs/released-binding.js", name, cluster.addresses);
   });
 }
