@@ -1,8 +1,9 @@
-"""Reads the signature of an application's function."""
+"""Reads and copies the signature of an application's function."""
 
 import inspect
 import sys
 from collections.abc import Callable
+from functools import update_wrapper
 from typing import Any
 
 
@@ -13,3 +14,11 @@ def signature(function: Callable[..., Any]) -> inspect.Signature:
 
         return inspect.signature(function, annotation_format=Format.FORWARDREF)
     return inspect.signature(function)
+
+
+def wrapping(function: Callable[..., Any], wrapper: Callable[..., Any]) -> Callable[..., Any]:
+    """Like `functools.wraps`, which since Python 3.14 loses annotations that were assigned to `__annotations__`."""
+    update_wrapper(wrapper, function)
+    if getattr(function, "__annotate__", None) is None:
+        wrapper.__annotations__ = getattr(function, "__annotations__", {})
+    return wrapper

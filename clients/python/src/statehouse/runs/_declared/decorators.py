@@ -4,13 +4,14 @@ import sys
 from collections.abc import AsyncIterator, Callable, Iterator, Mapping
 from contextlib import aclosing
 from dataclasses import replace
-from functools import partial, wraps
+from functools import partial
 from inspect import BoundArguments, isasyncgenfunction, isfunction, isgeneratorfunction, ismethod
 from typing import Any, ClassVar, ParamSpec, Protocol, TypeVar
 from weakref import WeakKeyDictionary
 
 from .._common.info import RunOptions, checked_options
 from .._common.messages import Json
+from .._common.signatures import wrapping
 from .._core.served import EntryPoint
 from .._guards.guard import Guard
 from .._guards.keys import once_per_run
@@ -153,7 +154,7 @@ def _wrapper(function: Function, call: Callable[[BoundArguments], Any], is_async
 
     target = function.target
     if is_async or function.is_async:
-        return wraps(target)(awaiting)
-    return wraps(target)(
-        astreaming if isasyncgenfunction(target) else streaming if isgeneratorfunction(target) else blocking
+        return wrapping(target, awaiting)
+    return wrapping(
+        target, astreaming if isasyncgenfunction(target) else streaming if isgeneratorfunction(target) else blocking
     )

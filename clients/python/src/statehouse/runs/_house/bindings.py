@@ -1,7 +1,6 @@
 """Finds the binding for an agent or a tool."""
 
 from collections.abc import Callable, Collection
-from functools import wraps
 from importlib import import_module
 from importlib.util import find_spec
 from inspect import Signature, iscoroutinefunction, isroutine
@@ -9,7 +8,7 @@ from types import ModuleType
 from typing import Any, Protocol, cast
 
 from .._base import BaseRecorder
-from .._common.signatures import signature
+from .._common.signatures import signature, wrapping
 
 _LANGGRAPH = ("langgraph_checkpoint_statehouse", "langgraph-checkpoint-statehouse[runs]")
 _BINDINGS = {
@@ -59,7 +58,7 @@ def named(implementation: Callable[..., Any], name: str, returns: Any = None) ->
     def blocking(*args: Any, **kwargs: Any) -> Any:
         return implementation(*args, **kwargs)
 
-    function: Any = wraps(implementation)(awaiting if iscoroutinefunction(implementation) else blocking)
+    function: Any = wrapping(implementation, awaiting if iscoroutinefunction(implementation) else blocking)
     declared = signature(implementation)
     # The tool's schema describes these. LangChain's MCP adapter annotates each of them as the whole dict.
     parameters = [
