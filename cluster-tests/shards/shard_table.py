@@ -292,6 +292,7 @@ SHARDS = (
         "python-client",
         ("clients/python/*",),
         inputs=(SERVER, PYTHON, PYTHON_ADAPTERS, TYPESCRIPT, CASES, EXAMPLES, MANUAL),
+        tools=("old_python",),
         summary="The rest of the Python client",
     ),
     Shard(

@@ -213,8 +213,6 @@ def main() -> None:
 
     home = ROOT / "target" / "python{}.{}".format(*sys.version_info)
     checks = Checks()
-    if chosen.oldest and sys.version_info >= (3, 14):
-        sys.exit("the oldest grpcio has no wheel for this Python; name Python 3.13 in PYTHON")
     if chosen.pin:
         enter(home.with_name(f"{home.name}-pin"))
         pins.update(ROOT, {python: [one for one in PACKAGES if fits(one, python)] for python in pins.PYTHONS})
@@ -222,7 +220,8 @@ def main() -> None:
         end, resolution = ("oldest", "lowest-direct") if chosen.oldest else ("newest", "highest")
         # Not the dev group, because grpcio-tools would choose the versions. A skipped test fails ./scripts/test --all.
         tools = ["pytest", "django", "duckdb", "opentelemetry-api", "genai-prices"]
-        enter(home.with_name(f"{home.name}-{end}"), tools, [f"--resolution={resolution}", f"--editable={CLIENT}"])
+        client = [f"--resolution={resolution}", "--only-binary=grpcio", f"--editable={CLIENT}"]
+        enter(home.with_name(f"{home.name}-{end}"), tools, client)
         ignored = [f"--ignore=tests/test_{name}.py" for name in ("made", "layout", "wrap")]
         checks.tests([CLIENT], [*ignored, *for_pytest])
     else:

@@ -1,14 +1,13 @@
-"""CrewAI needs older OpenAI and MCP SDKs than the other tests, so its recipe runs in an environment of its own."""
+"""CrewAI needs an older Python and older SDKs than the other tests, so its recipe runs in an environment of its own."""
 
 import os
 import subprocess
-import sys
 from pathlib import Path
 
 import pytest
 from nodes import ROOT
 
-CREWAI = "crewai==1.15.44"
+CREWAI = "crewai==1.15.57"
 OFFLINE = {
     "CREWAI_DISABLE_TELEMETRY": "true",
     "CREWAI_DISABLE_TRACKING": "true",
@@ -22,7 +21,7 @@ OFFLINE = {
 def test_the_recipe_pays_once_and_only_with_approval(address, namespace, tmp_path):
     python = tmp_path / "venv" / "bin" / "python"
     for command in (
-        ["venv", f"--python={sys.executable}", tmp_path / "venv"],
+        ["venv", "--python=3.13", tmp_path / "venv"],
         ["pip", "install", f"--python={python}", CREWAI, f"--editable={ROOT / 'clients/python'}"],
     ):
         subprocess.run(["uv", "--quiet", *command], env=os.environ | {"UV_SYSTEM_CERTS": "1"}, check=True)
