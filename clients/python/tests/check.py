@@ -135,7 +135,9 @@ class Checks:
             verify = ("pyright", "--verifytypes", "statehouse", "--ignoreexternal")
             self.run("types that a caller sees", *verify, folder=CLIENT)
             self.scripts()
-        self.run("released API", "python", str(CLIENT / "tools" / "check_api.py"))
+        # It parses every adapter, and an older Python lacks their syntax.
+        if fits(Path("integrations/langgraph")):
+            self.run("released API", "python", str(CLIENT / "tools" / "check_api.py"))
 
     def scripts(self) -> None:
         """Checks the Python programs outside the packages, and that all packages have the same version."""
