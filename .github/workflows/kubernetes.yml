@@ -38,7 +38,7 @@ jobs:
           java-version: "25"
       - uses: actions/setup-python@v5
         with:
-          python-version: "3.15"
+          python-version: "3.14"
       - uses: azure/setup-helm@v4
         with:
           version: v4.2.0

@@ -36,7 +36,7 @@ jobs:
           java-version: "25"
       - uses: actions/setup-python@v5
         with:
-          python-version: "3.15"
+          python-version: "3.14"
       - uses: actions/setup-node@v4
         with:
           node-version: "26"

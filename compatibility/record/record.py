@@ -32,7 +32,7 @@ from transcript import Transcript
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 JAVA_ADAPTERS = ("integrations/langchain4j", "integrations/langgraph4j", "integrations/spring-ai")
-PYTHON, RUSTIC_PYTHON = "3.15", "3.13"
+PYTHON, RUSTIC_PYTHON = "3.14", "3.13"
 NPM_PACKAGES = (
     "clients/typescript",
     "integrations/ai-sdk",

@@ -12,8 +12,8 @@ Python = tuple[int, int]
 Pins = dict[str, str]
 
 FILE = Path(__file__).resolve().parents[1] / "constraints.txt"
-PYTHONS: Sequence[Python] = [(3, 13), (3, 15)]
-"""Those of Rustic AI and of all else. A newer one is not pinned, because the pinned versions may have no wheels for it."""
+PYTHONS: Sequence[Python] = [(3, 13), (3, 14), (3, 15)]
+"""A newer Python is not pinned, because the pinned versions may have no wheels for it."""
 WHEELS = ("--only-binary=:all:", "--no-binary=json-merge-patch")
 """The options of uv that allow no package which needs a compiler. The exception has no wheel, but is pure Python."""
 VARIABLES = {"UV_SYSTEM_CERTS": "1", "MACOSX_DEPLOYMENT_TARGET": "15.0"}

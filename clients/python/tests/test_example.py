@@ -30,7 +30,7 @@ def test_of_two_plans_one_is_merged_and_says_why(address: str) -> None:
     ]
 
 
-@pytest.mark.skipif(sys.version_info < (3, 15), reason="the demo needs Python 3.15")
+@pytest.mark.skipif(sys.version_info < (3, 14), reason="the demo needs Python 3.14")
 @pytest.mark.parametrize("is_installed", [True, False])
 def test_the_demo_builds_the_server_only_if_none_is_installed(tmp_path: Path, is_installed: bool) -> None:
     """Runs the real script in an unbuilt checkout whose build and demo only report that they ran."""

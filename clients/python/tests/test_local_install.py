@@ -116,7 +116,7 @@ def test_python_packages(installer, packages, project):
     check_example(project, environment(project, programs), ["python", "-u", "example.py"], "buyer", "order")
 
 
-@pytest.mark.skipif(sys.version_info < (3, 15), reason="the LangGraph adapter needs Python 3.15")
+@pytest.mark.skipif(sys.version_info < (3, 14), reason="the LangGraph adapter needs Python 3.14")
 def test_readme_program_and_support_desk(packages, project):
     programs = project / ".venv/bin"
     venv.create(programs.parent)
@@ -149,7 +149,7 @@ def test_readme_program_and_support_desk(packages, project):
 @pytest.mark.parametrize("processor", ["x86_64", "aarch64"])
 @pytest.mark.parametrize("system", ["manylinux_2_39", "apple-darwin"])
 def test_pins_install_without_a_compiler_on_each_release_runner(processor, system):
-    resolve = [Path(sys.prefix, "bin/uv"), "pip", "compile", "--quiet", "--no-deps", "--python-version=3.15"]
+    resolve = [Path(sys.prefix, "bin/uv"), "pip", "compile", "--quiet", "--no-deps", "--python-version=3.14"]
     resolve += [f"--python-platform={processor}-{system}", *pins.WHEELS, pins.FILE.relative_to(ROOT)]
     subprocess.run(resolve, cwd=ROOT, env=os.environ | pins.VARIABLES, check=True)
 

@@ -16,7 +16,7 @@ from statehouse import House
 
 pytestmark = [
     pytest.mark.long,
-    pytest.mark.skipif(sys.version_info < (3, 15), reason="the frameworks need Python 3.15"),
+    pytest.mark.skipif(sys.version_info < (3, 14), reason="the frameworks need Python 3.14"),
 ]
 
 BILL = {"invoice": "A-1"}
