@@ -11,6 +11,7 @@ import pytest
 RUN = Path(__file__).resolve().parents[3] / "examples" / "python" / "run"
 
 
+@pytest.mark.skipif(sys.version_info < (3, 14), reason="the example needs Python 3.14")
 def test_of_two_plans_one_is_merged_and_says_why(address: str) -> None:
     environment = os.environ | {"STATEHOUSE_ADDRESS": address, "PYTHON": sys.executable}
     command = [str(RUN), "two-plans"]
