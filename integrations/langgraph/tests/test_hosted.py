@@ -34,7 +34,7 @@ def server(statehouse_address, tmp_path_factory):
     shutil.copy(Path(__file__).with_name("hosted_app.py"), home)
     (home / "langgraph.json").write_text(json.dumps(PROJECT))
     (ledger := home / "ledger").touch()
-    program = environment("langgraph-server", "langgraph-cli[inmem]") / "langgraph"
+    program = environment("langgraph-server", "langgraph-cli[inmem]", "langgraph-api[inmem]") / "langgraph"
     command = [program, "dev", "--no-browser", "--no-reload", "--host=127.0.0.1", f"--port={port}"]
     variables = {name: value for name, value in os.environ.items() if not name.startswith(("LANGSMITH", "LANGCHAIN"))}
     variables |= OFFLINE | {"STATEHOUSE_ADDRESS": statehouse_address, "SHOP_NAMESPACE": namespace}
