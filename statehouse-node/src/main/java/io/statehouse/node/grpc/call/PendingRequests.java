@@ -49,6 +49,8 @@ public final class PendingRequests {
             calls.values().stream()
                     .limit(COMPARED_MAX)
                     .max(Comparator.comparingInt(each -> byCaller.getOrDefault(each.account(), 0)))
+                    // A burst may have drained during the search, leaving only the calls of others.
+                    .filter(_ -> count.get() > max)
                     .ifPresent(this::evict);
         }
     }
