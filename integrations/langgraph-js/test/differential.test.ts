@@ -4,7 +4,7 @@
  * STATEHOUSE_TEST_SEED selects other sequences, and STATEHOUSE_TEST_EXAMPLES sets their number.
  */
 
-import { Annotation, Command, DeltaChannel, interrupt, START, StateGraph } from "@langchain/langgraph";
+import { Annotation, Command, DeltaChannel, EmptyInputError, interrupt, START, StateGraph } from "@langchain/langgraph";
 import {
   type BaseCheckpointSaver,
   type BaseStore,
@@ -86,7 +86,13 @@ async function onGraph(checkpointer: BaseCheckpointSaver, thread_id: string, ope
     await (states[0]?.next.length ? graph.invoke(new Command({ resume: [operation.value] }), thread) : undefined);
   } else if (old !== undefined) {
     const log = operation.kind === "fork" ? [operation.value] : operation.position;
-    await graph.invoke(null, operation.kind === "replay" ? old : await graph.updateState(old, { log }, "echo"));
+    const from = operation.kind === "replay" ? old : await graph.updateState(old, { log }, "echo");
+    try {
+      await graph.invoke(null, from);
+    } catch (error) {
+      // With the durability "exit", a thread begins with an empty checkpoint, which LangGraph cannot replay.
+      return error instanceof EmptyInputError ? error.name : Promise.reject(error);
+    }
   }
   return history();
 }

@@ -42,6 +42,7 @@ def test_the_oldest_releases_install_with_prices_and_pass_the_tests(statehouse_a
         NEWER,
         *(f"tests/test_{name}.py" for name in TESTS),
     ]
-    variables = os.environ | OFFLINE | {"STATEHOUSE_TEST_ADDRESS": statehouse_address}
+    # LangGraph 1.2 deadlocks if the checkpoints of a delta channel fill its thread pool, whose size follows the CPUs.
+    variables = os.environ | OFFLINE | {"STATEHOUSE_TEST_ADDRESS": statehouse_address, "PYTHON_CPU_COUNT": "28"}
     done = subprocess.run(command, cwd=PACKAGE, env=variables, capture_output=True, text=True)
     assert done.returncode == 0, done.stdout[-20_000:] + done.stderr
