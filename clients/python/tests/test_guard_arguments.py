@@ -2,7 +2,8 @@
 
 import asyncio
 import os
-from collections.abc import Sequence
+import sys
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
@@ -13,9 +14,10 @@ from typing import Any
 from uuid import UUID, uuid4
 
 import pytest
-from drawn_arguments import EXACT, LOSSY, Cart, Line, Method, Payee, Row, Transfer, change, draw, state
+from drawn_arguments import EXACT, LOSSY, Cart, Level, Line, Method, Payee, Row, Transfer, change, draw, state
 from pydantic import BaseModel, Field, PrivateAttr, SecretStr
 from run_conversations import eventually
+from typing_extensions import sentinel
 
 from statehouse.runs import (
     NOT_DONE,
@@ -629,3 +631,47 @@ def test_a_recorder_refuses_a_function_that_meets_the_key_or_approval_of_its_nam
         with pytest.raises(GuardError, match="another function named remove"):
             Customers().remove(id)
     assert Drafts().remove(7) == "draft"
+
+
+OMITTED = sentinel("OMITTED")
+
+
+@pytest.mark.parametrize("kind", [int, str])
+def test_a_sentinel_reaches_the_function_as_itself(db, house, kind):
+    calls = []
+    pay = declared(house.guard, kind | OMITTED, calls, key="id", approval=lambda value: value is OMITTED)
+    assert approve(db, partial(pay, "A", OMITTED)) == {"id": "A", "value": "OMITTED"}
+    pay("A", OMITTED)
+    pay("B", kind(5))
+    with pytest.raises(KeyConflict):
+        pay("A", kind(5))
+    assert calls == [OMITTED, kind(5)]
+
+
+def test_the_name_of_a_sentinel_cannot_use_its_approval(db, house):
+    calls = []
+    pay = declared(house.guard, str | OMITTED, calls, key="id", approval=True)
+    approve(db, partial(pay, "A", OMITTED))
+    with pytest.raises(GuardError, match="round trip"):
+        pay("A", "OMITTED")
+    assert calls == []
+
+
+if sys.version_info >= (3, 15):
+    from builtins import frozendict
+
+    @pytest.mark.parametrize("kind", [frozendict, Mapping])
+    def test_a_frozendict_is_approved_by_its_members(db, house, kind):
+        calls, prices = [], frozendict(tea=Decimal("1.50"))
+        pay = declared(house.guard, kind[str, Decimal], calls, key="id", approval=True)
+        assert approve(db, partial(pay, "A", prices)) == {"id": "A", "value": {"tea": "1.50"}}
+        pay("A", prices)
+        with pytest.raises(KeyConflict):
+            pay("A", prices | {"tea": Decimal(2)})
+        assert calls == [prices]
+        assert isinstance(calls[0], kind)
+
+    def test_a_frozendict_does_not_hide_a_member_of_another_type(house):
+        pay = declared(house.guard, frozendict[str, Any], [], key="id")
+        with pytest.raises(GuardError, match="round trip"):
+            pay("A", frozendict(count=Level.LOW))

@@ -1,6 +1,7 @@
 """Rebuilds a value from its JSON form by its type annotation."""
 
 import base64
+import builtins
 import dataclasses
 import re
 import sys
@@ -24,6 +25,9 @@ from .._core.declaration import is_json
 from .._guards.arguments import is_secret, real_form
 
 SEQUENCES = (list, Sequence, MutableSequence, Collection, Iterable)
+_MAPPINGS = (dict, Mapping, MutableMapping)
+FROZEN_DICT: Any = getattr(builtins, "frozendict", dict)
+"""Python has it since 3.15."""
 _FROM_TEXT = (Decimal, UUID, PurePath, Fraction, IPv4Address, IPv6Address, IPv4Network, IPv6Network)
 _DURATION = re.compile(r"(?:(-?\d+) days?, )?(\d+):(\d\d):(\d\d)(?:\.(\d{6}))?")
 
@@ -39,7 +43,11 @@ def rebuilt(annotation: Any, stored: Any, is_exact: bool = False) -> Any:
     if inner := (members[0] if origin is Annotated else _aliased(annotation)):
         return build(inner, stored)
     if origin in (Union, types.UnionType):
-        return _first_fit([partial(build, member, stored) for member in members], stored, is_exact)
+        # A sentinel is stored as its name, which `str` would accept too.
+        ordered = sorted(members, key=_is_sentinel, reverse=True)
+        return _first_fit([partial(build, member, stored) for member in ordered], stored, is_exact)
+    if _is_sentinel(annotation):
+        return {str(annotation): annotation}[stored]
     if annotation in (None, types.NoneType):
         return _checked(stored, types.NoneType)
     if origin is Literal and is_exact:
@@ -51,9 +59,10 @@ def rebuilt(annotation: Any, stored: Any, is_exact: bool = False) -> Any:
         return _first_fit([validated, partial(_assembled, kind, stored)], stored, True) if is_exact else validated()
     if issubclass(kind, dict) and hasattr(kind, "__total__"):
         return _members(get_type_hints(kind), stored, build)
-    if kind in (dict, Mapping, MutableMapping):
+    if kind in (*_MAPPINGS, FROZEN_DICT):
         key, value = members or (Any, Any)
-        return {_key(key, name, build): build(value, one) for name, one in _checked(stored, dict).items()}
+        mapping = {_key(key, name, build): build(value, one) for name, one in _checked(stored, dict).items()}
+        return mapping if kind in _MAPPINGS else kind(mapping)
     if kind in (*SEQUENCES, set, frozenset, AbstractSet) or issubclass(kind, tuple):
         return _collection(kind, members, _checked(stored, list), build)
     return _scalar(kind, stored, is_exact)
@@ -75,7 +84,7 @@ def is_same(original: Any, copy: Any) -> bool:
         return is_same(original.get_secret_value(), copy.get_secret_value())
     if is_model(original) or dataclasses.is_dataclass(original):
         return is_same(_state(original), _state(copy))
-    if isinstance(original, dict):
+    if isinstance(original, dict | FROZEN_DICT):
         return is_same(set(original), set(copy)) and all(is_same(original[name], copy[name]) for name in original)
     if isinstance(original, set | frozenset):
         twins = {one: one for one in copy}
@@ -130,6 +139,11 @@ def _aliased(annotation: Any) -> Any:
     """Returns the type behind a `NewType` or a `type` statement, or None."""
     member = {"NewType": "__supertype__", "TypeAliasType": "__value__"}.get(type(annotation).__name__)
     return getattr(annotation, member) if member else None
+
+
+def _is_sentinel(annotation: Any) -> bool:
+    """Recognizes the built-in class of Python 3.15, and its backport in `typing_extensions`."""
+    return type(annotation).__name__ == "sentinel"
 
 
 def _first_fit(builders: Sequence[Callable[[], Any]], stored: Any, is_exact: bool) -> Any:

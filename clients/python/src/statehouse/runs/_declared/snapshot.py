@@ -25,7 +25,7 @@ from .._core.steps import NotStarted
 from .._guards.arguments import Arguments, Place, at, decimals_in, put, real_form, without
 from .._guards.guard import GuardError
 from .defaults import Defaults
-from .forms import SEQUENCES, is_same, mark_unset, unset_fields
+from .forms import FROZEN_DICT, SEQUENCES, is_same, mark_unset, unset_fields
 from .parameters import Parameters
 
 RECEIVER = "self"
@@ -181,6 +181,8 @@ class ExactSnapshot(Snapshot):
         options = get_args(annotation) if get_origin(annotation) in (Union, UnionType) else [annotation]
         if type(value) is tuple and any(get_origin(one) in SEQUENCES for one in options):
             value = list(value)
+        if type(value) is FROZEN_DICT and any((get_origin(one) or one) is Mapping for one in options):
+            value = dict(value)
         with suppress(Exception):
             form, self._unset[name] = real_form(value), unset_fields(value)
             if is_same(value, copy := self._rebuilt(name, form)):
