@@ -499,3 +499,25 @@ test("an external effect may use a transaction, and a Recorder warns of one", as
   assert.equal(await recorder.guard({ name: "credit", key }, pay)({ id: "A" }, open), "paid");
   assert.equal(hints("is in a transaction"), 1);
 });
+
+test("a Temporal value is approved as its text, and reaches the function with its type", async (t) => {
+  const { db, house } = await setUp(t);
+  const texts = {
+    Duration: "P1Y2M3DT4H0.000000005S",
+    Instant: "2027-01-08T10:15:30.000000001Z",
+    PlainDate: "2027-01-08[u-ca=japanese]",
+    PlainDateTime: "2027-01-08T10:15:30",
+    PlainMonthDay: "02-29",
+    PlainTime: "10:15:30",
+    PlainYearMonth: "2027-01",
+    ZonedDateTime: "2026-10-25T02:30:00+01:00[Europe/Oslo]",
+  };
+  const pay = house.guard({ name: "pay", key, approval: true }, ({ value }: Call) => `${value.constructor.name} ${value}`);
+  for (const [id, text] of Object.entries(texts)) {
+    const value = Reflect.get(globalThis, "Temporal")[id].from(text);
+    assert.deepEqual(await approve(db, pay({ id, value })), { id, value: text });
+    assert.equal(await pay({ id, value }), `${id} ${text}`);
+  }
+  const unbalanced = Reflect.get(globalThis, "Temporal").Duration.from({ milliseconds: 1500 });
+  await assert.rejects(pay({ id: "A", value: unbalanced }), /is a Duration, which cannot be rebuilt/);
+});

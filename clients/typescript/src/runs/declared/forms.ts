@@ -2,7 +2,7 @@
 
 import type { TypedArgument } from "../../contract.js";
 import type { Json } from "../../json.js";
-import { isObject, isPlain } from "../common/values.js";
+import { isObject, isPlain, type Members } from "../common/values.js";
 import { at, type Path, put } from "../guards/arguments.js";
 
 const DEPTH_MAX = 100;
@@ -35,7 +35,24 @@ interface Kind {
 
 const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString("base64");
 
+const TEMPORAL_TYPES = "Duration Instant PlainDate PlainDateTime PlainMonthDay PlainTime PlainYearMonth ZonedDateTime";
+
+/** Returns the kind of a `Temporal` class, or none in a runtime that lacks it. Its text has its calendar and time zone. */
+function temporalKind(name: string): Kind[] {
+  const type: { prototype: object; from(text: string): Members } | undefined = Reflect.get(globalThis, "Temporal")?.[name];
+  if (type === undefined) {
+    return [];
+  }
+  // The text of a duration turns 1,500 milliseconds into 1 second and 500 milliseconds.
+  const flatten = (value: Members): string | undefined => {
+    const copy = type.from(String(value));
+    return ["seconds", "milliseconds", "microseconds"].every((unit) => copy[unit] === value[unit]) ? String(value) : undefined;
+  };
+  return [{ name: `Temporal.${name}`, prototype: type.prototype, flatten, rebuild: type.from }];
+}
+
 const KINDS: readonly Kind[] = [
+  ...TEMPORAL_TYPES.split(" ").flatMap(temporalKind),
   { name: "bigint", prototype: BigInt.prototype, flatten: (value) => value, rebuild: BigInt },
   {
     name: "date",
