@@ -32,13 +32,13 @@ record ApprovalDecisions(ApprovalFacts facts) implements EventSource {
             return Optional.empty();
         }
         String id = key.substring(key.indexOf('/') + 1);
-        String type = isVote ? "approval.voted" : "approval.decided";
+        NotificationType type = isVote ? NotificationType.APPROVAL_VOTED : NotificationType.APPROVAL_DECIDED;
         return facts.request(id, commit.commitTs()).map(request -> {
             Map<String, Object> data = ApprovalFacts.data(id, request, "action", "session", "run");
             List.of("decision", "by", "reason").forEach(field -> data.put(field, Fields.text(decision, field)));
             String summary = data.get("by") + " " + data.get("decision") + " " + data.get("action")
                     + (isVote ? "; a second approver is needed." : ".");
-            return facts.notification(type, type, commit.committedAt(), summary, request, data);
+            return facts.notification(type, type.text(), commit.committedAt(), summary, request, data);
         });
     }
 

@@ -44,7 +44,8 @@ record ApprovalExpiries(ApprovalFacts facts, boolean isGranted) implements Event
             data.put("was_approved", isGranted);
             String summary = "The approval for " + data.get("action") + " expired "
                     + (isGranted ? "before it was used." : "unanswered.");
-            return facts.notification("approval.expired", "expiry", commit.committedAt(), summary, request, data);
+            return facts.notification(
+                    NotificationType.APPROVAL_EXPIRED, "expiry", commit.committedAt(), summary, request, data);
         });
     }
 

@@ -43,7 +43,12 @@ record ApprovalFacts(StatehouseClient client, List<String> arguments, List<Strin
 
     /** @param kind distinguishes the id from those of the approval's other notifications */
     Notification notification(
-            String type, String kind, Instant time, String summary, String request, Map<String, Object> data) {
+            NotificationType type,
+            String kind,
+            Instant time,
+            String summary,
+            String request,
+            Map<String, Object> data) {
         if (!arguments.isEmpty()) {
             data.put("arguments", chosen(arguments, path -> argument(request, path)));
         }

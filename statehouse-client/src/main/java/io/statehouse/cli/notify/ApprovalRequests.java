@@ -63,6 +63,7 @@ record ApprovalRequests(ApprovalFacts facts) implements EventSource {
         String requester = Fields.text(request, "requester");
         String summary =
                 (requester.isEmpty() ? "An agent" : requester) + " requests approval for " + data.get("action") + ".";
-        return Optional.of(facts.notification("approval.requested", "approval", time, summary, request, data));
+        return Optional.of(
+                facts.notification(NotificationType.APPROVAL_REQUESTED, "approval", time, summary, request, data));
     }
 }

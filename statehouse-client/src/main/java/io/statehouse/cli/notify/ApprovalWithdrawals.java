@@ -35,7 +35,8 @@ record ApprovalWithdrawals(ApprovalFacts facts) implements EventSource {
             Map<String, Object> data = ApprovalFacts.data(id, request, "action", "session", "run");
             data.put("reason", Fields.text(withdrawal, "reason"));
             String summary = "The approval for " + data.get("action") + " was withdrawn: " + data.get("reason") + ".";
-            return facts.notification("approval.withdrawn", "withdrawal", commit.committedAt(), summary, request, data);
+            return facts.notification(
+                    NotificationType.APPROVAL_WITHDRAWN, "withdrawal", commit.committedAt(), summary, request, data);
         });
     }
 

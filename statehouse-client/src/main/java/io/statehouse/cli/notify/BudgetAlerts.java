@@ -43,7 +43,7 @@ record BudgetAlerts(StatehouseClient client) {
             return Optional.empty();
         }
         boolean isExhausted = spent.compareTo(limit) >= 0;
-        String type = isExhausted ? "budget.exhausted" : "budget.low";
+        NotificationType type = isExhausted ? NotificationType.BUDGET_EXHAUSTED : NotificationType.BUDGET_LOW;
         String namespace = client.options().namespace();
         String subject = JsonText.text(budget, "budget");
         String period = JsonText.text(budget, "period");
@@ -56,7 +56,7 @@ record BudgetAlerts(StatehouseClient client) {
         data.put("limit", limit);
         data.put("spent", spent);
         return Optional.of(new Notification(
-                Notification.idOf(namespace, type, subject, period, span, unit, limit.toPlainString()),
+                Notification.idOf(namespace, type.text(), subject, period, span, unit, limit.toPlainString()),
                 type,
                 Instant.now(),
                 "Budget " + subject + " (" + period + ") is " + (isExhausted ? "exhausted" : "low") + ": "

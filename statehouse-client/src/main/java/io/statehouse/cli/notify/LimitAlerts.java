@@ -65,7 +65,7 @@ record LimitAlerts(StatehouseClient client) {
     private Notification alert(LimitInfo limit, String period, LimitSum sum) {
         String max = Objects.requireNonNull(limit.max());
         boolean isExhausted = new BigDecimal(sum.used()).compareTo(new BigDecimal(max)) >= 0;
-        String type = isExhausted ? "limit.exhausted" : "limit.low";
+        NotificationType type = isExhausted ? NotificationType.LIMIT_EXHAUSTED : NotificationType.LIMIT_LOW;
         String namespace = client.options().namespace();
         Map<String, String> group = new LinkedHashMap<>(Objects.requireNonNullElse(sum.group(), Map.of()));
         group.replaceAll((name, value) -> Fields.shortened(value));
@@ -77,7 +77,7 @@ record LimitAlerts(StatehouseClient client) {
         data.put("max", max);
         data.put("used", sum.used());
         return new Notification(
-                Notification.idOf(namespace, type, sum.id(), max),
+                Notification.idOf(namespace, type.text(), sum.id(), max),
                 type,
                 Instant.now(),
                 "Limit " + limit.name() + " is " + (isExhausted ? "exhausted" : "low") + ": " + sum.used() + " of "

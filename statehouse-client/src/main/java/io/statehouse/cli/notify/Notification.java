@@ -15,12 +15,11 @@ import java.util.Map;
  * An event to deliver.
  *
  * @param id the same for every delivery of this event, by any instance
- * @param type such as {@code approval.requested}
  * @param summary one sentence for a person
  * @param link the dashboard page, relative to {@code /ui/}
  * @param data the fields of this type of event
  */
-record Notification(String id, String type, Instant time, String summary, String link, Map<String, ?> data) {
+record Notification(String id, NotificationType type, Instant time, String summary, String link, Map<String, ?> data) {
     private static final int DIGEST_BYTES = 16;
 
     /** Keeps requests small: a receiver that rejects one for its size would block all later ones. */

@@ -126,7 +126,7 @@ final class Notifier {
 
     private void run(Step step, Lease lease) throws IOException, InterruptedException {
         for (Notification notification : step.notifications()) {
-            if (types.contains(notification.type()) && !unrecorded.contains(notification.id())) {
+            if (types.contains(notification.type().text()) && !unrecorded.contains(notification.id())) {
                 leases.renew(lease, LEASE_TTL);
                 deliver(notification);
                 unrecorded.add(notification.id());
@@ -222,7 +222,7 @@ final class Notifier {
         alerts.addAll(new LimitAlerts(client).current());
         alerts.addAll(new RunAlerts(client).current());
         alerts.addAll(overdue.current());
-        alerts.removeIf(alert -> !types.contains(alert.type()));
+        alerts.removeIf(alert -> !types.contains(alert.type().text()));
         for (Notification alert : alerts) {
             String key = prefix + alert.id();
             if (!delivered.remove(key)) {

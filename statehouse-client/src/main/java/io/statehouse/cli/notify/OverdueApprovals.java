@@ -29,7 +29,8 @@ record OverdueApprovals(ApprovalFacts facts, Duration after) {
                             JsonText.text(request, "id"), request, "action", "session", "run", "expires_at");
                     String summary = "The approval for " + data.get("action") + " is overdue, and expires at "
                             + data.get("expires_at") + ".";
-                    alerts.add(facts.notification("approval.overdue", "overdue", due, summary, request, data));
+                    alerts.add(facts.notification(
+                            NotificationType.APPROVAL_OVERDUE, "overdue", due, summary, request, data));
                 }
             }
             next = JsonText.text(page, "next");

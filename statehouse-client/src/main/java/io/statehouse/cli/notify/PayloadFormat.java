@@ -21,7 +21,7 @@ enum PayloadFormat {
         switch (this) {
             case JSON -> {
                 body.put("id", notification.id());
-                body.put("type", notification.type());
+                body.put("type", notification.type().text());
                 body.put("timestamp", notification.time().toString());
                 body.put("namespace", namespace);
                 body.put("summary", notification.summary());

@@ -47,21 +47,21 @@ record RunAlerts(StatehouseClient client) {
         Set<String> unserved = new HashSet<>();
         for (StalledRun run : summary.runs()) {
             if (run.status() == RunStatus.PARKED) {
-                alerts.add(alert("run.parked", run, "is parked after " + run.crashes() + " crashes."));
+                alerts.add(alert(NotificationType.RUN_PARKED, run, "is parked after " + run.crashes() + " crashes."));
             } else if (run.status() == RunStatus.ABANDONED) {
-                alerts.add(alert("run.abandoned", run, "has lost its worker."));
+                alerts.add(alert(NotificationType.RUN_ABANDONED, run, "has lost its worker."));
             } else if (unserved.add(run.agent())) {
-                alerts.add(alert("run.unserved", run, "is ready, but no worker takes it."));
+                alerts.add(alert(NotificationType.RUN_UNSERVED, run, "is ready, but no worker takes it."));
             }
         }
         summary.approvals().forEach(approval -> alerts.add(alert(approval)));
         return Collections.unmodifiableList(alerts);
     }
 
-    private Notification alert(String type, StalledRun run, String predicate) {
+    private Notification alert(NotificationType type, StalledRun run, String predicate) {
         String namespace = client.options().namespace();
         return new Notification(
-                Notification.idOf(namespace, type, run.sessionId(), run.id(), Long.toString(run.attempt())),
+                Notification.idOf(namespace, type.text(), run.sessionId(), run.id(), Long.toString(run.attempt())),
                 type,
                 Instant.parse(run.since()),
                 "A run of " + run.agent() + " " + predicate,
@@ -72,9 +72,9 @@ record RunAlerts(StatehouseClient client) {
 
     private Notification alert(UnusedApproval approval) {
         String namespace = client.options().namespace();
-        String type = "approval.unused";
+        NotificationType type = NotificationType.APPROVAL_UNUSED;
         return new Notification(
-                Notification.idOf(namespace, type, approval.id(), approval.since()),
+                Notification.idOf(namespace, type.text(), approval.id(), approval.since()),
                 type,
                 Instant.parse(approval.since()),
                 "The approval for " + approval.action() + " was granted but not executed.",

@@ -7,26 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The options that choose which notifications are sent, and what they include. */
 final class Subscription {
-    private static final List<String> TYPES = List.of(
-            "approval.requested",
-            "approval.voted",
-            "approval.decided",
-            "approval.overdue",
-            "approval.expired",
-            "approval.withdrawn",
-            "approval.unused",
-            "tool.outcome_unknown",
-            "run.abandoned",
-            "run.parked",
-            "run.unserved",
-            "budget.low",
-            "budget.exhausted",
-            "limit.low",
-            "limit.exhausted");
+    private static final List<String> TYPES =
+            Stream.of(NotificationType.values()).map(NotificationType::text).toList();
 
     @Option(
             names = "--type",

@@ -73,7 +73,7 @@ record UnknownOutcomes(StatehouseClient client) implements EventSource {
         return new Notification(
                 // Each claim of a key has its own token.
                 Notification.idOf(namespace, "tool", key, JsonText.field(call.text(), "token")),
-                "tool.outcome_unknown",
+                NotificationType.TOOL_OUTCOME_UNKNOWN,
                 time,
                 "The outcome of " + data.get("tool") + " (" + data.get("key") + ") is unknown.",
                 Notification.linkTo("tool", namespace, "key", key),
