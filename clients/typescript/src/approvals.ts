@@ -59,6 +59,16 @@ const POLL_MS = 1000;
  *
  * Using an approval that is not usable throws `Fenced`, with `details.reason` set to pending, changed, refused, used or
  * expired.
+ *
+ * @example
+ * ```ts
+ * const order = { item: "S-40", pieces: 200 };
+ * const approvals = db.approvals("buyer");
+ * await approvals.request("order-7", "buy", order, { reason: "stock is low" });
+ * if ((await approvals.get("order-7", { waitMs: 3_600_000 })).status === "approved") {
+ *   await approvals.commit("order-7", "buy", order, [put("orders", "7", order)]);
+ * }
+ * ```
  */
 export class Approvals {
   constructor(

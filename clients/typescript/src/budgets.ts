@@ -52,6 +52,13 @@ const UNITS = ["tokens", "money", "calls"] as const;
  *
  * `label:NAME=*` gives each value of the label its own account with those limits, unless the value has
  * a budget for that period.
+ *
+ * @example
+ * ```ts
+ * await db.budgets.set("agent:buyer", { period: "day", money: "25.00" });
+ * const held = await db.budgets.reserve({ agent: "buyer", money: "0.25" });
+ * await db.budgets.settle(held, { money: "0.19" });
+ * ```
  */
 export class Budgets {
   constructor(private readonly calls: Calls) {}

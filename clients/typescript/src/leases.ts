@@ -20,6 +20,17 @@ const TTL_MS = 30_000;
  *
  * A lease can expire between a check and a write, so pass it with the write: `commit([…], { fence: lease })` throws
  * `Fenced` if the lease has expired or was taken over.
+ *
+ * @example
+ * ```ts
+ * import { put } from "statehouse-client";
+ *
+ * const lease = await db.leases("worker-1").acquire("report", { ttlMs: 30_000 });
+ * if (lease) {
+ *   await db.commit([put("ada", "report", "done")], { fence: lease });
+ *   await db.leases("worker-1").release(lease);
+ * }
+ * ```
  */
 export class Leases {
   constructor(

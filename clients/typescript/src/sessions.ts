@@ -107,7 +107,20 @@ const PAGE = 1000;
 /** An event, including the fields that the node adds, must fit in a 1 MiB value. */
 const INLINE_BYTES_MAX = (1 << 20) - 64;
 
-/** Creates, appends to, reads and deletes sessions. */
+/**
+ * Creates, appends to, reads and deletes sessions.
+ *
+ * @example
+ * ```ts
+ * import { RuleBroken } from "statehouse-client";
+ *
+ * await db.sessions.create({ id: "research-7" }).catch((error) => {
+ *   if (!(error instanceof RuleBroken)) throw error;
+ * });
+ * await db.sessions.append("research-7", "user_message", { content: "find it" });
+ * const state = await db.sessions.state("research-7");
+ * ```
+ */
 export class Sessions {
   constructor(private readonly calls: Calls) {}
 

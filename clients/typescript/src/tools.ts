@@ -61,6 +61,11 @@ const RETRY_AFTER_MS_MAX = 3_600_000;
  * If the worker dies before it records the outcome, or the effect throws `EffectUnknown`, nobody knows whether the
  * effect happened. Later calls with that key throw `AmbiguousEffect` until someone records the outcome with
  * `reconcile`.
+ *
+ * @example
+ * ```ts
+ * const receipt = await db.tools("worker-1").once("send_email", { to: "ada" }, () => "sent");
+ * ```
  */
 export class Tools {
   constructor(

@@ -29,7 +29,7 @@ console.log([state.version, receipt, (await db.get("ada", "report")).value, (awa
 export class Shipped {
   private constructor(readonly folder: string) {}
 
-  /** Installs the package and compiles the examples of its page (example.js), the main README (first.js) and the agent guide (guide.js). */
+  /** Installs the package and compiles the examples of its page (example.js), the README (first.js) and the agent layer (guide.js). */
   static at(node: string): Shipped {
     const folder = mkdtempSync(join(tmpdir(), "statehouse-readme-"));
     after(() => rmSync(folder, { recursive: true, force: true }));
@@ -38,14 +38,16 @@ export class Shipped {
     const tarball = readdirSync(folder).find((file) => file.endsWith(".tgz")) as string;
     writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
     shipped.run("npm", "install", "--offline", "--no-audit", "--no-fund", `./${tarball}`);
-    const write = (name: string, readme: string, around = (code: string): string => code): void => {
-      const examples = [...readFileSync(readme, "utf8").matchAll(/^```ts\n(.*?)^```$/gms)].map(([, code]) => code);
+    const read = (file: string): string => readFileSync(join(PACKAGE, file), "utf8");
+    const write = (name: string, text: string, around = (code: string): string => code): void => {
+      const examples = [...text.matchAll(/^```ts\n(.*?)^```$/gms)].map(([, code]) => code);
       assert(examples.length > 0);
       writeFileSync(join(folder, name), around(examples.join("\n")).replaceAll(/localhost:3030(,localhost:\d+)*/g, node));
     };
-    write("example.ts", join(PACKAGE, "../../docs/clients/typescript.md"));
-    write("first.ts", join(PACKAGE, "../../README.md"), (code) => `${code}await db.close();`);
-    write("guide.ts", join(PACKAGE, "../../docs/agents.md"), aroundGuide);
+    write("example.ts", read("../../docs/clients/typescript.md"));
+    write("first.ts", read("../../README.md"), (code) => `${code}await db.close();`);
+    const classes = ["sessions", "tools", "leases", "approvals", "budgets"].map((name) => read(`src/${name}.ts`));
+    write("guide.ts", classes.join("").replace(/^ \* ?/gm, ""), aroundGuide);
     const sources = ["example.ts", "first.ts", "guide.ts"];
     shipped.run(join(PACKAGE, "node_modules/.bin/tsc"), ...sources, "--types", "", ...STRICT.split(" "));
     return shipped;

@@ -4,14 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.statehouse.node.TestNode;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Programs of the README and the manual, compiled as they stand there, and run twice. */
 class ReadmeTest {
     private static final Pattern PROGRAM = Pattern.compile("(?s)```java\n(.*?)```");
+    private static final Pattern SNIPPET = Pattern.compile("(?s)\\{@snippet :\n(.*?) \\* }\n \\*/");
     private static final String QUICKSTART = "localhost:50051,localhost:50052,localhost:50053";
 
     @TempDir
@@ -40,8 +42,6 @@ class ReadmeTest {
 
     @Test
     void theAgentOfTheManualGoesOnInItsSession() throws Exception {
-        var shown = PROGRAM.matcher(Files.readString(ProjectRoot.find().resolve("docs/agents.md")));
-        assertThat(shown.find()).isTrue();
         try (var node = TestNode.start()) {
             Path source = Files.writeString(
                     directory.resolve("Research.java"), """
@@ -56,7 +56,7 @@ class ReadmeTest {
                             }
                         }
                     }
-                    """.formatted(node.address(), shown.group(1)));
+                    """.formatted(node.address(), snippetOf("Sessions")));
 
             assertThat(printedByTwoRuns(source).lines()).containsSubsequence("1", "2");
         }
@@ -64,10 +64,13 @@ class ReadmeTest {
 
     @Test
     void everyExampleOfTheAgentGuideRuns() throws Exception {
-        String examples = PROGRAM.matcher(Files.readString(ProjectRoot.find().resolve("docs/agents.md")))
+        var examples = new StringBuilder();
+        for (String type : List.of("Sessions", "Tools", "Leases", "Approvals", "Budgets")) {
+            examples.append(snippetOf(type));
+        }
+        PROGRAM.matcher(Files.readString(ProjectRoot.find().resolve("docs/agents.md")))
                 .results()
-                .map(example -> example.group(1))
-                .collect(Collectors.joining());
+                .forEach(example -> examples.append(example.group(1)));
         try (var node = TestNode.start()) {
             Path source = Files.writeString(directory.resolve("Guide.java"), """
                     import io.statehouse.client.*;
@@ -95,6 +98,15 @@ class ReadmeTest {
             assertThat(printedByTwoRuns(source).lines())
                     .containsSubsequence("\"sent\" \"done\" 1", "\"sent\" \"done\" 1");
         }
+    }
+
+    /** Returns the example in the Javadoc of a class of the client. */
+    private static String snippetOf(String type) throws IOException {
+        Path source =
+                ProjectRoot.find().resolve("statehouse-client/src/main/java/io/statehouse/client/" + type + ".java");
+        var snippet = SNIPPET.matcher(Files.readString(source));
+        assertThat(snippet.find()).as(type).isTrue();
+        return snippet.group(1).replaceAll("(?m)^ \\*", "");
     }
 
     /** In this JVM: one of its own would take most of the time. */

@@ -18,6 +18,15 @@ import java.util.List;
  *
  * <p>An attempt to use an approval that is not usable is refused with {@code FENCED}. The detail {@code reason} is then
  * {@code pending}, {@code changed}, {@code refused}, {@code used} or {@code expired}.
+ *
+ * {@snippet :
+ * Json order = Json.parse("{\"item\": \"S-40\", \"pieces\": 200}");
+ * Approvals approvals = db.agentLayer().approvals("buyer");
+ * approvals.request("order-7", "buy", order, "stock is low", Duration.ofHours(8));
+ * if (approvals.await("order-7", Duration.ofHours(1)).status() == Approval.Status.APPROVED) {
+ *     db.commit(Commit.builder().put("orders", "7", order).use(approvals.require("order-7", "buy", order)).build());
+ * }
+ * }
  */
 public final class Approvals {
     /** The longest wait of one request, which bounds the delay if its node fails. */

@@ -17,6 +17,13 @@ import java.time.Duration;
  * <p>A budget is named {@code namespace}, {@code agent:NAME}, {@code session:ID} or {@code label:TEXT}.
  * {@code label:NAME=*} gives each value of the label its own account with those limits, unless the value
  * has a budget for that period.
+ *
+ * {@snippet :
+ * Budgets budgets = db.agentLayer().budgets();
+ * budgets.set("agent:buyer", Budgets.Period.DAY, Spend.NONE.money("25.00"));
+ * var held = budgets.reserve(Spender.agent("buyer"), Spend.NONE.money("0.25"), Duration.ofMinutes(10));
+ * budgets.settle(held, Spend.NONE.money("0.19"));
+ * }
  */
 public final class Budgets {
     private final AgentClient agents;

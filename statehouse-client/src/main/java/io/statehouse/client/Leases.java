@@ -12,6 +12,14 @@ import java.util.Optional;
 /**
  * Acquires, renews and releases leases. Several resources are acquired atomically, waiters are served in FIFO order,
  * and a lease expires unless its holder renews it. Obtain an instance from {@link AgentClient#leases}.
+ *
+ * {@snippet :
+ * Leases leases = db.agentLayer().leases("worker-1");
+ * leases.tryAcquire(Duration.ofSeconds(30), "report").ifPresent(lease -> {
+ *     db.commit(Commit.builder().put("ada", "report", Json.of("done")).fence(lease).build());
+ *     leases.release(lease);
+ * });
+ * }
  */
 public final class Leases {
     private final AgentClient agents;

@@ -43,6 +43,12 @@ import org.jspecify.annotations.Nullable;
  * {@link StatehouseClient#sessions()}.
  *
  * <p>Calls that name a session that does not exist are refused with {@code KEY_NOT_FOUND}.
+ *
+ * {@snippet :
+ * db.sessions().getOrCreate("research-7");
+ * db.sessions().append("research-7", "user_message", Map.of("content", "find it"));
+ * SessionState state = db.sessions().state("research-7");
+ * }
  */
 public final class Sessions {
     private static final long PAGE_EVENTS = 1_000;

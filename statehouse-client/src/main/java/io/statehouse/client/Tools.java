@@ -33,6 +33,10 @@ import org.jspecify.annotations.Nullable;
  * <p>If the worker dies before it records the outcome, or the tool throws {@link EffectUnknownException}, it is unknown
  * whether the side effect happened. Later calls with that key fail with {@link ToolException.Reason#AMBIGUOUS} until
  * the ambiguous call is {@link #reconcile(String, Json) reconciled}.
+ *
+ * {@snippet :
+ * Json receipt = db.agentLayer().tools("worker-1").once("send_email", Json.parse("{\"to\": \"ada\"}"), () -> Json.of("sent"));
+ * }
  */
 public final class Tools {
     private static final int HEARTBEATS_PER_CLAIM = 3;
